@@ -36,17 +36,17 @@ namespace Vectron.PlacementDriver.Domain;
 
 public sealed record Trial : Command
 {
-    public override int SinceFeatureLevel() => FeatureLevels.TrialCommand;
+    public override int GetRequiredFeatureLevel() => FeatureLevels.TrialCommand;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        draft.Note(HistorySubject.Cluster, CodedMessage.OfText("tried"));
+        draft.AddHistoryEntry(HistorySubject.Cluster, CodedMessage.FromText("tried"));
         return CommandOutcome.Accepted();
     }
 }
 CS
 replace $domain/Command.cs '^public abstract record Command$' '[JsonDerivedType(typeof(Trial), "trial")]\n&'
-replace src/Vectron.PlacementDriver.Server/Scheduling/MoveScheduler.cs '^        lastLook = time.GetTimestamp();$' \
+replace src/Vectron.PlacementDriver.Server/Scheduling/MoveScheduler.cs '^        lastCheckTimestamp = time.GetTimestamp();$' \
   '&\n        if (snapshot.FeatureLevel >= Domain.Upgrades.FeatureLevels.TrialCommand \&\& snapshot.Revision % 20 == 0) { return new Trial(); }'
 replace tests/Vectron.PlacementDriver.Domain.Tests/Serialization/SampleCommands.cs '^        \["ReviewMoves"\]' '        ["Trial"] = new Trial(),\n&'
 replace $domain/PlacementDraft.cs 'AllocateShardId() => .*;' \

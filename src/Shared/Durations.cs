@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Parses durations on the command line. The format is the same as for the driver's flags, but also allows days, as in
-/// 7d or 1d12h. The unit is required.
+/// Parses durations on the command line. The format is that of <see cref="GoDuration"/>, except that days are allowed
+/// (7d, 1d12h) and a unit is required.
 /// </summary>
 internal static class Durations
 {
@@ -13,22 +13,22 @@ internal static class Durations
 
     /// <summary>Parses a duration. Returns null if it is missing, malformed, zero or longer than 20 days.</summary>
     public static TimeSpan? Parse(string? text) =>
-        text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(DaysAsHours(text), out var duration) && duration > TimeSpan.Zero && duration <= MaxDuration
+        text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(ConvertDaysToHours(text), out var duration) && duration > TimeSpan.Zero && duration <= MaxDuration
             ? duration
             : null;
 
     /// <summary>Adds a command-line error if <see cref="Parse"/> rejects the option's value.</summary>
-    public static void Check(string name, OptionResult result)
+    public static void Validate(string optionName, OptionResult result)
     {
         if (result.Tokens.Count > 0 && Parse(result.Tokens[0].Value) is null)
         {
             result.AddError(
-                $"{name} is '{result.Tokens[0].Value}', must be a time like 500ms, 5s, 2m or 1h, at most 480h");
+                $"{optionName} is '{result.Tokens[0].Value}', must be a time like 500ms, 5s, 2m or 1h, at most 480h");
         }
     }
 
-    private static string DaysAsHours(string text) =>
-        text.Split('d', 2) is [var count, var rest] && decimal.TryParse(count, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days) && days <= MaxDuration.Days
+    private static string ConvertDaysToHours(string text) =>
+        text.Split('d', 2) is [var daysText, var rest] && decimal.TryParse(daysText, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days) && days <= MaxDuration.Days
             ? string.Create(CultureInfo.InvariantCulture, $"{days * 24}h{rest}")
             : text;
 }

@@ -19,17 +19,17 @@ internal static partial class GoDuration
             return true;
         }
 
-        var parts = Parts().Match(text);
-        if (!parts.Success)
+        var match = DurationRegex().Match(text);
+        if (!match.Success)
         {
             return false;
         }
 
         var ticks = 0.0;
-        for (var i = 0; i < parts.Groups["unit"].Captures.Count; i++)
+        for (var i = 0; i < match.Groups["unit"].Captures.Count; i++)
         {
-            var count = double.Parse(parts.Groups["count"].Captures[i].ValueSpan, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
-            ticks += count * TicksOf(parts.Groups["unit"].Captures[i].Value);
+            var count = double.Parse(match.Groups["count"].Captures[i].ValueSpan, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
+            ticks += count * GetTicksPerUnit(match.Groups["unit"].Captures[i].Value);
         }
 
         if (ticks > TimeSpan.MaxValue.Ticks / 2.0)
@@ -41,7 +41,7 @@ internal static partial class GoDuration
         return true;
     }
 
-    private static double TicksOf(string unit) => unit switch
+    private static double GetTicksPerUnit(string unit) => unit switch
     {
         "ns" => 1.0 / TimeSpan.NanosecondsPerTick,
         "ms" => TimeSpan.TicksPerMillisecond,
@@ -51,7 +51,7 @@ internal static partial class GoDuration
         _ => TimeSpan.TicksPerMicrosecond,
     };
 
-    // Accepts both characters for "micro" that keyboards have: U+00B5 and U+03BC.
+    // Accepts both Unicode characters for "micro": the micro sign (U+00B5) and the Greek letter mu (U+03BC).
     [GeneratedRegex(@"^((?<count>[0-9]+\.?[0-9]*|\.[0-9]+)(?<unit>ns|us|\u00b5s|\u03bcs|ms|s|m|h))+\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex Parts();
+    private static partial Regex DurationRegex();
 }

@@ -7,31 +7,31 @@ namespace Vectron.PlacementDriver.Shared;
 /// </summary>
 internal static class Terminal
 {
-    private const int PipedWidth = 10_000;
+    private const int RedirectedWidth = 10_000;
 
     /// <summary>
-    /// The console for progress, prompts and errors. They go to standard error, so that results can be piped.
+    /// The console for progress, prompts and errors. It writes to standard error, so that results can be piped.
     /// </summary>
-    public static IAnsiConsole Errors { get; } = Create(Console.Error, Console.IsErrorRedirected);
+    public static IAnsiConsole StandardError { get; } = Create(Console.Error, Console.IsErrorRedirected);
 
     /// <summary>
     /// The console for results. When output is redirected, the console is made wide enough that lines never wrap.
     /// </summary>
-    public static IAnsiConsole Results { get; } = Create(Console.Out, Console.IsOutputRedirected);
+    public static IAnsiConsole StandardOutput { get; } = Create(Console.Out, Console.IsOutputRedirected);
 
     /// <summary>Whether standard error is an interactive terminal, so that progress can be shown.</summary>
-    public static bool ShowsProgress => !Console.IsErrorRedirected && Errors.Profile.Capabilities.Interactive;
+    public static bool CanShowProgress => !Console.IsErrorRedirected && StandardError.Profile.Capabilities.Interactive;
 
     /// <summary>Whether both standard error and standard input are terminals, so that the user can answer prompts.</summary>
-    public static bool IsInteractive => ShowsProgress && !Console.IsInputRedirected;
+    public static bool IsInteractive => CanShowProgress && !Console.IsInputRedirected;
 
     /// <summary>Creates a console for a writer.</summary>
-    public static IAnsiConsole Create(TextWriter writer, bool redirected)
+    public static IAnsiConsole Create(TextWriter writer, bool isRedirected)
     {
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer) });
-        if (redirected)
+        if (isRedirected)
         {
-            console.Profile.Width = PipedWidth;
+            console.Profile.Width = RedirectedWidth;
         }
 
         return console;

@@ -11,29 +11,32 @@ namespace Vectron.PlacementDriver.Shared;
 internal static class VisibleText
 {
     // LINE SEPARATOR, PARAGRAPH SEPARATOR, and the characters with the Unicode property Bidi_Control.
-    private const string Disruptive =
+    private const string SeparatorAndBidiChars =
         "\u2028\u2029\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
 
     // Some files start with a byte order mark, which then ends up in names and addresses read from them.
     private const char ByteOrderMark = '\ufeff';
 
-    private static readonly SearchValues<char> DisruptiveValues = SearchValues.Create(Disruptive);
+    private static readonly SearchValues<char> SeparatorAndBidiValues = SearchValues.Create(SeparatorAndBidiChars);
 
     private static readonly SearchValues<char> CharsToEscape = SearchValues.Create(
-        [.. Disruptive, ByteOrderMark, .. Enumerable.Range(0, 0xa0).Select(code => (char)code).Where(char.IsControl)]);
-
-    /// <summary>Whether a text contains line separators or direction marks; other control characters are not checked.</summary>
-    public static bool IsDisruptive(string text) => text.AsSpan().ContainsAny(DisruptiveValues);
-
-    /// <summary>Escapes a text for a single line.</summary>
-    public static string Of(string text) => Escape(text, keepLines: false);
+        [.. SeparatorAndBidiChars, ByteOrderMark, .. Enumerable.Range(0, 0xa0).Select(code => (char)code).Where(char.IsControl)]);
 
     /// <summary>
-    /// Escapes a text but keeps its line breaks. Safe for indented JSON, because the escapes are valid JSON escapes.
+    /// Whether the text contains a Unicode line or paragraph separator, or a character that changes the text direction.
+    /// Other control characters are not checked.
     /// </summary>
-    public static string OfLines(string text) => Escape(text, keepLines: true);
+    public static bool ContainsSeparatorOrBidiControl(string text) => text.AsSpan().ContainsAny(SeparatorAndBidiValues);
 
-    private static string Escape(string text, bool keepLines)
+    /// <summary>Escapes text, including its line breaks, so that it stays on one line.</summary>
+    public static string Of(string text) => Escape(text, keepLineBreaks: false);
+
+    /// <summary>
+    /// Escapes text but keeps its line breaks. Safe for indented JSON, because the escapes are valid JSON escapes.
+    /// </summary>
+    public static string EscapeMultiline(string text) => Escape(text, keepLineBreaks: true);
+
+    private static string Escape(string text, bool keepLineBreaks)
     {
         if (!text.AsSpan().ContainsAny(CharsToEscape))
         {
@@ -44,7 +47,7 @@ internal static class VisibleText
         for (var index = 0; index < text.Length; index++)
         {
             var character = text[index];
-            if (!CharsToEscape.Contains(character) || (keepLines && IsPartOfLineEnd(text, index)))
+            if (!CharsToEscape.Contains(character) || (keepLineBreaks && IsPartOfLineBreak(text, index)))
             {
                 result.Append(character);
             }
@@ -57,6 +60,6 @@ internal static class VisibleText
         return result.ToString();
     }
 
-    private static bool IsPartOfLineEnd(string text, int index) =>
+    private static bool IsPartOfLineBreak(string text, int index) =>
         text[index] == '\n' || (text[index] == '\r' && OperatingSystem.IsWindows() && index + 1 < text.Length && text[index + 1] == '\n');
 }

@@ -6,10 +6,10 @@ internal enum ExitCode
     /// <summary>The command succeeded.</summary>
     Done = 0,
 
-    /// <summary>A bug; standard error says what happened.</summary>
+    /// <summary>An unexpected error occurred, which indicates a bug. Standard error has the details.</summary>
     Unexpected = 1,
 
-    /// <summary>The command line is wrong, or a value in it is out of its bounds.</summary>
+    /// <summary>The command line is invalid, or a value is out of range.</summary>
     WrongUsage = 2,
 
     /// <summary>No node answered in time. If a write may have been applied anyway, the message says so.</summary>
@@ -26,7 +26,7 @@ internal enum ExitCode
     /// <summary>The caller is not authenticated, or lacks permission.</summary>
     Forbidden = 6,
 
-    /// <summary>The answer is no, or a check found a problem.</summary>
+    /// <summary>The result is negative: <c>can-stop</c> says no, or a check found a problem.</summary>
     No = 7,
 
     /// <summary><c>--wait</c> timed out; the change continues.</summary>
@@ -35,6 +35,6 @@ internal enum ExitCode
     /// <summary>The operator did not confirm the change, so nothing was done.</summary>
     NotConfirmed = 9,
 
-    /// <summary>Interrupted from the keyboard.</summary>
+    /// <summary>The command was interrupted, for example with Ctrl+C.</summary>
     Interrupted = 130,
 }

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Output;
 
-CommandOutput.Prepare();
+CommandOutput.DiscardOutputIfClosed();
 return (int)await CommandTree.RunAsync(args);

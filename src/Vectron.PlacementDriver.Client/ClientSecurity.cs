@@ -7,18 +7,18 @@ namespace Vectron.PlacementDriver.Client;
 public sealed record ClientSecurity
 {
     /// <summary>
-    /// Certificates of the CAs that sign the driver's certificate; required. The driver's certificate must also match
-    /// the host name that is dialled.
+    /// The PEM file with the certificates of the CAs that sign the driver's certificate. The driver's certificate must
+    /// also match the host name that the client connects to.
     /// </summary>
     public required string CaFile { get; init; }
 
     /// <summary>
-    /// The client's certificate, or null to connect without one. Its URI subject alternative name states the client's
-    /// cluster and role. Set this together with <see cref="KeyFile"/>.
+    /// The PEM file with the client's certificate, or null to connect without one. The certificate's URI subject
+    /// alternative name states the client's cluster and role. Set this together with <see cref="KeyFile"/>.
     /// </summary>
     public string? CertificateFile { get; init; }
 
-    /// <summary>The certificate's private key, unencrypted; null without a certificate.</summary>
+    /// <summary>The PEM file with the certificate's unencrypted private key; null if there is no certificate.</summary>
     public string? KeyFile { get; init; }
 
     /// <summary>

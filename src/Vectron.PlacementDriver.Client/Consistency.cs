@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Client;
 public enum Consistency
 {
     /// <summary>
-    /// The read sees every write that was acknowledged, to any client, before it began. This is the default.
+    /// The read sees every write that was acknowledged to any client before the read began. This is the default.
     /// </summary>
     Linearizable,
 

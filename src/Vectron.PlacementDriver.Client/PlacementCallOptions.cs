@@ -17,8 +17,8 @@ public sealed record PlacementCallOptions
 
     /// <summary>
     /// The write's idempotency key. The driver applies a write only once per key, and remembers keys for 10 minutes. If
-    /// null, the client generates a key. If empty, no key is sent, and the write is retried only if it is certain that
-    /// nothing was written. Set a key yourself to retry a write from another client or process.
+    /// null, the client generates a key. If empty, no key is sent, and the write is retried only if the failed attempt
+    /// is known to have written nothing. Set a key yourself to retry a write from another client or process.
     /// </summary>
     public string? IdempotencyKey { get; init; }
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Client;
 /// <content>Calls that manage individual collections or import another driver's state.</content>
 public sealed partial class PlacementDriverAdmin
 {
-    /// <summary>The placement rules for a collection's replicas.</summary>
+    /// <summary>Returns the placement rules for a collection's replicas.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<PlacementRules>> GetPlacementAsync(
         GetPlacementRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -18,7 +18,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Replaces the rules of a collection; sent with an idempotency key.</summary>
+    /// <summary>Replaces a collection's placement rules. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<SetPlacementResponse>> SetPlacementAsync(
         SetPlacementRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -30,7 +30,9 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Imports a part of another driver's state into an empty cluster; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Imports a part of another driver's state into an empty cluster. The call carries an idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ImportClusterResponse>> ImportClusterAsync(
         ImportClusterRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -42,7 +44,10 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Creates a collection with its own number of shards, replication factor and rules; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Creates a collection with its own number of shards, replication factor and rules. The call carries an
+    /// idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<CreateCustomCollectionResponse>> CreateCustomCollectionAsync(
         CreateCustomCollectionRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -54,7 +59,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Turns a collection's delete protection on or off; sent with an idempotency key.</summary>
+    /// <summary>Turns a collection's delete protection on or off. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<SetDeleteProtectionResponse>> SetDeleteProtectionAsync(
         SetDeleteProtectionRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

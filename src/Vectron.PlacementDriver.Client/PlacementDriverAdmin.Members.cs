@@ -4,12 +4,12 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Client;
 
 /// <content>
-/// Calls about the driver's own nodes. Only the leader serves them. Other nodes redirect to the leader's client address,
-/// and the client follows the redirect.
+/// Calls that manage the driver's own nodes. Only the leader serves these calls. Other nodes respond with a redirect to
+/// the leader's gRPC address, and the client follows the redirect.
 /// </content>
 public sealed partial class PlacementDriverAdmin
 {
-    /// <summary>Adds a driver node through the leader, which the client finds from any node.</summary>
+    /// <summary>Adds a driver node to the cluster. The call is redirected to the leader if necessary.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<AddMemberResponse>> AddMemberAsync(
         AddMemberRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -21,7 +21,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Removes a driver node through the leader, which the client finds from any node.</summary>
+    /// <summary>Removes a driver node from the cluster. The call is redirected to the leader if necessary.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<RemoveMemberResponse>> RemoveMemberAsync(
         RemoveMemberRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -33,7 +33,9 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Readmits a node that lost its data directory, through the leader.</summary>
+    /// <summary>
+    /// Readmits a node that lost its data directory. The call is redirected to the leader if necessary.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ReadmitMemberResponse>> ReadmitMemberAsync(
         ReadmitMemberRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

@@ -3,11 +3,14 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client;
 
-/// <content>Diagnostics for operators, and the switches that pause or freeze the driver.</content>
+/// <content>
+/// Diagnostic calls for operators, and calls that control moves, pause scheduling or freeze the cluster.
+/// </content>
 public sealed partial class PlacementDriverAdmin
 {
     /// <summary>
-    /// Explains a shard's placement: why its workers were chosen, why others were not, and what it is waiting for.
+    /// Explains a shard's placement: why its workers were chosen, why others were not, and what the shard is waiting
+    /// for.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ExplainShardResponse>> ExplainShardAsync(
@@ -32,7 +35,9 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Starts the moves of a plan that was shown before; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Starts the moves of a plan returned by <see cref="PlanMovesAsync"/>. The call carries an idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ApplyPlanResponse>> ApplyPlanAsync(
         ApplyPlanRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -45,8 +50,8 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Shows what a change would do without making it. If the change would fail, this call fails the same way.
-    /// Membership changes are checked by the leader, which the client finds from any node.
+    /// Shows what a change would do without making it. If the change would fail, this call fails the same way. Dry runs
+    /// of membership changes are redirected to the leader.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DryRunResponse>> DryRunAsync(
@@ -95,7 +100,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Pauses a kind of scheduling; sent with an idempotency key.</summary>
+    /// <summary>Pauses a kind of scheduling. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<PauseSchedulingResponse>> PauseSchedulingAsync(
         PauseSchedulingRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -107,7 +112,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Resumes paused scheduling; sent with an idempotency key.</summary>
+    /// <summary>Resumes paused scheduling. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ResumeSchedulingResponse>> ResumeSchedulingAsync(
         ResumeSchedulingRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -131,7 +136,9 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Freezes the cluster because it was restored from a backup; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Freezes the cluster because it was restored from a backup. The call carries an idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DeclareRestoreResponse>> DeclareRestoreAsync(
         DeclareRestoreRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -143,7 +150,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Unfreezes the cluster; sent with an idempotency key.</summary>
+    /// <summary>Unfreezes the cluster. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<LeaveFreezeResponse>> LeaveFreezeAsync(
         LeaveFreezeRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -155,7 +162,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Moves one replica to another worker; sent with an idempotency key.</summary>
+    /// <summary>Moves one replica to another worker. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<MoveReplicaResponse>> MoveReplicaAsync(
         MoveReplicaRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -167,7 +174,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Cancels the move of a shard; sent with an idempotency key.</summary>
+    /// <summary>Cancels the move of a shard. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<CancelMoveResponse>> CancelMoveAsync(
         CancelMoveRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

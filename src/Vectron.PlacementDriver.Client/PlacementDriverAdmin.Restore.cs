@@ -10,12 +10,15 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverAdmin
 {
     // A long timeout, because every node decodes the whole state before the call returns.
-    private static readonly PlacementCallOptions LongTimeout = new() { Timeout = TimeSpan.FromMinutes(10) };
+    private static readonly PlacementCallOptions LongTimeoutOptions = new() { Timeout = TimeSpan.FromMinutes(10) };
 
     // Enough bytes to read the version at the start of a backup.
-    private const int StartBytes = 64;
+    private const int VersionPrefixBytes = 64;
 
-    /// <summary>Checks whether a backup could be restored into this cluster, and identifies the cluster. Changes nothing.</summary>
+    /// <summary>
+    /// Checks whether a backup could be restored into this cluster, and returns the cluster's id. The call changes
+    /// nothing.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<BeginRestoreResponse>> CanRestoreAsync(
         PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -31,7 +34,7 @@ public sealed partial class PlacementDriverAdmin
     public async Task<PlacementAnswer<BeginRestoreResponse>> CanRestoreAsync(
         int version, PlacementCallOptions? call = null, CancellationToken cancellationToken = default)
     {
-        var answer = await BeginRestoreAsync(
+        var response = await BeginRestoreAsync(
             new BeginRestoreRequest { DryRun = true, Version = (uint)version }, call, cancellationToken).ConfigureAwait(false);
 
         // Nodes of the first release ignore the version, and would refuse the backup only after the whole upload.
@@ -41,10 +44,10 @@ public sealed partial class PlacementDriverAdmin
                 CultureInfo.InvariantCulture,
                 $"the backup was made at feature level {version}, but this cluster runs the first release, which supports only level 1: " +
                 $"run a newer version on every node, or restore a backup taken with the first release of vectron-pd");
-            throw new PlacementDriverException(reason, StatusCode.FailedPrecondition, reason) { Node = answer.Node };
+            throw new PlacementDriverException(reason, StatusCode.FailedPrecondition, reason) { Node = response.Node };
         }
 
-        return answer;
+        return response;
     }
 
     /// <summary>
@@ -63,25 +66,25 @@ public sealed partial class PlacementDriverAdmin
         Stream backup, string reason = "", IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(backup);
-        var start = new byte[StartBytes];
-        start = start[..await backup.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false)];
+        var firstBytes = new byte[VersionPrefixBytes];
+        firstBytes = firstBytes[..await backup.ReadAtLeastAsync(firstBytes, firstBytes.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false)];
         var restore = (await BeginRestoreAsync(
-            new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(start) }, LongTimeout, cancellationToken).ConfigureAwait(false)).Value;
+            new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(firstBytes) }, LongTimeoutOptions, cancellationToken).ConfigureAwait(false)).Value;
         try
         {
-            var parts = new CompressedParts(start, backup, restore.MostPartBytes);
+            var parts = new CompressingPartReader(firstBytes, backup, restore.MostPartBytes);
             await using (parts.ConfigureAwait(false))
             {
-                while (await parts.NextAsync(cancellationToken).ConfigureAwait(false) is { } part)
+                while (await parts.ReadNextPartAsync(cancellationToken).ConfigureAwait(false) is { } part)
                 {
                     await AddRestorePartAsync(
-                        new AddRestorePartRequest { RestoreId = restore.RestoreId, Number = parts.Count - 1, Data = part },
+                        new AddRestorePartRequest { RestoreId = restore.RestoreId, Number = parts.PartCount - 1, Data = part },
                         cancellationToken).ConfigureAwait(false);
-                    progress?.Report(parts.PlainBytes);
+                    progress?.Report(parts.UncompressedBytesRead);
                 }
 
                 return (await FinishRestoreAsync(
-                    new FinishRestoreRequest { RestoreId = restore.RestoreId, Parts = parts.Count, Sha256 = parts.Sha256() },
+                    new FinishRestoreRequest { RestoreId = restore.RestoreId, Parts = parts.PartCount, Sha256 = parts.GetSha256() },
                     cancellationToken).ConfigureAwait(false)).Value;
             }
         }
@@ -109,7 +112,7 @@ public sealed partial class PlacementDriverAdmin
             CallKind.Report,
             static (node, message, options) => node.Backups.AddRestorePartAsync(message, options),
             request,
-            LongTimeout,
+            LongTimeoutOptions,
             cancellationToken);
 
     private Task<PlacementAnswer<FinishRestoreResponse>> FinishRestoreAsync(
@@ -119,10 +122,11 @@ public sealed partial class PlacementDriverAdmin
             CallKind.Write,
             static (node, message, options) => node.Backups.FinishRestoreAsync(message, options),
             request,
-            LongTimeout,
+            LongTimeoutOptions,
             cancellationToken);
 
-    // Ignore failures here: the original failure matters, and the driver eventually abandons the restore by itself.
+    // Ignore failures here, so that the caller sees the original error. The driver eventually abandons the restore by
+    // itself.
     private async Task AbandonRestoreAsync(ulong restoreId)
     {
         try

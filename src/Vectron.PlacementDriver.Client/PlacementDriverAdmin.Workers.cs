@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Client;
 /// <content>Calls that manage the life cycle of individual workers.</content>
 public sealed partial class PlacementDriverAdmin
 {
-    /// <summary>Stops draining a worker, so that it keeps its replicas; sent with an idempotency key.</summary>
+    /// <summary>Stops draining a worker, so that it keeps its replicas. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<UndrainWorkerResponse>> UndrainWorkerAsync(
         UndrainWorkerRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -18,7 +18,9 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Announces a planned restart of a worker; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Sets the maintenance mode of a worker, for example for a planned restart. The call carries an idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<SetMaintenanceResponse>> SetMaintenanceAsync(
         SetMaintenanceRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -30,7 +32,10 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Retires the id of a worker whose disk is permanently lost; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Declares that a worker's disk is permanently lost, so that its id is never used again. The call carries an
+    /// idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DeclareDiskLostResponse>> DeclareDiskLostAsync(
         DeclareDiskLostRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -54,7 +59,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Lists the copies of a collection's or a worker's shards, one page at a time.</summary>
+    /// <summary>Lists the shard copies of one collection or one worker, one page at a time.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DescribeCopiesResponse>> DescribeCopiesAsync(
         DescribeCopiesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -67,7 +72,8 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Records that copies on a worker lack vectors, so that routes avoid those copies; sent with an idempotency key.
+    /// Records that copies on a worker lack vectors, so that routes avoid those copies. The call carries an idempotency
+    /// key.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<MarkCopiesResponse>> MarkCopiesAsync(
@@ -80,7 +86,9 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Marks a worker's current copies as complete after a scrub; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Marks a worker's current copies as complete after a scrub. The call carries an idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ConfirmCopiesResponse>> ConfirmCopiesAsync(
         ConfirmCopiesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

@@ -43,7 +43,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Changes settings atomically; sent with an idempotency key.</summary>
+    /// <summary>Changes settings atomically. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<UpdateSettingsResponse>> UpdateSettingsAsync(
         UpdateSettingsRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -55,7 +55,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>The most recent settings changes, oldest first.</summary>
+    /// <summary>Returns the most recent settings changes, oldest first.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetSettingsHistoryResponse>> GetSettingsHistoryAsync(
         PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -74,7 +74,7 @@ public sealed partial class PlacementDriverAdmin
     /// <param name="output">Receives the backup file. The stream is neither flushed nor closed.</param>
     /// <param name="cancellationToken">Cancels the backup.</param>
     /// <returns>The description of the backup.</returns>
-    /// <exception cref="PlacementDriverException">The node that was asked failed or refused.</exception>
+    /// <exception cref="PlacementDriverException">The node failed or refused the call.</exception>
     /// <exception cref="IOException"><paramref name="output"/> cannot be written.</exception>
     public async Task<BackupDescription> TakeBackupAsync(Stream output, CancellationToken cancellationToken = default)
     {
@@ -98,7 +98,7 @@ public sealed partial class PlacementDriverAdmin
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new PlacementDriverException(
-                PlacementDriverException.Format($"the backup from {node.Address} was interrupted", failure.StatusCode, failure.Status.Detail),
+                PlacementDriverException.FormatMessage($"the backup from {node.Address} was interrupted", failure.StatusCode, failure.Status.Detail),
                 failure.StatusCode,
                 failure.Status.Detail,
                 failure)

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Client;
 
-/// <content>The calls about rerankers.</content>
+/// <content>Calls that register, monitor and look up rerankers.</content>
 public sealed partial class PlacementDriverClient
 {
-    /// <summary>Registers a reranker; sent with an idempotency key.</summary>
+    /// <summary>Registers a reranker. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<RegisterRerankerResponse>> RegisterRerankerAsync(
         RegisterRerankerRequest request,

@@ -3,13 +3,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client;
 
-/// <content>The cluster's state as a stream.</content>
+/// <content>Calls that stream the cluster's state.</content>
 public sealed partial class PlacementDriverClient
 {
     /// <summary>
     /// Watches the cluster until cancelled. The stream starts with a snapshot, and then delivers every change in order
-    /// and exactly once. If a node fails, goes silent or cannot confirm that it is up to date, the watch resumes on the
-    /// next node at the same revision. If changes had to be skipped, a new snapshot is sent.
+    /// and exactly once. If a node fails, stops responding or cannot confirm that it is up to date, the watch resumes
+    /// on the next node at the same revision. If the missed changes are no longer available, a new snapshot is sent.
     /// </summary>
     /// <param name="request">What to watch. Set a revision to resume an earlier watch.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
@@ -19,11 +19,14 @@ public sealed partial class PlacementDriverClient
     public IAsyncEnumerable<WatchResponse> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
         new WatchStream(runner.Nodes, options, Time).RunAsync(request, cancellationToken);
 
-    /// <summary>Watches the cluster as complete snapshots, each with the changes since the previous snapshot.</summary>
+    /// <summary>
+    /// Watches the cluster and yields a complete snapshot (a <see cref="ClusterPicture"/>) for each update, together
+    /// with the changes since the previous snapshot.
+    /// </summary>
     /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
     public IAsyncEnumerable<PictureUpdate> WatchPicturesAsync(
         WatchRequest request, CancellationToken cancellationToken = default) =>
-        PictureUpdate.FoldAsync(WatchAsync(request, cancellationToken), cancellationToken);
+        PictureUpdate.FromResponsesAsync(WatchAsync(request, cancellationToken), cancellationToken);
 
     /// <summary>Returns one snapshot of the cluster, including every write acknowledged before the call.</summary>
     /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
@@ -37,14 +40,14 @@ public sealed partial class PlacementDriverClient
         var stream = new WatchStream(runner.Nodes, options, Time);
         try
         {
-            await foreach (var update in PictureUpdate.FoldAsync(stream.RunAsync(request, linkedSource.Token), linkedSource.Token).ConfigureAwait(false))
+            await foreach (var update in PictureUpdate.FromResponsesAsync(stream.RunAsync(request, linkedSource.Token), linkedSource.Token).ConfigureAwait(false))
             {
                 return update.Picture;
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw stream.ToTimeoutException(timeout);
+            throw stream.CreateTimeoutException(timeout);
         }
 
         throw new InvalidOperationException("the watch ended unexpectedly");

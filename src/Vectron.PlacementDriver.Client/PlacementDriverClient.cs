@@ -37,7 +37,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     public PlacementDriverAdmin Admin { get; }
 
     /// <summary>
-    /// Returns the worker that serves a vector. Without a vector id, uses the collection's lowest shard.
+    /// Returns the worker that serves a vector. If the request has no vector id, the collection's lowest shard is used.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<GetWorkerResponse>> GetWorkerAsync(
@@ -52,7 +52,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Registers a worker; sent with an idempotency key.</summary>
+    /// <summary>Registers a worker. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<RegisterWorkerResponse>> RegisterWorkerAsync(
         RegisterWorkerRequest request,
@@ -97,7 +97,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Starts a round of balancing; sent with an idempotency key.</summary>
+    /// <summary>Starts a round of balancing. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<RebalanceResponse>> RebalanceAsync(
         RebalanceRequest request,
@@ -111,7 +111,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Creates a collection and places its shards; sent with an idempotency key.</summary>
+    /// <summary>Creates a collection and places its shards. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<CreateCollectionResponse>> CreateCollectionAsync(
         CreateCollectionRequest request,
@@ -139,7 +139,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Deletes a collection; sent with an idempotency key.</summary>
+    /// <summary>Deletes a collection. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<DeleteCollectionResponse>> DeleteCollectionAsync(
         DeleteCollectionRequest request,
@@ -195,7 +195,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Moves every replica off a worker; sent with an idempotency key.</summary>
+    /// <summary>Moves every replica off a worker. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<DrainWorkerResponse>> DrainWorkerAsync(
         DrainWorkerRequest request,
@@ -209,7 +209,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Removes a worker that has no replicas; sent with an idempotency key.</summary>
+    /// <summary>Removes a worker that has no replicas. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<RemoveWorkerResponse>> RemoveWorkerAsync(
         RemoveWorkerRequest request,
@@ -228,25 +228,27 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     /// <param name="call">Overrides the client's options for this call.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
-    /// <exception cref="InvalidDataException">The answer does not cover the key space exactly once.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The shards in the response do not cover the key space exactly once.
+    /// </exception>
     public async Task<PlacementAnswer<CollectionRoutes>> GetRoutesAsync(
         string collection, PlacementCallOptions? call = null, CancellationToken cancellationToken = default)
     {
-        var answer = await GetCollectionStatusAsync(
+        var response = await GetCollectionStatusAsync(
             new GetCollectionStatusRequest { Name = collection }, call, cancellationToken).ConfigureAwait(false);
         try
         {
             return new PlacementAnswer<CollectionRoutes>(
-                CollectionRoutes.From(answer.Value), answer.Node, answer.Attempts)
+                CollectionRoutes.From(response.Value), response.Node, response.Attempts)
             {
-                AppliedIndex = answer.AppliedIndex,
-                Role = answer.Role,
+                AppliedIndex = response.AppliedIndex,
+                Role = response.Role,
             };
         }
         catch (ArgumentException exception)
         {
             throw new InvalidDataException(
-                $"{answer.Node} returned invalid routes for '{collection}': {exception.Message}", exception);
+                $"{response.Node} returned invalid routes for '{collection}': {exception.Message}", exception);
         }
     }
 

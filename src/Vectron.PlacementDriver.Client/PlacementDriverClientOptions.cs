@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Client.Calls;
 namespace Vectron.PlacementDriver.Client;
 
 /// <summary>
-/// The driver's addresses, and the client's timeouts, retries and security. Validated as a whole when a client is created.
+/// The driver's addresses, and the client's timeout, retry and security settings. The options are validated when a
+/// client is created.
 /// </summary>
 public sealed record PlacementDriverClientOptions
 {
@@ -42,7 +43,7 @@ public sealed record PlacementDriverClientOptions
     /// <summary>The idle time after which a keep-alive ping is sent. At least 1 s.</summary>
     public TimeSpan KeepAlivePingDelay { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long to wait for the answer to a ping before closing the connection. At least 1 s.</summary>
+    /// <summary>How long to wait for the reply to a ping before closing the connection. At least 1 s.</summary>
     public TimeSpan KeepAlivePingTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The consistency of reads, unless a call overrides it.</summary>

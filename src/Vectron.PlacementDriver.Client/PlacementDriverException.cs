@@ -2,7 +2,9 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Client;
 
-/// <summary>A call that the placement driver refused, or that no node answered in time.</summary>
+/// <summary>
+/// The exception that is thrown when the placement driver refuses a call, or when no node responds in time.
+/// </summary>
 public sealed class PlacementDriverException : Exception
 {
     internal PlacementDriverException(string message, StatusCode statusCode, string detail, Exception? inner = null)
@@ -27,9 +29,11 @@ public sealed class PlacementDriverException : Exception
     /// <summary>How many times the call was sent.</summary>
     public int Attempts { get; internal init; }
 
-    /// <summary>Builds the message from the failure, its status and the detail. A timeout has no detail.</summary>
-    internal static string Format(string what, StatusCode status, string detail) => detail.Length == 0 ? $"{what}: {status}" : $"{what}: {status}: {detail}";
+    /// <summary>
+    /// Builds the message from a summary, the status and the detail. The detail may be empty, as for a timeout.
+    /// </summary>
+    internal static string FormatMessage(string summary, StatusCode status, string detail) => detail.Length == 0 ? $"{summary}: {status}" : $"{summary}: {status}: {detail}";
 
-    /// <summary>Whether the call was a write that may have been applied although no answer came.</summary>
+    /// <summary>Whether the call was a write that may have been applied even though no response was received.</summary>
     public bool MayHaveHappened { get; internal init; }
 }

@@ -23,15 +23,15 @@ internal sealed class ChangeTracker
     /// <summary>Finds the differences between the states before and after the entry.</summary>
     public StateChanges Compare(PlacementSnapshot before, PlacementSnapshot after) => new(before.Revision, after.Revision)
     {
-        Workers = FindChanges(workers, before.Workers, after.Workers, (one, other) => one.DiffersOnlyInHeartbeatData(other)),
-        Shards = FindChanges(shards, before.Shards, after.Shards, (one, other) => one == other),
-        Peers = FindChanges(peers, before.Peers, after.Peers, (one, other) => one == other),
-        Collections = FindChanges(collections, before.Collections, after.Collections, (one, other) => one == other),
+        Workers = FindChanges(workers, before.Workers, after.Workers, (left, right) => left.DiffersOnlyInHeartbeatData(right)),
+        Shards = FindChanges(shards, before.Shards, after.Shards, (left, right) => left == right),
+        Peers = FindChanges(peers, before.Peers, after.Peers, (left, right) => left == right),
+        Collections = FindChanges(collections, before.Collections, after.Collections, (left, right) => left == right),
         Settings = before.Settings == after.Settings ? null : new(before.Settings, after.Settings),
     };
 
     private static ImmutableArray<EntityChange<T>> FindChanges<TKey, T>(
-        SortedSet<TKey> touched,
+        SortedSet<TKey> touchedKeys,
         IReadOnlyDictionary<TKey, T> before,
         IReadOnlyDictionary<TKey, T> after,
         Func<T, T, bool> areEqual)
@@ -39,12 +39,12 @@ internal sealed class ChangeTracker
         where T : class
     {
         var changes = ImmutableArray.CreateBuilder<EntityChange<T>>();
-        foreach (var key in touched)
+        foreach (var key in touchedKeys)
         {
-            var (old, now) = (before.GetValueOrDefault(key), after.GetValueOrDefault(key));
-            if (!ReferenceEquals(old, now) && (old is null || now is null || !areEqual(old, now)))
+            var (old, current) = (before.GetValueOrDefault(key), after.GetValueOrDefault(key));
+            if (!ReferenceEquals(old, current) && (old is null || current is null || !areEqual(old, current)))
             {
-                changes.Add(new EntityChange<T>(old, now));
+                changes.Add(new EntityChange<T>(old, current));
             }
         }
 

@@ -22,7 +22,7 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
 /// A request to change the cluster's state. Commands are replicated as JSON, and every node applies them in the same
-/// order. The effect of a command depends only on the state, the command, and the time that the leader gave its batch.
+/// order. The effect of a command depends only on the state, the command, and the timestamp of the command's batch.
 /// </summary>
 /// <remarks>The names below are persisted in every log: never rename or reuse one.</remarks>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
@@ -32,7 +32,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(RegisterPeer), "registerPeer")]
 [JsonDerivedType(typeof(RegisterWorker), "registerWorker")]
 [JsonDerivedType(typeof(RecordHeartbeat), "recordHeartbeat")]
-[JsonDerivedType(typeof(RecordSteadyBeats), "recordSteadyBeats")]
+[JsonDerivedType(typeof(RecordSteadyHeartbeats), "recordSteadyBeats")]
 [JsonDerivedType(typeof(MarkWorkersUnhealthy), "markWorkersUnhealthy")]
 [JsonDerivedType(typeof(MarkWorkersDown), "markWorkersDown")]
 [JsonDerivedType(typeof(MarkHungReplicas), "markHungReplicas")]
@@ -60,7 +60,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(MoveReplica), "moveReplica")]
 [JsonDerivedType(typeof(CancelMove), "cancelMove")]
 [JsonDerivedType(typeof(ReviewMoves), "reviewMoves")]
-[JsonDerivedType(typeof(ReplaceUnledShards), "replaceUnledShards")]
+[JsonDerivedType(typeof(ReplaceLeaderlessShards), "replaceUnledShards")]
 [JsonDerivedType(typeof(PreferLeaders), "preferLeaders")]
 [JsonDerivedType(typeof(StartReshapes), "startReshapes")]
 [JsonDerivedType(typeof(ReviewReshapes), "reviewReshapes")]
@@ -74,27 +74,27 @@ public abstract record Command
     /// Validates the command's own values, independent of the state. The state machine rejects an invalid command with
     /// <see cref="RejectionReason.InvalidArgument"/>; checking first saves a log entry.
     /// </summary>
-    /// <returns>An error message with field, value and bound; null when valid.</returns>
+    /// <returns>An error message that names the field, its value and the limit; null when valid.</returns>
     public virtual string? Validate() => null;
 
     /// <summary>
     /// Whether the command has low priority, and so is among the first to be rejected under overload. False for
     /// heartbeats and for anything that the cluster needs to recover.
     /// </summary>
-    public virtual bool IsBulk() => false;
+    public virtual bool IsLowPriority() => false;
 
     /// <summary>
     /// The lowest feature level at which the command may be proposed with its current values. Nodes below that level
     /// cannot read the command.
     /// </summary>
-    public virtual int SinceFeatureLevel() => FeatureLevels.First;
+    public virtual int GetRequiredFeatureLevel() => FeatureLevels.First;
 
     /// <summary>Returns a rejection if the state's feature level is too low for this command; otherwise null.</summary>
-    public CommandOutcome? FindLevelObstacle(PlacementSnapshot state) =>
-        SinceFeatureLevel() <= state.FeatureLevel || this is RaiseFeatureLevel
+    public CommandOutcome? CheckFeatureLevel(PlacementSnapshot state) =>
+        GetRequiredFeatureLevel() <= state.FeatureLevel || this is RaiseFeatureLevel
             ? null
             : CommandOutcome.Rejected(
-                RejectionReason.FailedPrecondition, MessageCode.FeatureLevelTooLow.With(SinceFeatureLevel(), state.FeatureLevel));
+                RejectionReason.FailedPrecondition, MessageCode.FeatureLevelTooLow.With(GetRequiredFeatureLevel(), state.FeatureLevel));
 
     /// <summary>
     /// Estimates the command's size in a log entry, erring on the high side. Large commands override this.

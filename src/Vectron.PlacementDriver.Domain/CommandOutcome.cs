@@ -18,7 +18,7 @@ public sealed record CommandOutcome
         Id = id;
     }
 
-    /// <summary>Set if and only if the command was rejected.</summary>
+    /// <summary>Why the command was rejected; null if it was accepted.</summary>
     public RejectionReason? Reason { get; }
 
     /// <summary>A message for the caller that names the offending value; empty when accepted.</summary>
@@ -42,9 +42,9 @@ public sealed record CommandOutcome
     public static CommandOutcome Rejected(RejectionReason reason, CodedMessage message) => new(message, id: 0, reason);
 
     /// <summary>Creates the outcome of a rejected command, with a plain text message.</summary>
-    public static CommandOutcome Rejected(RejectionReason reason, string message) => Rejected(reason, CodedMessage.OfText(message));
+    public static CommandOutcome Rejected(RejectionReason reason, string message) => Rejected(reason, CodedMessage.FromText(message));
 
     /// <summary>Converts the outcome to the form that is stored at the given feature level.</summary>
-    internal CommandOutcome At(int featureLevel) =>
-        Message.At(featureLevel) is var storedMessage && storedMessage == (object)Message ? this : new CommandOutcome(storedMessage, Id, Reason);
+    internal CommandOutcome ToStoredForm(int featureLevel) =>
+        Message.ToFeatureLevel(featureLevel) is var storedMessage && storedMessage == (object)Message ? this : new CommandOutcome(storedMessage, Id, Reason);
 }

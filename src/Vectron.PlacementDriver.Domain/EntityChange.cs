@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain;
 
-/// <summary>The change of one entity by one log entry. At least one side is set.</summary>
+/// <summary>The change that one log entry made to one entity. At least one of the two values is not null.</summary>
 /// <param name="Before">The old value; null when the entry created it.</param>
 /// <param name="After">The new value; null when the entry removed it.</param>
 public readonly record struct EntityChange<T>(T? Before, T? After)

@@ -7,16 +7,16 @@ namespace Vectron.PlacementDriver.Domain;
 /// Tracks which workers host which shards, and which shards need attention. It is updated whenever a shard changes,
 /// which avoids scanning all shards.
 /// </summary>
-internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
+internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialState)
 {
     /// <summary>Shards with a move in progress.</summary>
-    public ImmutableSortedSet<ulong> MovingShards { get; private set; } = start.MovingShards;
+    public ImmutableSortedSet<ulong> MovingShards { get; private set; } = initialState.MovingShards;
 
     /// <summary>Active shards whose replica count differs from their replication factor.</summary>
-    public ImmutableSortedSet<ulong> MisreplicatedShards { get; private set; } = start.MisreplicatedShards;
+    public ImmutableSortedSet<ulong> MisreplicatedShards { get; private set; } = initialState.MisreplicatedShards;
 
     /// <summary>Active shards that have never had a leader.</summary>
-    public ImmutableSortedSet<ulong> UnledShards { get; private set; } = start.UnledShards;
+    public ImmutableSortedSet<ulong> NeverLedShards { get; private set; } = initialState.NeverLedShards;
 
     /// <summary>Whether a shard is active and has never had a leader.</summary>
     public static bool HasNeverHadLeader(Shard? shard) => shard is { Retiring: false, Bootstrapped: false };
@@ -25,8 +25,8 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
     public static bool IsMisreplicated(Shard? shard) =>
         shard is { Retiring: false } && shard.Replicas.Length != shard.ReplicationFactor;
 
-    /// <summary>Updates the index after a shard changed. Null stands for a shard that does not exist.</summary>
-    public void Replace(ulong shardId, Shard? before, Shard? after)
+    /// <summary>Updates the index after a shard changed. A null shard means that it did not or does not exist.</summary>
+    public void Update(ulong shardId, Shard? before, Shard? after)
     {
         if (before is not null && after is not null && HasSameIndexedFields(before, after))
         {
@@ -35,26 +35,26 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
 
         MovingShards = SetMembership(MovingShards, shardId, after is { IsMoving: true });
         MisreplicatedShards = SetMembership(MisreplicatedShards, shardId, IsMisreplicated(after));
-        UnledShards = SetMembership(UnledShards, shardId, HasNeverHadLeader(after));
-        foreach (var host in before?.Hosts ?? [])
+        NeverLedShards = SetMembership(NeverLedShards, shardId, HasNeverHadLeader(after));
+        foreach (var hostId in before?.Hosts ?? [])
         {
-            if (after is null || !after.IsHost(host))
+            if (after is null || !after.IsHost(hostId))
             {
-                UpdateWorker(host, shardId, isHost: false, after);
+                UpdateWorker(hostId, shardId, isHost: false, after);
             }
         }
 
-        foreach (var host in after?.Hosts ?? [])
+        foreach (var hostId in after?.Hosts ?? [])
         {
-            UpdateWorker(host, shardId, isHost: true, after);
+            UpdateWorker(hostId, shardId, isHost: true, after);
         }
     }
 
     private static bool HasSameIndexedFields(Shard before, Shard after) =>
         before.Replicas == after.Replicas
         && before.ReplicationFactor == after.ReplicationFactor
-        && before.LeavingId == after.LeavingId
-        && before.JoiningId == after.JoiningId
+        && before.LeavingWorkerId == after.LeavingWorkerId
+        && before.JoiningWorkerId == after.JoiningWorkerId
         && before.Retiring == after.Retiring
         && before.Bootstrapped == after.Bootstrapped
         && before.IsMoving == after.IsMoving;

@@ -18,7 +18,7 @@ public interface IPlacementState
     long ClockUnixMs { get; }
 
     /// <summary>
-    /// The level that all members of the cluster support. New kinds of decisions depend on it, see
+    /// The feature level that all driver nodes support. Newer behaviour is enabled only at a high enough level, see
     /// <see cref="FeatureLevels"/>.
     /// </summary>
     int FeatureLevel { get; }

@@ -14,8 +14,8 @@ namespace Vectron.PlacementDriver.Domain;
 public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     where T : class
 {
-    private const int Bits = 5;
-    private const int Width = 1 << Bits;
+    private const int BitsPerLevel = 5;
+    private const int SlotsPerNode = 1 << BitsPerLevel;
     private const int IdBits = 64;
 
     private readonly Node? root;
@@ -41,7 +41,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     public IEnumerable<T> Values => this.Select(pair => pair.Value);
 
     /// <inheritdoc/>
-    public T this[ulong key] => GetValueOrDefault(key) ?? throw NotFoundException(key);
+    public T this[ulong key] => GetValueOrDefault(key) ?? throw CreateNotFoundException(key);
 
     /// <summary>The value of an id; null when there is none.</summary>
     public T? GetValueOrDefault(ulong id) => Find(root, shift, id);
@@ -68,14 +68,14 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         }
     });
 
-    /// <summary>Returns a map without an id.</summary>
+    /// <summary>Returns a map without the given id.</summary>
     public IdDictionary<T> Remove(ulong id) => WithChanges(builder => builder.Remove(id));
 
     /// <summary>Creates a builder.</summary>
     public Builder ToBuilder() => new(this);
 
     /// <inheritdoc/>
-    public IEnumerator<KeyValuePair<ulong, T>> GetEnumerator() => Walk(root, shift).GetEnumerator();
+    public IEnumerator<KeyValuePair<ulong, T>> GetEnumerator() => Enumerate(root, shift).GetEnumerator();
 
     /// <inheritdoc/>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
@@ -87,31 +87,31 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         return builder.ToImmutable();
     }
 
-    private static KeyNotFoundException NotFoundException(ulong id) => new($"id {id} was not found");
+    private static KeyNotFoundException CreateNotFoundException(ulong id) => new($"id {id} was not found");
 
-    private static int SlotOf(ulong id, int shift) => (int)(id >> shift) & (Width - 1);
+    private static int GetSlotIndex(ulong id, int shift) => (int)(id >> shift) & (SlotsPerNode - 1);
 
-    private static bool Covers(int shift, ulong id) => shift + Bits >= IdBits || id >> (shift + Bits) == 0;
+    private static bool IsInRange(int shift, ulong id) => shift + BitsPerLevel >= IdBits || id >> (shift + BitsPerLevel) == 0;
 
     private static T? Find(Node? root, int shift, ulong id)
     {
-        if (!Covers(shift, id))
+        if (!IsInRange(shift, id))
         {
             return null;
         }
 
         // Unsafe.As skips the type check, which would read the node's header and cost a second cache miss.
         var node = root;
-        for (var levelShift = shift; levelShift > 0 && node is not null; levelShift -= Bits)
+        for (var levelShift = shift; levelShift > 0 && node is not null; levelShift -= BitsPerLevel)
         {
-            node = Unsafe.As<Node?>(node.Slots[SlotOf(id, levelShift)]);
+            node = Unsafe.As<Node?>(node.Slots[GetSlotIndex(id, levelShift)]);
         }
 
-        return node is null ? null : Unsafe.As<T?>(node.Slots[SlotOf(id, 0)]);
+        return node is null ? null : Unsafe.As<T?>(node.Slots[GetSlotIndex(id, 0)]);
     }
 
     // Uses an explicit stack: nested iterators would pass each value up through every level.
-    private static IEnumerable<KeyValuePair<ulong, T>> Walk(Node? root, int shift)
+    private static IEnumerable<KeyValuePair<ulong, T>> Enumerate(Node? root, int shift)
     {
         var path = new Stack<(Node Node, int Shift, ulong First, int Next)>();
         if (root is not null)
@@ -123,7 +123,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         {
             if (frame.Shift == 0)
             {
-                for (var i = 0; i < Width; i++)
+                for (var i = 0; i < SlotsPerNode; i++)
                 {
                     if (frame.Node.Slots[i] is T value)
                     {
@@ -134,12 +134,12 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
                 continue;
             }
 
-            if (frame.Next < Width)
+            if (frame.Next < SlotsPerNode)
             {
                 path.Push(frame with { Next = frame.Next + 1 });
                 if (frame.Node.Slots[frame.Next] is Node child)
                 {
-                    path.Push((child, frame.Shift - Bits, frame.First + ((ulong)frame.Next << frame.Shift), 0));
+                    path.Push((child, frame.Shift - BitsPerLevel, frame.First + ((ulong)frame.Next << frame.Shift), 0));
                 }
             }
         }
@@ -168,28 +168,28 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         /// <exception cref="KeyNotFoundException">The id has no value.</exception>
         public T this[ulong id]
         {
-            get => GetValueOrDefault(id) ?? throw NotFoundException(id);
+            get => GetValueOrDefault(id) ?? throw CreateNotFoundException(id);
             set
             {
                 ArgumentNullException.ThrowIfNull(value);
-                while (!Covers(shift, id))
+                while (!IsInRange(shift, id))
                 {
-                    Grow();
+                    AddLevel();
                 }
 
                 var node = root = EnsureOwned(root);
-                for (var levelShift = shift; levelShift > 0; levelShift -= Bits)
+                for (var levelShift = shift; levelShift > 0; levelShift -= BitsPerLevel)
                 {
-                    ref var slot = ref node.Slots[SlotOf(id, levelShift)];
-                    node.Used += slot is null ? 1 : 0;
+                    ref var slot = ref node.Slots[GetSlotIndex(id, levelShift)];
+                    node.UsedSlotCount += slot is null ? 1 : 0;
                     var child = EnsureOwned((Node?)slot);
                     slot = child;
                     node = child;
                 }
 
-                ref var valueSlot = ref node.Slots[SlotOf(id, 0)];
-                var isNew = valueSlot is null ? 1 : 0;
-                (node.Used, Count) = (node.Used + isNew, Count + isNew);
+                ref var valueSlot = ref node.Slots[GetSlotIndex(id, 0)];
+                var addedCount = valueSlot is null ? 1 : 0;
+                (node.UsedSlotCount, Count) = (node.UsedSlotCount + addedCount, Count + addedCount);
                 valueSlot = value;
             }
         }
@@ -239,59 +239,59 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         }
 
         /// <inheritdoc/>
-        public IEnumerator<KeyValuePair<ulong, T>> GetEnumerator() => Walk(root, shift).GetEnumerator();
+        public IEnumerator<KeyValuePair<ulong, T>> GetEnumerator() => Enumerate(root, shift).GetEnumerator();
 
         /// <inheritdoc/>
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-        private void Grow()
+        private void AddLevel()
         {
             if (root is { } oldRoot)
             {
-                root = new Node(owner) { Used = 1 };
+                root = new Node(owner) { UsedSlotCount = 1 };
                 root.Slots[0] = oldRoot;
             }
 
-            shift += Bits;
+            shift += BitsPerLevel;
         }
 
         // Copies the node unless this builder already owns it. Owned nodes may be changed in place.
         private Node EnsureOwned(Node? node) => node is null ? new Node(owner)
             : ReferenceEquals(node.Owner, owner) ? node
-            : new Node(owner) { Slots = node.Slots, Used = node.Used };
+            : new Node(owner) { Slots = node.Slots, UsedSlotCount = node.UsedSlotCount };
 
         private Node? RemoveFrom(Node node, int levelShift, ulong id)
         {
-            var slot = SlotOf(id, levelShift);
-            var child = levelShift == 0 ? null : RemoveFrom((Node)node.Slots[slot]!, levelShift - Bits, id);
-            if (child is null && node.Used == 1)
+            var slot = GetSlotIndex(id, levelShift);
+            var child = levelShift == 0 ? null : RemoveFrom((Node)node.Slots[slot]!, levelShift - BitsPerLevel, id);
+            if (child is null && node.UsedSlotCount == 1)
             {
                 return null;
             }
 
             var ownedNode = EnsureOwned(node);
             ownedNode.Slots[slot] = child;
-            ownedNode.Used -= child is null ? 1 : 0;
+            ownedNode.UsedSlotCount -= child is null ? 1 : 0;
             return ownedNode;
         }
     }
 
     private sealed class Node(object owner)
     {
-        public Branches Slots;
+        public SlotArray Slots;
 
         /// <summary>
-        /// Identifies the builder that created the node. The builder may change the node as long as it holds this
-        /// token.
+        /// Identifies the builder that created the node. A builder may change the node in place only while this is its
+        /// current owner token.
         /// </summary>
         public object Owner => owner;
 
         /// <summary>The number of occupied slots.</summary>
-        public int Used { get; set; }
+        public int UsedSlotCount { get; set; }
     }
 
-    [InlineArray(Width)]
-    private struct Branches
+    [InlineArray(SlotsPerNode)]
+    private struct SlotArray
     {
         private object? first;
     }

@@ -4,14 +4,14 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>Identifies one intended write, so that a retry gets the outcome of the first attempt.</summary>
 /// <param name="Value">The caller's text, 1 to 128 printable ASCII characters.</param>
-/// <param name="RequestDigest">SHA-256 of the request in lower-case hex. The same key with another request is rejected.</param>
+/// <param name="RequestDigest">SHA-256 of the request in lower-case hex. Reusing the key for a different request is rejected.</param>
 public sealed record IdempotencyKey(string Value, string RequestDigest)
 {
     /// <summary>The maximum length of a key, in characters.</summary>
     public const int MaxLength = 128;
 
     /// <summary>Validates the key.</summary>
-    /// <returns>An error message with field, value and bound; null when valid.</returns>
+    /// <returns>An error message that names the field, its value and the limit; null if the key is valid.</returns>
     public string? Validate() =>
         Value.Length is < 1 or > MaxLength || !Value.All(character => character is >= '!' and <= '~')
             ? $"idempotency-key {QuotedText.Of(Value)} must be 1 to 128 printable ASCII characters without spaces"

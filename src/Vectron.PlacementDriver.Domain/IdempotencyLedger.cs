@@ -13,5 +13,5 @@ public sealed record IdempotencyLedger
         ImmutableSortedDictionary.Create<string, IdempotencyRecord>(StringComparer.Ordinal);
 
     /// <summary>Keys in order of their first use, oldest first.</summary>
-    public ImmutableQueue<string> InOrder { get; init; } = [];
+    public ImmutableQueue<string> KeysOldestFirst { get; init; } = [];
 }

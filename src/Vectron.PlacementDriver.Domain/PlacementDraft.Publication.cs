@@ -11,32 +11,32 @@ internal sealed partial class PlacementDraft
     public void RaiseFeatureLevel(int level)
     {
         FeatureLevel = level;
-        changed = anyListChanged = true;
+        hasChanges = hasListChanges = true;
     }
 
-    /// <summary>Marks the lists of a shard's hosts as changed.</summary>
+    /// <summary>Marks the assignment lists of a shard's hosts as changed.</summary>
     /// <param name="shard">The shard, with the hosts whose lists changed.</param>
-    /// <param name="instructions">True if the hosts must act on the change; false if it is only informational.</param>
-    public void MarkListsChanged(Shard shard, bool instructions)
+    /// <param name="requiresAction">True if the hosts must act on the change; false if it is only informational.</param>
+    public void MarkListsChanged(Shard shard, bool requiresAction)
     {
         foreach (var host in shard.Hosts)
         {
-            changedLists.Add(host);
+            workersWithChangedLists.Add(host);
         }
 
-        anyListChanged = true;
-        instructionsChanged |= instructions;
+        hasListChanges = true;
+        hasInstructionChanges |= requiresAction;
     }
 
-    /// <summary>Marks the whole list of one worker as changed.</summary>
+    /// <summary>Marks the whole assignment list of one worker as changed.</summary>
     public void MarkListChanged(ulong workerId)
     {
-        changedLists.Add(workerId);
-        instructionsChanged = true;
+        workersWithChangedLists.Add(workerId);
+        hasInstructionChanges = true;
     }
 
     /// <summary>
-    /// Freezes the cluster, or updates the current freeze. When a freeze starts, every worker's list becomes empty.
+    /// Freezes the cluster, or updates the current freeze. When a freeze starts, all assignment lists become empty.
     /// </summary>
     public void SetFreeze(ClusterFreeze freeze)
     {
@@ -45,16 +45,18 @@ internal sealed partial class PlacementDraft
             MarkAllListsChanged();
         }
 
-        changed |= Freeze != freeze;
+        hasChanges |= Freeze != freeze;
         Freeze = freeze;
     }
 
-    /// <summary>Ends the freeze, and raises the counters and the assignments epoch beyond all values that were seen.</summary>
+    /// <summary>
+    /// Ends the freeze, and raises the id counters and the assignments epoch above all values that workers reported.
+    /// </summary>
     /// <param name="nextWorkerId">The next worker's id.</param>
-    /// <param name="nextShardId">The next shard's id; the skipped ids are remembered.</param>
+    /// <param name="nextShardId">The next shard's id. The ids that this skips are recorded.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
     /// <param name="discardsLostShards">
-    /// Whether to discard the shards that existed only in the lost state. If so, the skipped ids are not remembered.
+    /// Whether to discard the shards that workers run but this state does not know. If so, no skipped ids are recorded.
     /// </param>
     public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool discardsLostShards)
     {
@@ -63,7 +65,7 @@ internal sealed partial class PlacementDraft
         NextWorkerId = nextWorkerId;
         NextShardId = nextShardId;
         AssignmentsEpoch += assignmentsEpochMargin;
-        changed = true;
+        hasChanges = true;
         MarkAllListsChanged();
     }
 
@@ -71,19 +73,19 @@ internal sealed partial class PlacementDraft
 
     private void MarkAllListsChanged()
     {
-        changedLists.UnionWith(workers.Keys);
-        instructionsChanged = true;
+        workersWithChangedLists.UnionWith(workers.Keys);
+        hasInstructionChanges = true;
     }
 
     /// <summary>Finishes a command, and increments the revision if it changed anything.</summary>
     public void EndCommand()
     {
-        if (anyListChanged)
+        if (hasListChanges)
         {
-            changedLists.UnionWith(SearchOnlyWorkerIds);
+            workersWithChangedLists.UnionWith(SearchOnlyWorkerIds);
         }
 
-        foreach (var id in changedLists)
+        foreach (var id in workersWithChangedLists)
         {
             if (FindWorker(id) is { } worker)
             {
@@ -91,34 +93,34 @@ internal sealed partial class PlacementDraft
             }
         }
 
-        AssignmentsEpoch += instructionsChanged ? 1UL : 0;
-        Revision += changed ? 1 : 0;
-        changedLists.Clear();
-        changed = instructionsChanged = anyListChanged = false;
+        AssignmentsEpoch += hasInstructionChanges ? 1UL : 0;
+        Revision += hasChanges ? 1 : 0;
+        workersWithChangedLists.Clear();
+        hasChanges = hasInstructionChanges = hasListChanges = false;
     }
 
     /// <summary>
     /// Whether the current command changed nothing except the clock and routine heartbeat data. Compares the whole
     /// state, so that no change is overlooked.
     /// </summary>
-    public bool ChangedOnlyHeartbeatData()
+    public bool HasChangedOnlyHeartbeatData()
     {
-        if (changedLists.Count > 0 || anyListChanged || instructionsChanged)
+        if (workersWithChangedLists.Count > 0 || hasListChanges || hasInstructionChanges)
         {
             return false;
         }
 
-        var end = ToSnapshot(start.AppliedIndex);
-        return tracker.Compare(start, end).Count == 0
-            && (end with { ClockUnixMs = start.ClockUnixMs, Workers = start.Workers, Shards = start.Shards }) == start;
+        var result = ToSnapshot(initial.AppliedIndex);
+        return tracker.Compare(initial, result).Count == 0
+            && (result with { ClockUnixMs = initial.ClockUnixMs, Workers = initial.Workers, Shards = initial.Shards }) == initial;
     }
 
     /// <summary>
     /// Lists the differences between the initial and the resulting state; null if a restore replaced the state.
     /// </summary>
-    public StateChanges? ToChanges(PlacementSnapshot end) => replaced ? null : tracker.Compare(start, end);
+    public StateChanges? ToChanges(PlacementSnapshot result) => wasReplaced ? null : tracker.Compare(initial, result);
 
-    public PlacementSnapshot ToSnapshot(long appliedIndex) => start with
+    public PlacementSnapshot ToSnapshot(long appliedIndex) => initial with
     {
         AppliedIndex = appliedIndex,
         Revision = Revision,
@@ -130,23 +132,23 @@ internal sealed partial class PlacementDraft
         Peers = peers.ToImmutable(),
         Workers = workers.ToImmutable(),
         AbsentWorkers = absentWorkers.ToImmutable(),
-        WorkerIdsByRaftAddress = workerIds.ToImmutable(),
+        WorkerIdsByRaftAddress = workerIdsByRaftAddress.ToImmutable(),
         Rerankers = rerankers.ToImmutable(),
-        RerankerIdsByGrpcAddress = rerankerIds.ToImmutable(),
+        RerankerIdsByGrpcAddress = rerankerIdsByGrpcAddress.ToImmutable(),
         Pauses = Pauses,
         History = history,
         Freeze = Freeze,
-        Incoming = Incoming,
+        IncomingBackup = IncomingBackup,
         SkippedShardIds = SkippedShardIds,
-        StrangerIds = StrangerIds,
+        ReservedWorkerIds = ReservedWorkerIds,
         Reshapes = Reshapes,
         NextRerankerId = NextRerankerId,
         SearchOnlyWorkerIds = SearchOnlyWorkerIds,
         Collections = collections.ToImmutable(),
         Shards = shards.ToImmutable(),
-        MovingShards = hosts.MovingShards,
-        MisreplicatedShards = hosts.MisreplicatedShards,
-        UnledShards = hosts.UnledShards,
+        MovingShards = hostIndex.MovingShards,
+        MisreplicatedShards = hostIndex.MisreplicatedShards,
+        NeverLedShards = hostIndex.NeverLedShards,
         NextWorkerId = NextWorkerId,
         NextShardId = NextShardId,
         AssignmentsEpoch = AssignmentsEpoch,

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Domain;
 /// <summary>Receives a backup, and replaces the state with it.</summary>
 internal sealed partial class PlacementDraft
 {
-    private bool replaced;
+    private bool wasReplaced;
 
     /// <summary>The backup that is being received; null for none.</summary>
-    public IncomingBackup? Incoming { get; private set; }
+    public IncomingBackup? IncomingBackup { get; private set; }
 
     /// <summary>
     /// Shard ids that a restore skipped, because they may have been assigned after the backup was taken.
@@ -19,7 +19,7 @@ internal sealed partial class PlacementDraft
     public ImmutableArray<IdRange> SkippedShardIds { get; private set; }
 
     /// <summary>Unassigned worker ids that unregistered workers are using, ascending; null for none.</summary>
-    public ImmutableArray<ulong>? StrangerIds { get; private set; }
+    public ImmutableArray<ulong>? ReservedWorkerIds { get; private set; }
 
     /// <summary>The revision of the last command that changed something.</summary>
     public long CurrentRevision => Revision;
@@ -28,21 +28,21 @@ internal sealed partial class PlacementDraft
     /// <returns>The restore's id.</returns>
     public ulong BeginRestore(string reason)
     {
-        SetIncoming(new IncomingBackup { Id = (ulong)NextRevision, Reason = reason, SinceUnixMs = ClockUnixMs });
+        SetIncomingBackup(new IncomingBackup { Id = (ulong)NextRevision, Reason = reason, SinceUnixMs = ClockUnixMs });
         return (ulong)NextRevision;
     }
 
-    public void SetIncoming(IncomingBackup? incoming)
+    public void SetIncomingBackup(IncomingBackup? incoming)
     {
-        Incoming = incoming;
-        changed = true;
+        IncomingBackup = incoming;
+        hasChanges = true;
     }
 
     /// <summary>Discards the received parts, and ends the freeze if it exists only for this restore.</summary>
     public void AbandonRestore()
     {
-        SetIncoming(null);
-        if (Freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 } freeze && freeze.Reason.Is(MessageCode.BackupBeingRestored))
+        SetIncomingBackup(null);
+        if (Freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 } freeze && freeze.Reason.HasCode(MessageCode.BackupBeingRestored))
         {
             Freeze = null;
             MarkAllListsChanged();
@@ -51,7 +51,7 @@ internal sealed partial class PlacementDraft
 
     /// <summary>
     /// Replaces this state with <paramref name="other"/>, but keeps this cluster's identity and nodes. The clock and
-    /// the counters never go back. Ends any freeze.
+    /// the counters never decrease. Ends any freeze.
     /// </summary>
     public void ReplaceWith(PlacementSnapshot other)
     {
@@ -59,14 +59,14 @@ internal sealed partial class PlacementDraft
         AssignmentsEpoch = Math.Max(AssignmentsEpoch, other.AssignmentsEpoch);
         Load(other);
         Freeze = null;
-        Incoming = null;
-        changed = replaced = true;
+        IncomingBackup = null;
+        hasChanges = wasReplaced = true;
     }
 
     // Loads every part of the state that a restore replaces.
     [MemberNotNull(
         nameof(Settings), nameof(SettingsHistory), nameof(SearchOnlyWorkerIds), nameof(Reshapes), nameof(history), nameof(workers),
-        nameof(absentWorkers), nameof(workerIds), nameof(rerankers), nameof(rerankerIds), nameof(collections), nameof(shards), nameof(hosts))]
+        nameof(absentWorkers), nameof(workerIdsByRaftAddress), nameof(rerankers), nameof(rerankerIdsByGrpcAddress), nameof(collections), nameof(shards), nameof(hostIndex))]
     private void Load(PlacementSnapshot state)
     {
         Revision = state.Revision;
@@ -77,17 +77,17 @@ internal sealed partial class PlacementDraft
         NextShardId = state.NextShardId;
         NextRerankerId = state.NextRerankerId;
         SkippedShardIds = state.SkippedShardIds;
-        StrangerIds = state.StrangerIds;
+        ReservedWorkerIds = state.ReservedWorkerIds;
         Pauses = state.Pauses;
         Reshapes = state.Reshapes;
         history = state.History;
         workers = state.Workers.ToBuilder();
         absentWorkers = state.AbsentWorkers.ToBuilder();
-        workerIds = state.WorkerIdsByRaftAddress.ToBuilder();
+        workerIdsByRaftAddress = state.WorkerIdsByRaftAddress.ToBuilder();
         rerankers = state.Rerankers.ToBuilder();
-        rerankerIds = state.RerankerIdsByGrpcAddress.ToBuilder();
+        rerankerIdsByGrpcAddress = state.RerankerIdsByGrpcAddress.ToBuilder();
         collections = state.Collections.ToBuilder();
         shards = state.Shards.ToBuilder();
-        hosts = new HostIndex(this, state);
+        hostIndex = new HostIndex(this, state);
     }
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain;
 
-/// <summary>Supports the import into an empty cluster.</summary>
+/// <summary>Supports importing the state of another placement driver into an empty cluster.</summary>
 internal sealed partial class PlacementDraft
 {
     /// <summary>Removes all workers, rerankers, collections and shards that an interrupted import left behind.</summary>
@@ -22,19 +22,19 @@ internal sealed partial class PlacementDraft
         }
 
         workers.Clear();
-        workerIds.Clear();
+        workerIdsByRaftAddress.Clear();
         SearchOnlyWorkerIds = [];
         rerankers.Clear();
-        rerankerIds.Clear();
-        changed = true;
+        rerankerIdsByGrpcAddress.Clear();
+        hasChanges = true;
     }
 
     /// <summary>
     /// Ends an import, and raises the id counters above all imported ids. The skipped ids count as never assigned.
     /// </summary>
-    /// <param name="margin">How far to raise the id counters beyond the highest imported ids.</param>
+    /// <param name="idMargin">How far to raise the id counters beyond the highest imported ids.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
-    public void RaiseCountersAfterImport(ulong margin, ulong assignmentsEpochMargin)
+    public void RaiseCountersAfterImport(ulong idMargin, ulong assignmentsEpochMargin)
     {
         var highestShardId = shards.Count == 0 ? 0 : shards.Keys.Max();
 
@@ -42,10 +42,10 @@ internal sealed partial class PlacementDraft
         // the highest imported id count as skipped.
         NextShardId = highestShardId + 1;
         LeaveFreeze(
-            (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + margin,
-            NextShardId + margin,
+            (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + idMargin,
+            NextShardId + idMargin,
             assignmentsEpochMargin,
             discardsLostShards: false);
-        NextRerankerId = (rerankers.Count == 0 ? 0 : rerankers.Keys.Max()) + 1 + margin;
+        NextRerankerId = (rerankers.Count == 0 ? 0 : rerankers.Keys.Max()) + 1 + idMargin;
     }
 }

@@ -21,35 +21,35 @@ internal sealed partial class PlacementDraft : IPlacementState
 {
     private const int MaxReservedIds = 1_000;
 
-    private readonly PlacementSnapshot start;
+    private readonly PlacementSnapshot initial;
     private readonly ImmutableSortedDictionary<ulong, Peer>.Builder peers;
     private IdDictionary<Worker>.Builder workers;
     private ImmutableSortedDictionary<ulong, AbsentWorker>.Builder absentWorkers;
-    private ImmutableSortedDictionary<string, ulong>.Builder workerIds;
+    private ImmutableSortedDictionary<string, ulong>.Builder workerIdsByRaftAddress;
     private ImmutableSortedDictionary<ulong, Reranker>.Builder rerankers;
-    private ImmutableSortedDictionary<string, ulong>.Builder rerankerIds;
+    private ImmutableSortedDictionary<string, ulong>.Builder rerankerIdsByGrpcAddress;
     private ImmutableSortedDictionary<string, Collection>.Builder collections;
     private IdDictionary<Shard>.Builder shards;
-    private HostIndex hosts;
+    private HostIndex hostIndex;
     private readonly ChangeTracker tracker = new();
-    private readonly SortedSet<ulong> changedLists = [];
+    private readonly SortedSet<ulong> workersWithChangedLists = [];
     private HistoryLedger history;
-    private bool changed;
-    private bool instructionsChanged;
-    private bool anyListChanged;
+    private bool hasChanges;
+    private bool hasInstructionChanges;
+    private bool hasListChanges;
 
-    public PlacementDraft(PlacementSnapshot start, long unixMs)
+    public PlacementDraft(PlacementSnapshot initial, long unixMs)
     {
-        this.start = start;
-        ClockUnixMs = Math.Max(start.ClockUnixMs, unixMs);
-        AssignmentsEpoch = start.AssignmentsEpoch;
-        Identity = start.Identity;
-        Freeze = start.Freeze;
-        Incoming = start.Incoming;
-        Idempotency = new IdempotencyDraft(start.Idempotency);
-        FeatureLevel = start.FeatureLevel;
-        peers = start.Peers.ToBuilder();
-        Load(start);
+        this.initial = initial;
+        ClockUnixMs = Math.Max(initial.ClockUnixMs, unixMs);
+        AssignmentsEpoch = initial.AssignmentsEpoch;
+        Identity = initial.Identity;
+        Freeze = initial.Freeze;
+        IncomingBackup = initial.IncomingBackup;
+        Idempotency = new IdempotencyDraft(initial.Idempotency);
+        FeatureLevel = initial.FeatureLevel;
+        peers = initial.Peers.ToBuilder();
+        Load(initial);
     }
 
     /// <summary>The time at which the commands are applied.</summary>
@@ -91,16 +91,16 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public int ShardCount => shards.Count;
 
-    /// <summary>A copy of the current shard ids, so that shards can be changed while it is enumerated.</summary>
+    /// <summary>A copy of the current shard ids, so that a caller can change shards while enumerating.</summary>
     public ImmutableArray<ulong> ShardIds => [.. shards.Keys];
 
     public IEnumerable<Shard> AllShards => shards.Values;
 
     public IEnumerable<Worker> AllWorkers => workers.Values;
 
-    public ImmutableSortedSet<ulong> MovingShards => hosts.MovingShards;
+    public ImmutableSortedSet<ulong> MovingShards => hostIndex.MovingShards;
 
-    public ImmutableSortedSet<ulong> UnledShards => hosts.UnledShards;
+    public ImmutableSortedSet<ulong> NeverLedShards => hostIndex.NeverLedShards;
 
     /// <summary>The revision that the current command gets if it changes something.</summary>
     private long NextRevision => Revision + 1;
@@ -113,21 +113,21 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public Worker? FindWorker(ulong id) => workers.GetValueOrDefault(id);
 
-    public AbsentWorker? FindAbsent(ulong id) => absentWorkers.GetValueOrDefault(id);
+    public AbsentWorker? FindAbsentWorker(ulong id) => absentWorkers.GetValueOrDefault(id);
 
     /// <summary>Finds the worker, listed or absent, that owns a Raft address.</summary>
     public Worker? FindByRaftAddress(string raftAddress) =>
-        workerIds.TryGetValue(raftAddress, out var id) ? FindWorker(id) ?? absentWorkers[id].Worker : null;
+        workerIdsByRaftAddress.TryGetValue(raftAddress, out var id) ? FindWorker(id) ?? absentWorkers[id].Worker : null;
 
     /// <summary>Finds the retired worker that had this Raft address and data disk. Scans all workers.</summary>
-    public Worker? FindRetired(string raftAddress, string dataIncarnation) =>
+    public Worker? FindRetiredWorker(string raftAddress, string dataIncarnation) =>
         workers.Values.Concat(absentWorkers.Values.Select(absent => absent.Worker)).FirstOrDefault(worker =>
             worker.IsRetired && worker.RaftAddress == raftAddress && worker.DataIncarnation == dataIncarnation);
 
     public Reranker? FindReranker(ulong id) => rerankers.GetValueOrDefault(id);
 
     public Reranker? FindReranker(string grpcAddress) =>
-        rerankerIds.TryGetValue(grpcAddress, out var id) ? rerankers[id] : null;
+        rerankerIdsByGrpcAddress.TryGetValue(grpcAddress, out var id) ? rerankers[id] : null;
 
     public Collection? FindCollection(string name) => collections.GetValueOrDefault(name);
 
@@ -137,16 +137,16 @@ internal sealed partial class PlacementDraft : IPlacementState
     {
         Identity = identity;
         Settings = settings;
-        changed = true;
+        hasChanges = true;
     }
 
     /// <summary>Changes settings and records the change.</summary>
     /// <returns>The revision of the change.</returns>
-    public long ChangeSettings(ClusterSettings settings, ImmutableArray<SettingChange> changes, string by)
+    public long ChangeSettings(ClusterSettings settings, ImmutableArray<SettingChange> changes, string changedBy)
     {
         SetCluster(Identity, settings);
-        var kept = SettingsHistory.Count < UpdateSettings.MaxRemembered ? SettingsHistory : SettingsHistory.RemoveAt(0);
-        SettingsHistory = kept.Add(new SettingsRevision(NextRevision, ClockUnixMs, by, changes));
+        var retained = SettingsHistory.Count < UpdateSettings.MaxHistoryEntries ? SettingsHistory : SettingsHistory.RemoveAt(0);
+        SettingsHistory = retained.Add(new SettingsRevision(NextRevision, ClockUnixMs, changedBy, changes));
         return NextRevision;
     }
 
@@ -154,32 +154,33 @@ internal sealed partial class PlacementDraft : IPlacementState
     {
         peers[peer.NodeId] = peer;
         tracker.TouchPeer(peer.NodeId);
-        changed = true;
+        hasChanges = true;
     }
 
     public void Put(Worker worker)
     {
         workers[worker.Id] = worker;
         tracker.TouchWorker(worker.Id);
-        changed = true;
+        hasChanges = true;
     }
 
     /// <summary>
     /// Stores a worker and updates the indexes. Use this instead of Put if the worker was absent, or if its id,
     /// addresses or capabilities are new.
     /// </summary>
-    public void Index(Worker worker)
+    public void PutAndIndex(Worker worker)
     {
         Put(worker);
         absentWorkers.Remove(worker.Id);
-        workerIds[worker.RaftAddress] = worker.Id;
+        workerIdsByRaftAddress[worker.RaftAddress] = worker.Id;
         SearchOnlyWorkerIds = worker.IsSearchOnly
             ? SearchOnlyWorkerIds.Add(worker.Id)
             : SearchOnlyWorkerIds.Remove(worker.Id);
     }
 
     /// <summary>
-    /// Removes a worker from the list. The worker keeps its id. It also keeps its Raft address unless it is retired.
+    /// Stores a worker as absent, so that it is no longer listed. The worker keeps its id. It also keeps its Raft
+    /// address unless it is retired.
     /// </summary>
     public void PutAbsent(AbsentWorker absent)
     {
@@ -187,15 +188,15 @@ internal sealed partial class PlacementDraft : IPlacementState
         workers.Remove(absent.Worker.Id);
         tracker.TouchWorker(absent.Worker.Id);
         SearchOnlyWorkerIds = SearchOnlyWorkerIds.Remove(absent.Worker.Id);
-        changed = true;
+        hasChanges = true;
     }
 
     /// <summary>Releases a Raft address, so that no worker owns it.</summary>
-    public void ReleaseAddress(string raftAddress) => changed |= workerIds.Remove(raftAddress);
+    public void ReleaseAddress(string raftAddress) => hasChanges |= workerIdsByRaftAddress.Remove(raftAddress);
 
     public ulong AllocateWorkerId()
     {
-        while (StrangerIds?.Contains(NextWorkerId) == true)
+        while (ReservedWorkerIds?.Contains(NextWorkerId) == true)
         {
             NextWorkerId++;
         }
@@ -209,11 +210,11 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// </summary>
     public void ReserveUnregisteredId(ulong id)
     {
-        var reservedIds = StrangerIds ?? [];
+        var reservedIds = ReservedWorkerIds ?? [];
         if (id >= NextWorkerId && reservedIds.Length < MaxReservedIds && !reservedIds.Contains(id))
         {
-            StrangerIds = [.. reservedIds.Append(id).Order()];
-            changed = true;
+            ReservedWorkerIds = [.. reservedIds.Append(id).Order()];
+            hasChanges = true;
         }
     }
 
@@ -222,32 +223,32 @@ internal sealed partial class PlacementDraft : IPlacementState
     public void Put(Reranker reranker)
     {
         rerankers[reranker.Id] = reranker;
-        rerankerIds[reranker.GrpcAddress] = reranker.Id;
-        changed = true;
+        rerankerIdsByGrpcAddress[reranker.GrpcAddress] = reranker.Id;
+        hasChanges = true;
     }
 
     public void RemoveReranker(Reranker reranker)
     {
         rerankers.Remove(reranker.Id);
-        rerankerIds.Remove(reranker.GrpcAddress);
-        changed = true;
+        rerankerIdsByGrpcAddress.Remove(reranker.GrpcAddress);
+        hasChanges = true;
     }
 
     public void SetPauses(ImmutableArray<SchedulingPause> pauses)
     {
         Pauses = pauses;
-        changed = true;
+        hasChanges = true;
     }
 
     /// <summary>Converts a message to the form in which it is stored at the cluster's feature level.</summary>
-    public CodedMessage Keep(CodedMessage message) => message.At(FeatureLevel);
+    public CodedMessage ToStoredForm(CodedMessage message) => message.ToFeatureLevel(FeatureLevel);
 
     /// <summary>Adds an event and its reason to the history.</summary>
-    public void Note(HistorySubject subject, CodedMessage text, ulong workerId = 0, ulong shardId = 0, string collection = "")
+    public void AddHistoryEntry(HistorySubject subject, CodedMessage message, ulong workerId = 0, ulong shardId = 0, string collection = "")
     {
         history = history.Add(
-            new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, Keep(text)), Settings.HistoryKept);
-        changed = true;
+            new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, ToStoredForm(message)), Settings.HistoryKept);
+        hasChanges = true;
     }
 
     public ulong AllocateShardId() => NextShardId++;
@@ -256,7 +257,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     {
         collections[collection.Name] = collection;
         tracker.TouchCollection(collection.Name);
-        changed = true;
+        hasChanges = true;
     }
 
     /// <summary>Stores a shard and updates the indexes of its hosts.</summary>
@@ -265,34 +266,34 @@ internal sealed partial class PlacementDraft : IPlacementState
         var before = FindShard(shard.Id);
         shards[shard.Id] = shard;
         tracker.TouchShard(shard.Id);
-        changed = true;
-        anyListChanged |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
-        hosts.Replace(shard.Id, before, shard);
+        hasChanges = true;
+        hasListChanges |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
+        hostIndex.Update(shard.Id, before, shard);
     }
 
     public void Put(ShardReshape reshape)
     {
         Reshapes = Reshapes.SetItem(reshape.Id, reshape);
-        changed = true;
+        hasChanges = true;
     }
 
     public void RemoveReshape(ulong id)
     {
         Reshapes = Reshapes.Remove(id);
-        changed = true;
+        hasChanges = true;
     }
 
     public void RemoveCollection(string name)
     {
-        changed |= collections.Remove(name);
+        hasChanges |= collections.Remove(name);
         tracker.TouchCollection(name);
     }
 
     /// <summary>Removes a shard from the state and from its hosts.</summary>
     public void RemoveShard(Shard shard)
     {
-        changed |= shards.Remove(shard.Id);
+        hasChanges |= shards.Remove(shard.Id);
         tracker.TouchShard(shard.Id);
-        hosts.Replace(shard.Id, shard, null);
+        hostIndex.Update(shard.Id, shard, null);
     }
 }

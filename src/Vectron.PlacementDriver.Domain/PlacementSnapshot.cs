@@ -34,7 +34,7 @@ public sealed record PlacementSnapshot : IPlacementState
     /// </summary>
     public long ClockUnixMs { get; init; }
 
-    /// <summary>The level that all members of the cluster support, see <see cref="FeatureLevels"/>.</summary>
+    /// <summary>The feature level that all nodes of the cluster support. See <see cref="FeatureLevels"/>.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.First;
 
     /// <summary>The identity of the cluster; null until its first command was applied.</summary>
@@ -63,7 +63,7 @@ public sealed record PlacementSnapshot : IPlacementState
     public ImmutableSortedDictionary<string, ulong> WorkerIdsByRaftAddress { get; init; } =
         ImmutableSortedDictionary.Create<string, ulong>(StringComparer.Ordinal);
 
-    /// <summary>Ids of the search-only workers. Their lists contain every shard.</summary>
+    /// <summary>Ids of the search-only workers. Their assignment lists contain every shard.</summary>
     public ImmutableSortedSet<ulong> SearchOnlyWorkerIds { get; init; } = [];
 
     /// <summary>Collections by name, in ordinal order.</summary>
@@ -91,7 +91,7 @@ public sealed record PlacementSnapshot : IPlacementState
     public ClusterFreeze? Freeze { get; init; }
 
     /// <summary>The backup that is being received for a restore; null for none.</summary>
-    public IncomingBackup? Incoming { get; init; }
+    public IncomingBackup? IncomingBackup { get; init; }
 
     /// <summary>
     /// Shard ids that a restore skipped, ascending. They may have been assigned after the backup was taken, so they do
@@ -103,7 +103,7 @@ public sealed record PlacementSnapshot : IPlacementState
     /// Unassigned worker ids that unregistered workers are using, ascending; null for none. New workers never get these
     /// ids.
     /// </summary>
-    public ImmutableArray<ulong>? StrangerIds { get; init; }
+    public ImmutableArray<ulong>? ReservedWorkerIds { get; init; }
 
     /// <summary>Ids of the shards with a move in progress, ascending.</summary>
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
@@ -114,7 +114,7 @@ public sealed record PlacementSnapshot : IPlacementState
     public ImmutableSortedSet<ulong> MisreplicatedShards { get; init; } = [];
 
     /// <summary>Ids of the active shards that have never had a leader, ascending.</summary>
-    public ImmutableSortedSet<ulong> UnledShards { get; init; } = [];
+    public ImmutableSortedSet<ulong> NeverLedShards { get; init; } = [];
 
     /// <summary>The id of the next new worker.</summary>
     public ulong NextWorkerId { get; init; } = 1;

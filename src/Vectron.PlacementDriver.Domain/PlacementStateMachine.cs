@@ -19,8 +19,8 @@ public sealed class PlacementStateMachine
     public PlacementSnapshot Current => current;
 
     /// <summary>
-    /// What the last applied entry changed; null when a snapshot or a backup replaced the state. Only for the thread
-    /// that applies entries.
+    /// What the last applied entry changed; null when a snapshot or a backup replaced the state. Only the thread
+    /// that applies entries may read it.
     /// </summary>
     public StateChanges? LastChanges { get; private set; }
 
@@ -37,11 +37,11 @@ public sealed class PlacementStateMachine
         var before = current;
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(index, before.AppliedIndex);
         var draft = new PlacementDraft(before, batch.UnixMs);
-        draft.Idempotency.Expire(draft.ClockUnixMs, draft.Settings);
+        draft.Idempotency.RemoveExpired(draft.ClockUnixMs, draft.Settings);
         var outcomes = ImmutableArray.CreateBuilder<CommandOutcome>(batch.Proposals.Length);
         foreach (var proposal in batch.Proposals)
         {
-            outcomes.Add(ExecuteOnce(proposal, draft));
+            outcomes.Add(ExecuteIdempotently(proposal, draft));
         }
 
         var after = draft.ToSnapshot(index);
@@ -57,7 +57,7 @@ public sealed class PlacementStateMachine
         current = snapshot;
     }
 
-    private static CommandOutcome ExecuteOnce(Proposal proposal, PlacementDraft draft)
+    private static CommandOutcome ExecuteIdempotently(Proposal proposal, PlacementDraft draft)
     {
         if (proposal.Key is not { } key)
         {
@@ -69,20 +69,20 @@ public sealed class PlacementStateMachine
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, error);
         }
 
-        if (draft.Idempotency.FindOutcome(key) is { } first)
+        if (draft.Idempotency.FindOutcome(key) is { } storedOutcome)
         {
-            return first;
+            return storedOutcome;
         }
 
         // An invalid command is invalid on every retry, so its outcome need not be stored under the key. Older feature
-        // levels still store it.
+        // levels still store that outcome.
         if (draft.FeatureLevel >= FeatureLevels.CodedMessages && proposal.Command.Validate() is { } commandError)
         {
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, commandError);
         }
 
         var outcome = Execute(proposal.Command, draft);
-        draft.Idempotency.Remember(key, outcome, draft.ClockUnixMs, draft.Settings);
+        draft.Idempotency.Add(key, outcome, draft.ClockUnixMs, draft.Settings);
         return outcome;
     }
 
@@ -95,6 +95,6 @@ public sealed class PlacementStateMachine
 
         var outcome = command.Apply(draft);
         draft.EndCommand();
-        return outcome.At(draft.FeatureLevel);
+        return outcome.ToStoredForm(draft.FeatureLevel);
     }
 }

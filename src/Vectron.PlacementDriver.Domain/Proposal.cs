@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>A command that is proposed to the log.</summary>
-/// <param name="Id">Chosen by the proposing node, to match the outcome to its caller.</param>
+/// <param name="Id">The proposing node chooses this id, and uses it to return the outcome to the right caller.</param>
 /// <param name="Command">The command to apply.</param>
-/// <param name="Key">Set by callers that may retry.</param>
+/// <param name="Key">The idempotency key of a caller that may retry; null for none.</param>
 public sealed record Proposal(Guid Id, Command Command, IdempotencyKey? Key = null);

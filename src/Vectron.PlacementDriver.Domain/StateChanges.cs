@@ -15,16 +15,16 @@ namespace Vectron.PlacementDriver.Domain;
 /// <param name="Revision">The revision of the state after it.</param>
 public sealed record StateChanges(long FromRevision, long Revision)
 {
-    /// <summary>Workers.</summary>
+    /// <summary>The changed workers.</summary>
     public ImmutableArray<EntityChange<Worker>> Workers { get; init; } = [];
 
-    /// <summary>Collections.</summary>
+    /// <summary>The changed collections.</summary>
     public ImmutableArray<EntityChange<Collection>> Collections { get; init; } = [];
 
-    /// <summary>Shards.</summary>
+    /// <summary>The changed shards.</summary>
     public ImmutableArray<EntityChange<Shard>> Shards { get; init; } = [];
 
-    /// <summary>Nodes of the placement driver.</summary>
+    /// <summary>The changed placement driver nodes.</summary>
     public ImmutableArray<EntityChange<Peer>> Peers { get; init; } = [];
 
     /// <summary>The settings before and after; null when they are the same.</summary>

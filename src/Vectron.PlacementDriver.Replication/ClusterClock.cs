@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Replication;
 /// longer, and none expires early. This class is thread-safe.
 /// </remarks>
 /// <param name="time">The wall clock and the monotonic clock.</param>
-/// <param name="stateUnixMs">Returns the time of this node's applied state, in Unix milliseconds.</param>
-public sealed class ClusterClock(TimeProvider time, Func<long> stateUnixMs)
+/// <param name="getStateUnixMs">Returns the time of this node's applied state, in Unix milliseconds.</param>
+public sealed class ClusterClock(TimeProvider time, Func<long> getStateUnixMs)
 {
     private const int SlowdownDivisor = 10;
 
@@ -29,10 +29,10 @@ public sealed class ClusterClock(TimeProvider time, Func<long> stateUnixMs)
             lock (sync)
             {
                 var timestamp = time.GetTimestamp();
-                var elapsed = time.GetElapsedTime(lastTimestamp, timestamp).Ticks;
-                var slowed = lastTicks + elapsed - (elapsed / SlowdownDivisor);
-                var state = DateTimeOffset.UnixEpoch.Ticks + (stateUnixMs() * TimeSpan.TicksPerMillisecond);
-                lastTicks = Math.Max(Math.Max(time.GetUtcNow().UtcTicks, slowed), state);
+                var elapsedTicks = time.GetElapsedTime(lastTimestamp, timestamp).Ticks;
+                var slowedTicks = lastTicks + elapsedTicks - (elapsedTicks / SlowdownDivisor);
+                var stateTicks = DateTimeOffset.UnixEpoch.Ticks + (getStateUnixMs() * TimeSpan.TicksPerMillisecond);
+                lastTicks = Math.Max(Math.Max(time.GetUtcNow().UtcTicks, slowedTicks), stateTicks);
                 lastTimestamp = timestamp;
                 return (lastTicks - DateTimeOffset.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond;
             }

@@ -17,11 +17,12 @@ public sealed class DataDirectoryException : IOException
     }
 
     /// <summary>
-    /// The message without <see cref="Advice"/>. Use it when the damaged data did not come from this node's directory.
+    /// The message without <see cref="Advice"/>. Use it when that advice does not apply, for example because the
+    /// damaged data did not come from this node's directory.
     /// </summary>
-    internal string Problem => Message.Replace($". {Advice}", "", StringComparison.Ordinal);
+    internal string MessageWithoutAdvice => Message.Replace($". {Advice}", "", StringComparison.Ordinal);
 
     /// <summary>Creates an exception for damage that cannot be repaired, and adds <see cref="Advice"/>.</summary>
-    internal static DataDirectoryException Damaged(string problem, Exception? innerException = null) =>
+    internal static DataDirectoryException CreateForDamage(string problem, Exception? innerException = null) =>
         new($"{problem.TrimEnd('.')}. {Advice}", innerException);
 }

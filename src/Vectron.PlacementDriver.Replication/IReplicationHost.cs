@@ -16,7 +16,7 @@ public interface IReplicationHost
     /// <summary>The same role as in <see cref="Status"/>, for callers that need nothing else.</summary>
     RaftRole Role { get; }
 
-    /// <summary>The last state applied on this node, which may lag behind the leader's. Never waits.</summary>
+    /// <summary>The last state applied on this node, which may lag behind the leader's. Never blocks.</summary>
     PlacementSnapshot Current { get; }
 
     /// <summary>
@@ -26,7 +26,7 @@ public interface IReplicationHost
     long NowUnixMs { get; }
 
     /// <summary>The worker heartbeats that this leader has received but not yet written to the log.</summary>
-    HeartbeatBuffer Beats { get; }
+    HeartbeatBuffer BufferedHeartbeats { get; }
 
     /// <summary>
     /// Commits a command through a majority, applies it on this node, and returns its outcome. A follower forwards the
@@ -35,10 +35,10 @@ public interface IReplicationHost
     /// <param name="command">The command.</param>
     /// <param name="key">The idempotency key, which prevents the command from running twice; may be null.</param>
     /// <param name="deadline">
-    /// When the caller stops waiting, UTC; <see cref="DateTime.MaxValue"/> for never. Callers still waiting for a leader get
-    /// the reason shortly before this deadline.
+    /// The caller's deadline in UTC; <see cref="DateTime.MaxValue"/> for none. If there is still no leader shortly
+    /// before the deadline, the call fails with an exception that explains why.
     /// </param>
-    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="ReplicationException">
     /// The command was not carried out, or its outcome is unknown: see the exception's kind.
     /// </exception>
@@ -50,9 +50,9 @@ public interface IReplicationHost
     /// <summary>
     /// Returns a state that reflects every write acknowledged by any node before this call. Concurrent callers share the work.
     /// </summary>
-    /// <param name="deadline">As for <see cref="ProposeAsync"/>.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="ReplicationException">No leader, or it cannot reach a majority.</exception>
+    /// <param name="deadline">The caller's deadline; see <see cref="ProposeAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ReplicationException">There is no leader, or the leader cannot reach a majority.</exception>
     /// <exception cref="OperationCanceledException">
     /// <paramref name="cancellationToken"/> was cancelled. Cancellation may take effect late, but a read always ends
     /// within 30 seconds.

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>A member's status, or the reason why it did not answer.</summary>
 /// <param name="NodeId">The member.</param>
-/// <param name="RaftAddress">Where other nodes reach it.</param>
+/// <param name="RaftAddress">The address at which other nodes reach the member.</param>
 /// <param name="Incarnation">The random id of its data directory, 32 lower-case hex digits.</param>
 public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incarnation)
 {
@@ -43,10 +43,10 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>
     /// The earliest expiry time in its certificate chain, in Unix milliseconds; 0 without a certificate.
     /// </summary>
-    public long CertificateEndUnixMs { get; init; }
+    public long CertificateExpiryUnixMs { get; init; }
 
     /// <summary>Describes recent slow writes to its disk; empty if the disk is fast enough.</summary>
-    public string SlowDisk { get; init; } = "";
+    public string SlowDiskWarning { get; init; } = "";
 
     /// <summary>Recent problems that an operator has to fix, one sentence each.</summary>
     public ImmutableArray<string> Notices { get; init; } = [];

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication;
 public static partial class PrivateFiles
 {
     // Octal 077: no access for the group or for others.
-    private const uint OwnerOnly = 0x3f;
+    private const uint OwnerOnlyMask = 0x3f;
 
     /// <summary>
     /// Gives new directories mode 0700 and new files mode 0600. Existing ones keep their mode. On Windows, files
@@ -20,7 +20,7 @@ public static partial class PrivateFiles
     {
         if (!OperatingSystem.IsWindows())
         {
-            _ = SetCreationMask(OwnerOnly);
+            _ = SetCreationMask(OwnerOnlyMask);
         }
     }
 

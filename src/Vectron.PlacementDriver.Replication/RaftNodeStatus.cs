@@ -1,13 +1,13 @@
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>A node's role and progress.</summary>
-/// <param name="NodeId">This node.</param>
+/// <param name="NodeId">The node's id.</param>
 /// <param name="Role">Its role in the cluster.</param>
 /// <param name="Term">Its current Raft term.</param>
 /// <param name="LeaderNodeId">The leader's node id; 0 if no leader is known.</param>
-/// <param name="LastIndex">The last entry in its log.</param>
-/// <param name="CommitIndex">The last entry that it knows to be committed.</param>
-/// <param name="AppliedIndex">The last entry that its state reflects, configuration and empty entries included.</param>
+/// <param name="LastIndex">The index of the last entry in its log.</param>
+/// <param name="CommitIndex">The index of the last entry that it knows to be committed.</param>
+/// <param name="AppliedIndex">The index of the last entry that it has applied, which may be a configuration or empty entry.</param>
 /// <param name="WaitingFor">Why it is not serving, as a message for operators; empty if it is serving.</param>
 public sealed record RaftNodeStatus(
     ulong NodeId,

@@ -23,26 +23,26 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly ReplicatedPlacement placement;
     private readonly ClusterClock clock;
     private readonly RaftNode node;
-    private readonly StatusReporter status;
+    private readonly StatusReporter statusReporter;
     private readonly ProposalQueue queue;
     private readonly ProposalBatcher batcher;
-    private readonly SteadyHeartbeats heartbeats;
+    private readonly SteadyHeartbeatHandler heartbeats;
     private readonly ReadBarrier barrier;
     private readonly MemberSurvey survey;
     private readonly Quarantine quarantine;
     private readonly StateComparison comparison;
-    private readonly WipedMemberMonitor wipedMembers;
+    private readonly WipedMemberMonitor wipedMemberMonitor;
     private Task wipedMemberLoop = Task.CompletedTask;
-    private readonly LeaderMonitor leaders;
+    private readonly LeaderMonitor leaderMonitor;
     private readonly ReplicationGauges gauges;
     private readonly TimeProvider time;
     private readonly TimeSpan transferTimeout;
     private readonly TimeSpan maxElectionTime;
     private Task comparisonLoop = Task.CompletedTask;
-    private bool disposed;
+    private bool isDisposed;
 
     private ReplicationHost(
-        ReplicationOptions options, ReplicatedPlacement placement, StateDigests digests, RaftNode node, ILoggerFactory loggers,
+        ReplicationOptions options, ReplicatedPlacement placement, StateDigests digests, RaftNode node, ILoggerFactory loggerFactory,
         TimeProvider time)
     {
         this.placement = placement;
@@ -50,38 +50,38 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         // Allow time for one election, but no more: when the whole cluster is stopping, there is no successor.
         transferTimeout = options.Timings.ElectionTimeoutMax * 2;
-        maxElectionTime = transferTimeout > ProposalBatcher.LeaderWait ? transferTimeout : ProposalBatcher.LeaderWait;
-        leaders = new LeaderMonitor(time);
+        maxElectionTime = transferTimeout > ProposalBatcher.LeaderWaitTimeout ? transferTimeout : ProposalBatcher.LeaderWaitTimeout;
+        leaderMonitor = new LeaderMonitor(time);
         this.node = node;
-        var logger = loggers.CreateLogger<ReplicationHost>();
+        var logger = loggerFactory.CreateLogger<ReplicationHost>();
         quarantine = new Quarantine(node, placement, digests, options.NodeId, logger);
         comparison = new StateComparison(
             node, placement, digests, quarantine, options.NodeId, options.StateComparisonInterval, time, logger);
-        status = new StatusReporter(node, quarantine, options.NodeId);
-        survey = new MemberSurvey(node, status, options, time);
-        Members = new MemberAdministration(node, survey, options.InitialMembers, FeatureLevel);
-        wipedMembers = new WipedMemberMonitor(node, survey, Members, time, logger);
-        node.Engine.LeadershipChanged += () => leaders.Signal(node.Leader is not null);
-        placement.Identified = node.Directory.LearnClusterUid;
+        statusReporter = new StatusReporter(node, quarantine, options.NodeId);
+        survey = new MemberSurvey(node, statusReporter, options, time);
+        Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
+        wipedMemberMonitor = new WipedMemberMonitor(node, survey, Members, time, logger);
+        node.Engine.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged(node.Leader is not null);
+        placement.ClusterUidCallback = node.Directory.BindToCluster;
 
         clock = new ClusterClock(time, () => placement.Current.ClockUnixMs);
-        heartbeats = new SteadyHeartbeats(node, () => placement.Current, clock, Beats, time);
-        var commit = new LeaderCommit(node, clock, FeatureLevel, heartbeats);
-        var readIndex = new ReadIndex(node);
-        var route = new ProposalRoute(node, commit, new ProposalForwarder(node, leaders, FeatureLevel), () => status.UnavailableReason);
+        heartbeats = new SteadyHeartbeatHandler(node, () => placement.Current, clock, BufferedHeartbeats, time);
+        var committer = new BatchCommitter(node, clock, GetFeatureLevel, heartbeats);
+        var readIndexHandler = new ReadIndexHandler(node);
+        var router = new ProposalRouter(node, committer, new ProposalForwarder(node, leaderMonitor, GetFeatureLevel), () => statusReporter.UnavailableReason);
         queue = new ProposalQueue(options.MaxQueue, time);
-        batcher = new ProposalBatcher(queue, route, leaders, time, logger);
-        barrier = new ReadBarrier(node, placement, leaders, () => status.UnavailableReason, time);
+        batcher = new ProposalBatcher(queue, router, leaderMonitor, time, logger);
+        barrier = new ReadBarrier(node, placement, leaderMonitor, () => statusReporter.UnavailableReason, time);
 
         gauges = new ReplicationGauges(node, queue, options.DataDirectory);
 
-        var proposals = new PeerProposals(commit);
-        node.PeerHandlers.Propose = (request, context) => proposals.HandleAsync(request, context.CancellationToken);
+        var proposalHandler = new ForwardedProposalHandler(committer);
+        node.PeerHandlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
         node.PeerHandlers.Describe = survey.Describe;
-        node.PeerHandlers.CompareState = quarantine.HandleAsync;
+        node.PeerHandlers.CompareState = quarantine.HandleCompareStateAsync;
         node.PeerHandlers.ReadIndex = async (witness, context) => new ReadIndexResponse
         {
-            CommitIndex = await readIndex.ForPeerAsync(witness, context.CancellationToken),
+            CommitIndex = await readIndexHandler.GetForFollowerAsync(witness, context.CancellationToken),
         };
     }
 
@@ -92,13 +92,13 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     /// Completes with the error if the log or the state machine fails. The process must then exit, because nothing that
     /// this host reports can be trusted.
     /// </summary>
-    public Task<Exception> Broken => node.Broken;
+    public Task<Exception> Failure => node.Failure;
 
     /// <inheritdoc/>
-    public RaftNodeStatus Status => status.Describe();
+    public RaftNodeStatus Status => statusReporter.GetStatus();
 
     /// <inheritdoc/>
-    public RaftRole Role => status.Role;
+    public RaftRole Role => statusReporter.Role;
 
     /// <inheritdoc/>
     public PlacementSnapshot Current => placement.Current;
@@ -107,7 +107,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public long NowUnixMs => clock.NowUnixMs;
 
     /// <inheritdoc/>
-    public HeartbeatBuffer Beats { get; } = new();
+    public HeartbeatBuffer BufferedHeartbeats { get; } = new();
 
     /// <summary>Changes the cluster's members, on the leader.</summary>
     public MemberAdministration Members { get; }
@@ -118,23 +118,23 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     /// <summary>Locks the data directory and restores the state. Nothing is served yet.</summary>
     /// <exception cref="DataDirectoryException">The directory cannot be used; the message says why.</exception>
-    public static ReplicationHost Open(ReplicationOptions options, ILoggerFactory loggers, TimeProvider time)
+    public static ReplicationHost Open(ReplicationOptions options, ILoggerFactory loggerFactory, TimeProvider time)
     {
         var digests = new StateDigests();
         var placement = new ReplicatedPlacement(digests, options.MaxFeatureLevel);
-        var node = RaftNode.Open(options, placement, loggers, time);
-        return new ReplicationHost(options, placement, digests, node, loggers, time);
+        var node = RaftNode.Open(options, placement, loggerFactory, time);
+        return new ReplicationHost(options, placement, digests, node, loggerFactory, time);
     }
 
-    /// <summary>Joins the cluster. The listener for peers must be up.</summary>
+    /// <summary>Joins the cluster. The listener for peers must already be running.</summary>
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        ReplicationMetrics.Announce();
+        ReplicationMetrics.PublishInitialValues();
         await node.StartAsync(cancellationToken);
         batcher.Start();
         comparisonLoop = comparison.RunAsync(node.Lifetime);
-        wipedMemberLoop = wipedMembers.RunAsync(node.Lifetime);
+        wipedMemberLoop = wipedMemberMonitor.RunAsync(node.Lifetime);
     }
 
     /// <summary>Finishes the waiting writes, transfers leadership if possible, and stops taking part in the cluster.</summary>
@@ -143,7 +143,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         await batcher.StopAsync(cancellationToken);
         using var timeout = new CancellationTokenSource(transferTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await node.LeadershipTransfer.RunAsync(linked.Token);
+        await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
         await node.StopAsync(cancellationToken);
         await comparisonLoop;
         await wipedMemberLoop;
@@ -154,16 +154,16 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
     {
         ThrowIfUnavailable();
-        if (placement.Current is { } state && command.FindLevelObstacle(state) is { } obstacle)
+        if (placement.Current is { } state && command.CheckFeatureLevel(state) is { } rejection)
         {
-            return new CommittedCommand(obstacle, state);
+            return new CommittedCommand(rejection, state);
         }
 
         using var span = ReplicationTracing.Source.StartActivity("propose");
         span?.SetTag("vectron.command", command.GetType().Name);
-        if (await heartbeats.TryAnswerAsync(command, key) is { } answered)
+        if (await heartbeats.TryAnswerAsync(command, key) is { } heartbeatResult)
         {
-            return answered;
+            return heartbeatResult;
         }
 
         using var pending = queue.Enqueue(new Proposal(Guid.CreateVersion7(), command, key), span, deadline, cancellationToken);
@@ -180,7 +180,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     /// <inheritdoc/>
     public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
-        survey.AskAllAsync(cancellationToken);
+        survey.QueryAllAsync(cancellationToken);
 
     /// <inheritdoc/>
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer) => placement.Observe(observer);
@@ -199,36 +199,36 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // The host is registered under two types, so it is disposed twice.
-        if (Interlocked.Exchange(ref disposed, true))
+        if (Interlocked.Exchange(ref isDisposed, true))
         {
             return;
         }
 
         await batcher.DisposeAsync();
         await node.DisposeAsync();
-        leaders.Dispose();
+        leaderMonitor.Dispose();
         gauges.Dispose();
     }
 
-    private int FeatureLevel() => placement.Current.FeatureLevel;
+    private int GetFeatureLevel() => placement.Current.FeatureLevel;
 
     // Fail fast if waiting cannot help, because a starting worker has only 5 s to try all nodes. Wait only for an
     // election that is in progress.
     private void ThrowIfUnavailable()
     {
-        if (status.BlockedReason is { Length: > 0 } reason)
+        if (statusReporter.BlockedReason is { Length: > 0 } blockedReason)
         {
-            throw new ReplicationException(ReplicationFailure.Unavailable, reason);
+            throw new ReplicationException(ReplicationFailure.Unavailable, blockedReason);
         }
 
-        if (status.NotStartedReason is { Length: > 0 } obstacle)
+        if (statusReporter.NotStartedReason is { Length: > 0 } notStartedReason)
         {
-            throw new ReplicationException(ReplicationFailure.Unavailable, obstacle);
+            throw new ReplicationException(ReplicationFailure.Unavailable, notStartedReason);
         }
 
-        if (leaders.IsLeaderlessFor(maxElectionTime))
+        if (leaderMonitor.IsLeaderlessFor(maxElectionTime))
         {
-            throw new ReplicationException(ReplicationFailure.Unavailable, status.UnavailableReason);
+            throw new ReplicationException(ReplicationFailure.Unavailable, statusReporter.UnavailableReason);
         }
     }
 }

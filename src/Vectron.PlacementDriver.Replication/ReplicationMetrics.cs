@@ -25,10 +25,10 @@ public static class ReplicationMetrics
 
     private static readonly Meter Meter = new(MeterName);
 
-    internal static readonly Counter<long> Proposals = Count(
+    internal static readonly Counter<long> Proposals = CreateCounter(
         "vectron.pd.proposals", "{proposal}", "Writes that this node was asked for, by result: applied (the state machine answered), unknown (leadership moved on the way), refused (no leader in time).");
 
-    internal static readonly Counter<long> QueueFull = Count(
+    internal static readonly Counter<long> QueueFullRejections = CreateCounter(
         "vectron.pd.proposal.queue.full", "{proposal}", "Writes refused at once because the queue was full.");
 
     internal static readonly Histogram<double> QueueTime = CreateDurationHistogram(
@@ -43,16 +43,16 @@ public static class ReplicationMetrics
     internal static readonly Histogram<double> ApplyTime = CreateDurationHistogram(
         "vectron.pd.apply.duration", "Decoding and applying one log entry to the state.");
 
-    internal static readonly Counter<long> Commands = Count(
+    internal static readonly Counter<long> Commands = CreateCounter(
         "vectron.pd.commands", "{command}", "Commands applied to the state, by outcome: accepted or rejected.");
 
-    internal static readonly Counter<long> SteadyHeartbeats = Count(
+    internal static readonly Counter<long> SteadyHeartbeats = CreateCounter(
         "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without a log entry, because they changed nothing.");
 
     internal static readonly Histogram<double> ReadIndexTime = CreateDurationHistogram(
         "vectron.pd.read_index.duration", "One shared round that makes reads linearizable, by who asked: here (readers of this node) or followers (on the leader, when it had to ask a majority for them).");
 
-    internal static readonly Counter<long> Reads = Count(
+    internal static readonly Counter<long> Reads = CreateCounter(
         "vectron.pd.read_index.reads", "{read}", "Reads that waited for such a round, by who asked.");
 
     internal static readonly Histogram<double> WalAppendTime = CreateDurationHistogram(
@@ -69,64 +69,64 @@ public static class ReplicationMetrics
         "vectron.pd.wal.append.size", "By", "Bytes of one write into the log.",
         advice: new InstrumentAdvice<long> { HistogramBucketBoundaries = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576] });
 
-    internal static readonly Counter<long> SlowWrites = Count(
+    internal static readonly Counter<long> SlowWrites = CreateCounter(
         "vectron.pd.wal.flush.slow", "{flush}", "Flushes of the log that took longer than 40% of the shortest election timeout.");
 
     internal static readonly Histogram<double> PeerAppendTime = CreateDurationHistogram(
         "vectron.pd.peer.append.duration", "One append request to a peer and its answer, heartbeats included, by peer.");
 
-    internal static readonly Counter<long> PeerFailures = Count(
+    internal static readonly Counter<long> PeerFailures = CreateCounter(
         "vectron.pd.peer.failures", "{call}", "Calls to a peer that failed, by peer.");
 
-    internal static readonly Counter<long> AppendsReceived = Count(
+    internal static readonly Counter<long> AppendsReceived = CreateCounter(
         "vectron.pd.raft.appends", "{request}", "Append requests taken from leaders.");
 
-    internal static readonly Counter<long> StaleAppends = Count(
+    internal static readonly Counter<long> StaleAppends = CreateCounter(
         "vectron.pd.raft.appends.stale", "{request}", "Append requests refused because a later one was seen before.");
 
-    internal static readonly Counter<long> OverlapSkipped = Count(
+    internal static readonly Counter<long> DuplicateEntriesSkipped = CreateCounter(
         "vectron.pd.raft.entries.overlap", "{entry}", "Entries not written again because they were there.");
 
-    internal static readonly Counter<long> LeaderChanges = Count(
+    internal static readonly Counter<long> LeaderChanges = CreateCounter(
         "vectron.pd.raft.leader.changes", "{change}", "Times this node saw another leader, or none.");
 
-    internal static readonly Counter<long> ElectionsWon = Count(
+    internal static readonly Counter<long> ElectionsWon = CreateCounter(
         "vectron.pd.raft.elections.won", "{election}", "Times this node became leader.");
 
-    internal static readonly Counter<long> SnapshotsSaved = Count(
+    internal static readonly Counter<long> SnapshotsSaved = CreateCounter(
         "vectron.pd.snapshots.saved", "{snapshot}", "Snapshots of its own state that this node finished.");
 
-    internal static readonly Counter<long> SnapshotsFailed = Count(
+    internal static readonly Counter<long> SnapshotsFailed = CreateCounter(
         "vectron.pd.snapshots.failed", "{snapshot}", "Snapshots of its own state that could not be written.");
 
     internal static readonly Histogram<double> SnapshotTime = CreateDurationHistogram(
         "vectron.pd.snapshot.duration", "Writing one snapshot, in the background.");
 
-    internal static readonly Counter<long> SnapshotsSent = Count(
+    internal static readonly Counter<long> SnapshotsSent = CreateCounter(
         "vectron.pd.snapshots.sent", "{snapshot}", "Snapshots that reached a peer.");
 
-    internal static readonly Counter<long> SnapshotsInstalled = Count(
+    internal static readonly Counter<long> SnapshotsInstalled = CreateCounter(
         "vectron.pd.snapshots.installed", "{snapshot}", "Snapshots of a leader installed here.");
 
-    internal static readonly Counter<long> StatesCompared = Count(
+    internal static readonly Counter<long> StateMatches = CreateCounter(
         "vectron.pd.states.compared", "{comparison}", "Comparisons of the nodes' states that found them equal; made by the leader.");
 
-    internal static readonly Counter<long> StatesDiffering = Count(
+    internal static readonly Counter<long> StateMismatches = CreateCounter(
         "vectron.pd.states.differing", "{comparison}", "Times that a node's state differed from the majority's, by node; found by the leader.");
 
-    internal static readonly Counter<long> Quarantines = Count(
+    internal static readonly Counter<long> Quarantines = CreateCounter(
         "vectron.pd.quarantines", "{quarantine}", "1 once this node's state or history was found to differ: it has stopped serving.");
 
     /// <summary>
     /// Publishes every counter with the value zero, so that rate queries see its first increment. Call this after the
     /// exporter has started.
     /// </summary>
-    public static void Announce()
+    public static void PublishInitialValues()
     {
         foreach (var counter in new[]
         {
-            QueueFull, SteadyHeartbeats, AppendsReceived, StaleAppends, OverlapSkipped, LeaderChanges, ElectionsWon, SnapshotsSaved,
-            SnapshotsFailed, SnapshotsSent, SnapshotsInstalled, StatesCompared, StatesDiffering, Quarantines, SlowWrites,
+            QueueFullRejections, SteadyHeartbeats, AppendsReceived, StaleAppends, DuplicateEntriesSkipped, LeaderChanges, ElectionsWon, SnapshotsSaved,
+            SnapshotsFailed, SnapshotsSent, SnapshotsInstalled, StateMatches, StateMismatches, Quarantines, SlowWrites,
         })
         {
             counter.Add(0);
@@ -142,15 +142,15 @@ public static class ReplicationMetrics
             Commands.Add(0, Tag("outcome", outcome));
         }
 
-        foreach (var readers in (ReadOnlySpan<string>)["here", "followers"])
+        foreach (var askedBy in (ReadOnlySpan<string>)["here", "followers"])
         {
-            Reads.Add(0, Tag("asked_by", readers));
+            Reads.Add(0, Tag("asked_by", askedBy));
         }
     }
 
     internal static KeyValuePair<string, object?> Tag(string name, object value) => new(name, value);
 
-    private static Counter<long> Count(string name, string unit, string description) =>
+    private static Counter<long> CreateCounter(string name, string unit, string description) =>
         Meter.CreateCounter<long>(name, unit, description);
 
     private static Histogram<double> CreateDurationHistogram(string name, string description) =>

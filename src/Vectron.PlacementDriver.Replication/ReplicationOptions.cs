@@ -11,7 +11,7 @@ public sealed record ReplicationOptions
 {
     internal const int DefaultLogPageSize = 1 << 20;
 
-    /// <summary>This node, one of <see cref="InitialMembers"/>; at least 1.</summary>
+    /// <summary>This node's id, at least 1. It must be one of the <see cref="InitialMembers"/>.</summary>
     public required ulong NodeId { get; init; }
 
     /// <summary>The cluster's number, chosen by the operator; at least 1.</summary>
@@ -26,7 +26,7 @@ public sealed record ReplicationOptions
     /// <summary>The folder that holds <c>node-&lt;id&gt;</c>.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>host:port at which clients reach this node, sent to its peers; may be empty.</summary>
+    /// <summary>The host:port at which clients reach this node, sent to its peers; may be empty.</summary>
     public string GrpcAddress { get; init; } = string.Empty;
 
     /// <summary>The version of the program, sent to this node's peers.</summary>
@@ -50,13 +50,13 @@ public sealed record ReplicationOptions
     /// <summary>
     /// Configures TLS on a handler, so that its connections accept only the node with the given id; null for plain text.
     /// </summary>
-    public Action<SocketsHttpHandler, ulong>? SecureConnection { get; init; }
+    public Action<SocketsHttpHandler, ulong>? ConfigureTls { get; init; }
 
-    /// <summary>When this node's current certificate expires; null for plain text.</summary>
-    public Func<DateTimeOffset>? CertificateEnd { get; init; }
+    /// <summary>Returns when this node's current certificate expires; null for plain text.</summary>
+    public Func<DateTimeOffset>? GetCertificateExpiry { get; init; }
 
-    /// <summary>Recent problems of this node that an operator has to fix; null for none.</summary>
-    public Func<ImmutableArray<string>>? Notices { get; init; }
+    /// <summary>Returns this node's recent problems that an operator has to fix; null for none.</summary>
+    public Func<ImmutableArray<string>>? GetOperatorNotices { get; init; }
 
     /// <summary>How often the leader compares the nodes' states.</summary>
     internal TimeSpan StateComparisonInterval { get; init; } = TimeSpan.FromSeconds(5);
@@ -73,14 +73,14 @@ public sealed record ReplicationOptions
     internal Action? BeforeLogWrite { get; init; }
 
     /// <summary>Opens a connection to a peer, so that a test can replace the network; null for TCP.</summary>
-    internal Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? Dial { get; init; }
+    internal Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? ConnectCallback { get; init; }
 
     /// <summary>This node's address, taken from the initial members.</summary>
     /// <exception cref="InvalidOperationException">The node is not among them.</exception>
     internal PeerAddress Address => InitialMembers.FirstOrDefault(member => member.NodeId == NodeId)?.Address
         ?? throw new InvalidOperationException($"node {NodeId} is not among its initial members");
 
-    /// <summary>Refuses unsupported cluster sizes and contradictory initial members.</summary>
+    /// <summary>Throws if the cluster size is unsupported or the initial members are inconsistent.</summary>
     /// <exception cref="ArgumentException">The initial members are invalid; the message says why.</exception>
     internal void ValidateInitialMembers()
     {

@@ -15,7 +15,7 @@ public static class ReplicationSetup
     /// directory when it is first resolved, which may throw a <see cref="DataDirectoryException"/>.
     /// </summary>
     /// <param name="services">The program's services.</param>
-    /// <param name="options">The options, already checked.</param>
+    /// <param name="options">The validated options.</param>
     /// <param name="completeOptions">Adds options that depend on other services; may be null.</param>
     public static IServiceCollection AddReplication(
         this IServiceCollection services,
@@ -38,10 +38,10 @@ public static class ReplicationSetup
     }
 
     /// <summary>Maps the service that the other nodes call. Map it on the raft address only.</summary>
-    public static void MapPeers(this IEndpointRouteBuilder endpoints) => endpoints.MapGrpcService<PeerServer>()
+    public static void MapPeerService(this IEndpointRouteBuilder endpoints) => endpoints.MapGrpcService<PeerServer>()
         .WithMetadata(new UnlimitedRequestSize());
 
-    /// <summary>A batch of many commands may be larger than any client's request.</summary>
+    /// <summary>Removes the request size limit, because a batch may be larger than any client's request.</summary>
     private sealed class UnlimitedRequestSize : IRequestSizeLimitMetadata
     {
         public long? MaxRequestBodySize => null;

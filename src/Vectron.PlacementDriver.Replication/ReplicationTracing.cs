@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// </remarks>
 public static class ReplicationTracing
 {
-    /// <summary>The source's name.</summary>
+    /// <summary>The name of the activity source.</summary>
     public const string SourceName = "Vectron.PlacementDriver.Replication";
 
     internal static readonly ActivitySource Source = new(SourceName);
@@ -22,8 +22,8 @@ public static class ReplicationTracing
     /// <summary>
     /// Starts the follower's span for an append, or returns null if the leader sent no trace context.
     /// </summary>
-    internal static Activity? StartReceiveSpan(string traceparent, int entries) =>
-        traceparent.Length > 0 && ActivityContext.TryParse(traceparent, traceState: null, isRemote: true, out var sender)
-            ? Source.StartActivity("take entries", ActivityKind.Server, sender)?.SetTag("vectron.entries", entries)
+    internal static Activity? StartReceiveSpan(string traceparent, int entryCount) =>
+        traceparent.Length > 0 && ActivityContext.TryParse(traceparent, traceState: null, isRemote: true, out var senderContext)
+            ? Source.StartActivity("take entries", ActivityKind.Server, senderContext)?.SetTag("vectron.entries", entryCount)
             : null;
 }

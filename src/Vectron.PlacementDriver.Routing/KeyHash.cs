@@ -3,26 +3,26 @@ using System.Text;
 
 namespace Vectron.PlacementDriver.Routing;
 
-/// <summary>Maps vector ids to the <see cref="ulong"/> key space that shards divide among them.</summary>
+/// <summary>Maps vector ids to the <see cref="ulong"/> key space that is divided among the shards.</summary>
 public static class KeyHash
 {
     // FNV-1a, 64 bit: http://www.isthe.com/chongo/tech/comp/fnv/
     private const ulong OffsetBasis = 14695981039346656037;
     private const ulong Prime = 1099511628211;
-    private const int StackLimit = 512;
+    private const int MaxStackallocBytes = 512;
 
-    /// <summary>Hashes a vector id: FNV-1a 64 of its UTF-8 bytes.</summary>
+    /// <summary>Computes the 64-bit FNV-1a hash of a vector id's UTF-8 bytes.</summary>
     /// <param name="vectorId">Any text. The empty string hashes to the FNV offset basis.</param>
     public static ulong Of(ReadOnlySpan<char> vectorId)
     {
-        var size = Encoding.UTF8.GetMaxByteCount(vectorId.Length);
-        if (size <= StackLimit)
+        var maxByteCount = Encoding.UTF8.GetMaxByteCount(vectorId.Length);
+        if (maxByteCount <= MaxStackallocBytes)
         {
-            Span<byte> buffer = stackalloc byte[StackLimit];
+            Span<byte> buffer = stackalloc byte[MaxStackallocBytes];
             return Of(buffer[..Encoding.UTF8.GetBytes(vectorId, buffer)]);
         }
 
-        var rented = ArrayPool<byte>.Shared.Rent(size);
+        var rented = ArrayPool<byte>.Shared.Rent(maxByteCount);
         try
         {
             return Of(rented.AsSpan(0, Encoding.UTF8.GetBytes(vectorId, rented)));
@@ -33,7 +33,7 @@ public static class KeyHash
         }
     }
 
-    /// <summary>Hashes bytes: FNV-1a 64.</summary>
+    /// <summary>Computes the 64-bit FNV-1a hash of the bytes.</summary>
     public static ulong Of(ReadOnlySpan<byte> utf8)
     {
         var hash = OffsetBasis;

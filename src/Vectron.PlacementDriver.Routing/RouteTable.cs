@@ -5,12 +5,12 @@ namespace Vectron.PlacementDriver.Routing;
 /// <summary>An immutable map from key ranges to the shards of one collection.</summary>
 public sealed class RouteTable
 {
-    private readonly ulong[] starts;
+    private readonly ulong[] rangeStarts;
     private readonly ulong[] shardIds;
 
-    private RouteTable(ulong[] starts, ulong[] shardIds)
+    private RouteTable(ulong[] rangeStarts, ulong[] shardIds)
     {
-        this.starts = starts;
+        this.rangeStarts = rangeStarts;
         this.shardIds = shardIds;
         LowestShardId = shardIds.Min();
     }
@@ -27,23 +27,23 @@ public sealed class RouteTable
     public static RouteTable Create(IEnumerable<(ulong ShardId, KeyRange Range)> routes)
     {
         var sorted = routes.OrderBy(route => route.Range.Start).ToArray();
-        ulong expected = 0;
+        ulong expectedStart = 0;
         for (var i = 0; i < sorted.Length; i++)
         {
             var (shardId, range) = sorted[i];
             // After the last key, the expected start wraps around to 0. Only the first range may start at 0.
-            if (range.Start != expected || range.End < range.Start || (i > 0 && expected == 0))
+            if (range.Start != expectedStart || range.End < range.Start || (i > 0 && expectedStart == 0))
             {
                 throw new ArgumentException(
-                    $"shard {shardId} covers {range.Start} to {range.End} where {expected} must start", nameof(routes));
+                    $"shard {shardId} covers {range.Start} to {range.End} where {expectedStart} must start", nameof(routes));
             }
 
-            expected = unchecked(range.End + 1);
+            expectedStart = unchecked(range.End + 1);
         }
 
-        if (sorted.Length == 0 || expected != 0)
+        if (sorted.Length == 0 || expectedStart != 0)
         {
-            throw new ArgumentException($"the ranges end before the key space does, at {expected}", nameof(routes));
+            throw new ArgumentException($"the ranges end before the key space does, at {expectedStart}", nameof(routes));
         }
 
         return new RouteTable(
@@ -56,7 +56,7 @@ public sealed class RouteTable
     /// <summary>The index in <see cref="ShardIds"/> of the shard that owns a hash. Never fails.</summary>
     public int PositionOf(ulong hash)
     {
-        var position = Array.BinarySearch(starts, hash);
+        var position = Array.BinarySearch(rangeStarts, hash);
         return position >= 0 ? position : ~position - 1;
     }
 }

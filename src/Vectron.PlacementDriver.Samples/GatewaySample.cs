@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Samples;
 
 /// <summary>
 /// A gateway that routes locally, using a table that a watch keeps up to date. It measures the lookup speed, and
-/// compares some of the results with the driver's answers.
+/// compares some of the results with the driver's responses.
 /// </summary>
 internal static class GatewaySample
 {
-    private const int Vectors = 100_000;
+    private const int VectorCount = 100_000;
     private const int ComparisonCount = 1_000;
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MeasurementDuration = TimeSpan.FromSeconds(5);
 
     public static async Task RunAsync(string[] addresses, CancellationToken cancellationToken)
     {
@@ -27,44 +27,44 @@ internal static class GatewaySample
             return;
         }
 
-        var vectors = Enumerable.Range(0, Vectors).Select(number => $"vector-{number}").ToArray();
-        var (lookups, seconds) = Measure(routes, collection, vectors, cancellationToken);
+        var vectorIds = Enumerable.Range(0, VectorCount).Select(number => $"vector-{number}").ToArray();
+        var (lookups, seconds) = MeasureLookups(routes, collection, vectorIds, cancellationToken);
         Console.WriteLine(
-            $"{lookups / seconds / 1e6:0.0} million lookups/s on one thread, at revision {routes.Table.Revision}, confirmed {routes.Staleness?.TotalMilliseconds:0} ms ago");
-        Console.WriteLine($"{await CompareAsync(client, routes, collection, vectors, cancellationToken)} of {ComparisonCount} differ from the driver's answer");
+            $"{lookups / seconds / 1e6:0.0} million lookups/s on one thread; route table at revision {routes.Table.Revision}, confirmed {routes.Staleness?.TotalMilliseconds:0} ms ago");
+        Console.WriteLine($"{await CountMismatchesAsync(client, routes, collection, vectorIds, cancellationToken)} of {ComparisonCount} local lookups differ from the driver's response");
     }
 
-    private static (long Lookups, double Seconds) Measure(
-        RouteCache routes, string collection, string[] vectors, CancellationToken cancellationToken)
+    private static (long Lookups, double Seconds) MeasureLookups(
+        RouteCache routes, string collection, string[] vectorIds, CancellationToken cancellationToken)
     {
         var stopwatch = Stopwatch.StartNew();
         var (lookups, found) = (0L, 0L);
-        while (stopwatch.Elapsed < Duration && !cancellationToken.IsCancellationRequested)
+        while (stopwatch.Elapsed < MeasurementDuration && !cancellationToken.IsCancellationRequested)
         {
-            foreach (var vector in vectors)
+            foreach (var vectorId in vectorIds)
             {
-                found += routes.Find(collection, vector) is { ServingAddress.Length: > 0 } ? 1 : 0;
+                found += routes.Find(collection, vectorId) is { ServingAddress.Length: > 0 } ? 1 : 0;
             }
 
-            lookups += vectors.Length;
+            lookups += vectorIds.Length;
         }
 
         Console.WriteLine($"{found} of {lookups} lookups found a serving worker");
         return (lookups, stopwatch.Elapsed.TotalSeconds);
     }
 
-    private static async Task<int> CompareAsync(
-        PlacementDriverClient client, RouteCache routes, string collection, string[] vectors, CancellationToken cancellationToken)
+    private static async Task<int> CountMismatchesAsync(
+        PlacementDriverClient client, RouteCache routes, string collection, string[] vectorIds, CancellationToken cancellationToken)
     {
-        var different = 0;
-        foreach (var vector in vectors.Take(ComparisonCount))
+        var mismatchCount = 0;
+        foreach (var vectorId in vectorIds.Take(ComparisonCount))
         {
-            var answer = await client.GetWorkerAsync(
-                new GetWorkerRequest { Collection = collection, VectorId = vector }, null, cancellationToken);
-            var shard = routes.Find(collection, vector);
-            different += shard?.Id == answer.Value.ShardId && shard.ServingAddress == answer.Value.GrpcAddress ? 0 : 1;
+            var response = await client.GetWorkerAsync(
+                new GetWorkerRequest { Collection = collection, VectorId = vectorId }, null, cancellationToken);
+            var shard = routes.Find(collection, vectorId);
+            mismatchCount += shard?.Id == response.Value.ShardId && shard.ServingAddress == response.Value.GrpcAddress ? 0 : 1;
         }
 
-        return different;
+        return mismatchCount;
     }
 }

@@ -3,21 +3,21 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Samples;
 
-/// <summary>An operator's program: shows the cluster's status and then watches for changes.</summary>
+/// <summary>A sample admin tool: prints the cluster's status and then watches for changes.</summary>
 internal static class OperatorSample
 {
     public static async Task RunAsync(string[] addresses, CancellationToken cancellationToken)
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. addresses] });
         var status = await client.Admin.GetClusterStatusAsync(null, cancellationToken);
-        Console.WriteLine($"node {status.Value.LeaderNodeId} leads, {status.Value.Counts.HealthyWorkers} healthy workers");
+        Console.WriteLine($"node {status.Value.LeaderNodeId} is the leader, {status.Value.Counts.HealthyWorkers} healthy workers");
         try
         {
             await foreach (var update in client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
             {
-                var picture = update.Picture;
+                var cluster = update.Picture;
                 Console.WriteLine(
-                    $"revision {picture.Revision}: {picture.Workers.Count} workers, {picture.Collections.Count} collections, {picture.Shards.Count} shards ({update.Step})");
+                    $"revision {cluster.Revision}: {cluster.Workers.Count} workers, {cluster.Collections.Count} collections, {cluster.Shards.Count} shards ({update.Step})");
             }
         }
         catch (OperationCanceledException)

@@ -1,11 +1,11 @@
 using Vectron.PlacementDriver.Samples;
 
-// dotnet run --project src/Vectron.PlacementDriver.Samples -- gateway|worker|operator [host:port,...]
+// Usage: dotnet run --project src/Vectron.PlacementDriver.Samples -- gateway|worker|operator [host:port,...]
 string[] addresses = args.Length > 1 ? args[1].Split(',') : ["localhost:6001"];
 using var shutdown = new CancellationTokenSource();
-Console.CancelKeyPress += (_, key) =>
+Console.CancelKeyPress += (_, eventArgs) =>
 {
-    key.Cancel = true;
+    eventArgs.Cancel = true;
     shutdown.Cancel();
 };
 

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Samples;
 /// <summary>A worker that only pretends to host shards: it registers, sends heartbeats and prints its assignments.</summary>
 internal static class WorkerSample
 {
-    private static ImmutableArray<ShardAssignment> hosted = [];
+    private static ImmutableArray<ShardAssignment> hostedShards = [];
 
     public static async Task RunAsync(string[] addresses, CancellationToken cancellationToken)
     {
@@ -25,20 +25,20 @@ internal static class WorkerSample
                     RaftAddress = "localhost:9191",
                     Capabilities = { "write" },
                 },
-                Report = Report,
-                Apply = ApplyAsync,
+                Report = CreateHeartbeat,
+                Apply = ApplyAssignmentsAsync,
                 Refused = reason => Console.WriteLine($"refused: {reason}"),
             });
         using var host = builder.Build();
         await host.RunAsync(cancellationToken);
     }
 
-    private static HeartbeatRequest Report()
+    private static HeartbeatRequest CreateHeartbeat()
     {
-        // A real worker asks its shard groups; this one assumes that the first replica leads.
+        // A real worker would query each shard's Raft group. This sample assumes that the first replica is the leader.
         var heartbeat = new HeartbeatRequest();
-        heartbeat.RunningShards.AddRange(hosted.Select(shard => shard.ShardId));
-        heartbeat.ShardLeaderInfo.AddRange(hosted.Select(shard => new ShardLeaderInfo
+        heartbeat.RunningShards.AddRange(hostedShards.Select(shard => shard.ShardId));
+        heartbeat.ShardLeaderInfo.AddRange(hostedShards.Select(shard => new ShardLeaderInfo
         {
             ShardId = shard.ShardId,
             LeaderId = shard.Replicas.FirstOrDefault(),
@@ -46,10 +46,10 @@ internal static class WorkerSample
         return heartbeat;
     }
 
-    private static Task ApplyAsync(ImmutableArray<ShardAssignment> assignments, CancellationToken cancellationToken)
+    private static Task ApplyAssignmentsAsync(ImmutableArray<ShardAssignment> assignments, CancellationToken cancellationToken)
     {
-        hosted = assignments;
-        Console.WriteLine($"hosts {string.Join(", ", assignments.Select(shard => $"shard {shard.ShardId} of {shard.Collection}"))}");
+        hostedShards = assignments;
+        Console.WriteLine($"now hosting: {string.Join(", ", assignments.Select(shard => $"shard {shard.ShardId} of {shard.Collection}"))}");
         return Task.CompletedTask;
     }
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Server;
 
-/// <summary>The exit codes of the process. Supervisors rely on them: never renumber.</summary>
+/// <summary>The exit codes of the process. Process supervisors rely on them, so never change the values.</summary>
 internal enum ServerExitCode
 {
     /// <summary>The node was stopped on request, or a subcommand succeeded.</summary>
@@ -9,7 +9,7 @@ internal enum ServerExitCode
     /// <summary>A bug, or a failed <c>healthcheck</c>; the log says what happened.</summary>
     Unexpected = 1,
 
-    /// <summary>A flag, environment variable or appsettings value is wrong. Starting again will not help.</summary>
+    /// <summary>A flag, environment variable or appsettings value is invalid. Restarting will not help.</summary>
     WrongSettings = 2,
 
     /// <summary>
@@ -24,7 +24,7 @@ internal enum ServerExitCode
     /// <summary>In-flight work did not end within <c>-shutdown-timeout</c>.</summary>
     ShutdownTimedOut = 5,
 
-    /// <summary>The log or the state machine failed, and the node stopped to avoid giving wrong answers.</summary>
+    /// <summary>The log or the state machine failed, and the node stopped to avoid returning wrong results.</summary>
     Broken = 70,
 
     /// <summary>A second signal forced an immediate stop.</summary>

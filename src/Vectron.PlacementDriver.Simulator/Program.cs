@@ -10,11 +10,11 @@ var root = new RootCommand("Tests the placement driver with simulated workers an
 
 var parsed = root.Parse(args);
 return parsed.Errors.Count > 0
-    ? await WrongUsageAsync(parsed)
+    ? await ReportUsageErrorAsync(parsed)
     : await parsed.InvokeAsync();
 
-static async Task<int> WrongUsageAsync(ParseResult parsed)
+static async Task<int> ReportUsageErrorAsync(ParseResult parsed)
 {
     await parsed.InvokeAsync();
-    return SimulatorExitCode.WrongUsage;
+    return SimulatorExitCode.UsageError;
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>The shipped container runs with as few privileges as possible.</summary>
+/// <summary>Checks that the shipped container runs with as few privileges as possible.</summary>
 public sealed class ContainerTests
 {
     private static readonly string[] Dockerfile = File.ReadAllLines(Path.Combine(Repository.Root, "Dockerfile"));
@@ -11,11 +11,11 @@ public sealed class ContainerTests
     {
         Dockerfile.Where(line => line.StartsWith("USER ", StringComparison.Ordinal)).Should().Equal("USER vectron");
         Dockerfile.SkipWhile(line => !line.StartsWith("USER ", StringComparison.Ordinal))
-            .Should().NotContain(line => line.StartsWith("RUN ", StringComparison.Ordinal), "nothing is installed after switching to that user");
+            .Should().NotContain(line => line.StartsWith("RUN ", StringComparison.Ordinal), "nothing should be installed after the USER instruction");
     }
 
     [Fact]
-    public void Image_HoldsNoSecret() =>
+    public void Image_ContainsNoSecrets() =>
         Dockerfile.Where(line => line.Contains("TOKEN", StringComparison.OrdinalIgnoreCase)
             || line.Contains("PASSWORD", StringComparison.OrdinalIgnoreCase)
             || line.Contains(".key", StringComparison.OrdinalIgnoreCase)).Should().BeEmpty();
@@ -25,9 +25,9 @@ public sealed class ContainerTests
     [InlineData("  cap_drop:\n    - ALL\n")]
     [InlineData("    - no-new-privileges:true\n")]
     [InlineData("  mem_limit: ")]
-    public void Compose_DropsThePrivilegesOfEveryNode(string line)
+    public void Compose_DropsThePrivilegesOfEveryNode(string expectedSetting)
     {
-        Compose[..Compose.IndexOf("\nservices:", StringComparison.Ordinal)].Should().Contain(line);
+        Compose[..Compose.IndexOf("\nservices:", StringComparison.Ordinal)].Should().Contain(expectedSetting);
         Compose.Should().NotContain("privileged:").And.NotContain("cap_add").And.NotContain("user: root");
     }
 
@@ -35,6 +35,6 @@ public sealed class ContainerTests
     public void Compose_PublishesPortsOnlyOnLoopback() => Compose.Split('\n')
         .SkipWhile(line => line != "services:")
         .Where(line => line.TrimStart().StartsWith("- ", StringComparison.Ordinal) && line.Count(c => c == ':') >= 2)
-        .Where(line => !line.TrimStart().StartsWith("- ./", StringComparison.Ordinal)) // Mounted files have colons too.
+        .Where(line => !line.TrimStart().StartsWith("- ./", StringComparison.Ordinal)) // Skip volume mounts, which also contain colons.
         .Should().OnlyContain(line => line.TrimStart().StartsWith("- 127.0.0.1:", StringComparison.Ordinal));
 }

@@ -7,38 +7,38 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// </summary>
 internal sealed partial class ManualPage(string path)
 {
-    private readonly string text = CodeBlock().Replace(File.ReadAllText(path), "");
+    private readonly string text = CodeBlockRegex().Replace(File.ReadAllText(path), "");
 
-    /// <summary>Every page of the repository, excluding packages and build output.</summary>
+    /// <summary>Every page of the repository, excluding packages and build output. The README is first.</summary>
     public static IReadOnlyList<ManualPage> All { get; } =
     [
         new(Path.Combine(Repository.Root, "README.md")),
-        .. Repository.Files("docs", "*.md").Concat(Repository.Files("src", "*.md")).Concat(Repository.Files("tests", "*.md"))
+        .. Repository.GetFiles("docs", "*.md").Concat(Repository.GetFiles("src", "*.md")).Concat(Repository.GetFiles("tests", "*.md"))
             .Select(file => new ManualPage(file)),
     ];
 
     public string FullPath { get; } = path;
 
     /// <summary>The links and images that point to files in the repository.</summary>
-    public IEnumerable<string> RelativeLinks => Link().Matches(text)
+    public IEnumerable<string> RelativeLinks => LinkRegex().Matches(text)
         .Select(match => match.Groups["target"].Value)
         .Where(target => !target.Contains("://", StringComparison.Ordinal));
 
     /// <summary>Whether the page has a heading with this anchor.</summary>
-    public bool HasAnchor(string anchor) => Heading().Matches(text).Any(match => Anchor(match.Groups["title"].Value) == anchor);
+    public bool HasAnchor(string anchor) => HeadingRegex().Matches(text).Any(match => ToAnchor(match.Groups["title"].Value) == anchor);
 
-    private static string Anchor(string title) =>
-        NotInAnchors().Replace(title.Trim().ToLowerInvariant(), "").Replace(' ', '-');
+    private static string ToAnchor(string title) =>
+        InvalidAnchorCharacterRegex().Replace(title.Trim().ToLowerInvariant(), "").Replace(' ', '-');
 
     [GeneratedRegex(@"^ *```.*?^ *```", RegexOptions.Multiline | RegexOptions.Singleline)]
-    private static partial Regex CodeBlock();
+    private static partial Regex CodeBlockRegex();
 
     [GeneratedRegex("""\]\((?<target>[^)\s]+)\)|src(?:set)?="(?<target>[^"]+)""")]
-    private static partial Regex Link();
+    private static partial Regex LinkRegex();
 
     [GeneratedRegex("^#+ (?<title>.+)$", RegexOptions.Multiline)]
-    private static partial Regex Heading();
+    private static partial Regex HeadingRegex();
 
     [GeneratedRegex(@"[^\p{L}\p{N} _-]")]
-    private static partial Regex NotInAnchors();
+    private static partial Regex InvalidAnchorCharacterRegex();
 }

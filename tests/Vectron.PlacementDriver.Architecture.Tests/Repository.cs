@@ -10,21 +10,21 @@ internal static class Repository
     public static string Root { get; } = FindRoot();
 
     /// <summary>The hand-written C# files in a top-level folder, sorted by path.</summary>
-    public static IReadOnlyList<string> CSharpFiles(string folder) => Files(folder, "*.cs");
+    public static IReadOnlyList<string> GetCSharpFiles(string folder) => GetFiles(folder, "*.cs");
 
     /// <summary>The files in a top-level folder, sorted by path, excluding build output and packages.</summary>
-    public static IReadOnlyList<string> Files(string folder, string pattern) =>
+    public static IReadOnlyList<string> GetFiles(string folder, string pattern) =>
     [
         .. Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, SearchOption.AllDirectories)
             .Where(path => !IsBuildOutput(path))
             .Order(StringComparer.Ordinal),
     ];
 
-    public static string Relative(string path) => Path.GetRelativePath(Root, path);
+    public static string GetRelativePath(string path) => Path.GetRelativePath(Root, path);
 
     private static bool IsBuildOutput(string path)
     {
-        var parts = Relative(path).Split(Path.DirectorySeparatorChar);
+        var parts = GetRelativePath(path).Split(Path.DirectorySeparatorChar);
         return parts.Contains("bin") || parts.Contains("obj") || parts.Contains("node_modules");
     }
 

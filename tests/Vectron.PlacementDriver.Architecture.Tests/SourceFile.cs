@@ -7,21 +7,21 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>A C# file and its syntax tree.</summary>
 internal sealed class SourceFile
 {
-    private static readonly Lazy<IReadOnlyList<SourceFile>> LazySources =
-        new(() => [.. Repository.CSharpFiles("src").Select(path => new SourceFile(path))]);
+    private static readonly Lazy<IReadOnlyList<SourceFile>> LazyProductFiles =
+        new(() => [.. Repository.GetCSharpFiles("src").Select(path => new SourceFile(path))]);
 
     private static readonly Lazy<IReadOnlyList<SourceFile>> LazyAll =
-        new(() => [.. Sources, .. Repository.CSharpFiles("tests").Select(path => new SourceFile(path))]);
+        new(() => [.. ProductFiles, .. Repository.GetCSharpFiles("tests").Select(path => new SourceFile(path))]);
 
     private SourceFile(string path)
     {
-        Path = Repository.Relative(path);
+        Path = Repository.GetRelativePath(path);
         Text = File.ReadAllText(path);
         Root = CSharpSyntaxTree.ParseText(Text, path: path).GetCompilationUnitRoot();
     }
 
     /// <summary>All hand-written files of the product.</summary>
-    public static IReadOnlyList<SourceFile> Sources => LazySources.Value;
+    public static IReadOnlyList<SourceFile> ProductFiles => LazyProductFiles.Value;
 
     /// <summary>All hand-written files of the product and the tests.</summary>
     public static IReadOnlyList<SourceFile> All => LazyAll.Value;
@@ -39,7 +39,7 @@ internal sealed class SourceFile
         Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
             .Where(type => type.Parent is BaseNamespaceDeclarationSyntax or CompilationUnitSyntax);
 
-    public static int Lines(SyntaxNode node)
+    public static int CountLines(SyntaxNode node)
     {
         var span = node.GetLocation().GetLineSpan();
         return span.EndLinePosition.Line - span.StartLinePosition.Line + 1;

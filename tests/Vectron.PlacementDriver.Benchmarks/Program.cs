@@ -10,10 +10,10 @@ switch (args)
 {
     case ["micro", .. var rest]:
         // Pass the arguments to BenchmarkDotNet, which handles --filter, --list, --job and so on.
-        BenchmarkSwitcher.FromAssembly(typeof(MicroConfig).Assembly).Run(rest, new MicroConfig());
+        BenchmarkSwitcher.FromAssembly(typeof(MicrobenchmarkConfig).Assembly).Run(rest, new MicrobenchmarkConfig());
         return 0;
     case ["empty-call", var port]:
-        await EmptyCall.RunAsync(int.Parse(port, CultureInfo.InvariantCulture));
+        await EmptyCallServer.RunAsync(int.Parse(port, CultureInfo.InvariantCulture));
         return 0;
     case ["rotation", var times]:
         await RotationScenario.RunAsync(int.Parse(times, CultureInfo.InvariantCulture));
@@ -23,8 +23,8 @@ switch (args)
         return 0;
     default:
         var root = new RootCommand(
-            "Measures the placement driver. 'scenario NAME...' runs real processes, and 'micro' single functions. "
-            + "'rotation TIMES' and 'abuse SECONDS' measure the security figures. 'empty-call PORT' serves the baseline for reads.");
+            "Measures the placement driver. 'scenario NAME...' measures real processes, and 'micro' measures single functions. "
+            + "'rotation TIMES' and 'abuse SECONDS' run the security benchmarks. 'empty-call PORT' starts the baseline server for reads.");
         root.Subcommands.Add(ScenarioCommand.Create());
         return await root.Parse(args).InvokeAsync();
 }

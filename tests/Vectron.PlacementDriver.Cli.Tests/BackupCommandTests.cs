@@ -3,39 +3,39 @@ using System.Runtime.Versioning;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
 {
     private readonly string directory = Directory.CreateTempSubdirectory("vectron-pd-backup-").FullName;
 
-    private string File => Path.Combine(directory, "backup.jsonl");
+    private string BackupPath => Path.Combine(directory, "backup.jsonl");
 
     [Fact]
     public async Task Backup_OfACluster_WritesAValidFileAndPrintsASummary()
     {
-        var run = await cluster.RunAsync("backup", File);
+        var run = await cluster.RunAsync("backup", BackupPath);
 
         GoldenOutput.ShouldEqual("backup", MaskDirectory(run), cluster);
-        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcess.RunAsync("backup", "check", File)), cluster);
-        Directory.GetFiles(directory).Should().Equal(File);
+        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcessCli.RunAsync("backup", "check", BackupPath)), cluster);
+        Directory.GetFiles(directory).Should().Equal(BackupPath);
     }
 
     [Fact]
     public async Task Backup_ToStandardOutput_PrintsTheSummaryToStandardError()
     {
         var run = await CliProcess.RunAsync("backup", "-", "--address", cluster.Addresses);
-        await System.IO.File.WriteAllTextAsync(File, run.Output);
+        await System.IO.File.WriteAllTextAsync(BackupPath, run.Output);
 
         GoldenOutput.ShouldEqual("backup-standard", run with { Output = "" }, cluster);
-        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcess.RunAsync("backup", "check", File)), cluster);
+        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcessCli.RunAsync("backup", "check", BackupPath)), cluster);
     }
 
     [Fact]
-    public async Task Backup_IntoAClosedPipe_FailsAndSaysWhy()
+    public async Task Backup_IntoAClosedPipe_FailsWithTheReason()
     {
-        // The shell starts the command only after the reading end is closed.
+        // The shell starts the command only after the test has closed the read end of the output pipe.
         using var shell = Process.Start(new ProcessStartInfo(
-            "sh", ["-c", "read go; exec \"$@\"", "sh", CliProcess.Host, CliProcess.Program, "backup", "-", "--address", cluster.Addresses])
+            "sh", ["-c", "read go; exec \"$@\"", "sh", CliProcess.HostPath, CliProcess.ProgramPath, "backup", "-", "--address", cluster.Addresses])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -56,44 +56,44 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     [Fact]
     public async Task Backup_ToAnExistingFile_IsRefused()
     {
-        await System.IO.File.WriteAllTextAsync(File, "mine");
+        await System.IO.File.WriteAllTextAsync(BackupPath, "existing content");
 
-        GoldenOutput.ShouldEqual("backup-exists", MaskDirectory(await cluster.RunAsync("backup", File)), cluster);
-        (await System.IO.File.ReadAllTextAsync(File)).Should().Be("mine");
+        GoldenOutput.ShouldEqual("backup-exists", MaskDirectory(await cluster.RunAsync("backup", BackupPath)), cluster);
+        (await System.IO.File.ReadAllTextAsync(BackupPath)).Should().Be("existing content");
     }
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task Backup_IsReadableOnlyByItsOwner()
+    public async Task Backup_ToAFile_MakesTheFileReadableOnlyByItsOwner()
     {
-        (await cluster.RunAsync("backup", File)).ExitCode.Should().Be(0);
+        (await cluster.RunAsync("backup", BackupPath)).ExitCode.Should().Be(0);
 
-        System.IO.File.GetUnixFileMode(File).Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        System.IO.File.GetUnixFileMode(BackupPath).Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    // In a shared directory, another user may have created the link.
+    // In a shared directory, another user could create such a symlink to make the backup overwrite a file.
     [Fact]
     public async Task Backup_WithASymlinkAtItsTemporaryPath_DoesNotWriteToTheLinkTarget()
     {
         var target = Path.Combine(directory, "target");
-        await System.IO.File.WriteAllTextAsync(target, "mine");
-        System.IO.File.CreateSymbolicLink($"{File}.unfinished", target);
+        await System.IO.File.WriteAllTextAsync(target, "existing content");
+        System.IO.File.CreateSymbolicLink($"{BackupPath}.unfinished", target);
 
-        (await cluster.RunAsync("backup", File)).ExitCode.Should().Be(0);
+        (await cluster.RunAsync("backup", BackupPath)).ExitCode.Should().Be(0);
 
-        (await System.IO.File.ReadAllTextAsync(target)).Should().Be("mine");
+        (await System.IO.File.ReadAllTextAsync(target)).Should().Be("existing content");
     }
 
     [Fact]
     public async Task Check_OfADamagedBackup_ReportsTheDamage()
     {
-        (await cluster.RunAsync("backup", File)).ExitCode.Should().Be(0);
-        var bytes = await System.IO.File.ReadAllBytesAsync(File);
+        (await cluster.RunAsync("backup", BackupPath)).ExitCode.Should().Be(0);
+        var bytes = await System.IO.File.ReadAllBytesAsync(BackupPath);
         bytes[^200] ^= 1;
-        await System.IO.File.WriteAllBytesAsync(File, bytes);
-        var corruptedCheck = await InProcess.RunAsync("backup", "check", File);
-        await System.IO.File.WriteAllBytesAsync(File, bytes[..^300]);
-        var truncatedCheck = await InProcess.RunAsync("backup", "check", File);
+        await System.IO.File.WriteAllBytesAsync(BackupPath, bytes);
+        var corruptedCheck = await InProcessCli.RunAsync("backup", "check", BackupPath);
+        await System.IO.File.WriteAllBytesAsync(BackupPath, bytes[..^300]);
+        var truncatedCheck = await InProcessCli.RunAsync("backup", "check", BackupPath);
 
         corruptedCheck.ExitCode.Should().Be((int)ExitCode.No);
         corruptedCheck.Errors.Should().Contain("damaged");

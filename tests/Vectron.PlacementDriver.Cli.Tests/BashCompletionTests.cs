@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// <summary>Runs the completion script in a real bash.</summary>
 public sealed class BashCompletionTests
 {
-    private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(1);
 
     [Theory]
     [InlineData("vectron-pd wor", "worker", "workers")]
@@ -15,20 +15,20 @@ public sealed class BashCompletionTests
     [InlineData("vectron-pd nothing-like-it", "")]
     public async Task Tab_AfterAnUnfinishedLine_OffersValidCompletions(string line, params string[] expected)
     {
-        var offered = await CompleteAsync(line);
+        var completions = await CompleteAsync(line);
 
-        offered.Should().BeEquivalentTo(expected.Where(word => word.Length > 0));
+        completions.Should().BeEquivalentTo(expected.Where(word => word.Length > 0));
     }
 
     [Fact]
     public async Task Run_WithStandardOutputClosed_Succeeds()
     {
-        var start = new ProcessStartInfo("bash", ["--noprofile", "--norc", "-c", "\"$DOTNET\" \"$PROGRAM\" completion bash >&-"])
+        var startInfo = new ProcessStartInfo("bash", ["--noprofile", "--norc", "-c", "\"$DOTNET\" \"$PROGRAM\" completion bash >&-"])
         {
             RedirectStandardError = true,
-            Environment = { ["DOTNET"] = CliProcess.Host, ["PROGRAM"] = CliProcess.Program },
+            Environment = { ["DOTNET"] = CliProcess.HostPath, ["PROGRAM"] = CliProcess.ProgramPath },
         };
-        using var shell = Process.Start(start)!;
+        using var shell = Process.Start(startInfo)!;
         var errors = await shell.StandardError.ReadToEndAsync();
         await shell.WaitForExitAsync();
 
@@ -50,16 +50,16 @@ public sealed class BashCompletionTests
             $(complete -p vectron-pd | sed 's/.*-F \([^ ]*\).*/\1/')
             printf '%s\n' "${COMPREPLY[@]}"
             """;
-        var start = new ProcessStartInfo("bash", ["--noprofile", "--norc", "-c", Script, "bash", line])
+        var startInfo = new ProcessStartInfo("bash", ["--noprofile", "--norc", "-c", Script, "bash", line])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["DOTNET"] = CliProcess.Host, ["PROGRAM"] = CliProcess.Program },
+            Environment = { ["DOTNET"] = CliProcess.HostPath, ["PROGRAM"] = CliProcess.ProgramPath },
         };
-        using var shell = Process.Start(start)!;
+        using var shell = Process.Start(startInfo)!;
         var output = shell.StandardOutput.ReadToEndAsync();
         var errors = shell.StandardError.ReadToEndAsync();
-        using var timeout = new CancellationTokenSource(WaitLimit);
+        using var timeout = new CancellationTokenSource(ExitTimeout);
         try
         {
             await shell.WaitForExitAsync(timeout.Token);

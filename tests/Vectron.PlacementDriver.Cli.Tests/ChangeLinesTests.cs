@@ -12,10 +12,10 @@ public sealed class ChangeLinesTests
     [InlineData(3, 0, "shard 1 of docs: leader 3 -> -, epoch 1 -> 2")]
     public void ShardChange_MentionsTheLeaderOnlyIfItChanged(ulong oldLeader, ulong newLeader, string expected)
     {
-        var before = ClusterPicture.Empty.With(CreateView(oldLeader, epoch: 1));
+        var before = ClusterPicture.Empty.WithChanges(CreateView(oldLeader, epoch: 1));
         var changes = CreateView(newLeader, epoch: 2);
 
-        ChangeLines.Of(new PictureUpdate(WatchStep.Changes, before.With(changes), changes), before).Should().Equal(expected);
+        WatchUpdateFormatter.Describe(new PictureUpdate(WatchStep.Changes, before.WithChanges(changes), changes), before).Should().Equal(expected);
     }
 
     private static StateView CreateView(ulong leaderId, ulong epoch) =>

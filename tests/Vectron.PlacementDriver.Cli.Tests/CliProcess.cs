@@ -3,33 +3,33 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Runs the command line in a separate process.</summary>
+/// <summary>Runs the CLI in a separate process.</summary>
 internal static class CliProcess
 {
-    /// <summary>The path of the command line program, which <see cref="Host"/> runs.</summary>
-    public static readonly string Program = TestedPrograms.Cli;
+    /// <summary>The path of the CLI program, which <see cref="HostPath"/> runs.</summary>
+    public static readonly string ProgramPath = TestedPrograms.Cli;
 
-    /// <summary>The command that runs <see cref="Program"/>.</summary>
-    public static readonly string Host = TestedPrograms.HostOf(Program);
+    /// <summary>The executable that runs <see cref="ProgramPath"/>.</summary>
+    public static readonly string HostPath = TestedPrograms.HostOf(ProgramPath);
 
-    private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Starts the command line with redirected streams, as a script would.</summary>
+    /// <summary>Starts the CLI with redirected streams, as a script would.</summary>
     public static Process Start(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Host, [Program, .. arguments])
+        var startInfo = new ProcessStartInfo(HostPath, [ProgramPath, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             RedirectStandardInput = true,
         };
-        return Process.Start(start)!;
+        return Process.Start(startInfo)!;
     }
 
-    /// <summary>Runs the command line to completion with empty standard input.</summary>
+    /// <summary>Runs the CLI to completion with empty standard input.</summary>
     public static Task<CliRun> RunAsync(params string[] arguments) => RunAsync(ReadOnlyMemory<byte>.Empty, arguments);
 
-    /// <summary>Runs the command line to completion with the given standard input.</summary>
+    /// <summary>Runs the CLI to completion with the given standard input.</summary>
     public static async Task<CliRun> RunAsync(ReadOnlyMemory<byte> input, string[] arguments)
     {
         using var process = Start(arguments);
@@ -37,7 +37,7 @@ internal static class CliProcess
         var errors = process.StandardError.ReadToEndAsync();
         await process.StandardInput.BaseStream.WriteAsync(input);
         process.StandardInput.Close();
-        using var timeout = new CancellationTokenSource(WaitLimit);
+        using var timeout = new CancellationTokenSource(ExitTimeout);
         try
         {
             await process.WaitForExitAsync(timeout.Token);
@@ -45,7 +45,7 @@ internal static class CliProcess
         catch (OperationCanceledException)
         {
             process.Kill();
-            throw new TimeoutException($"vectron-pd {string.Join(' ', arguments)} did not end; it printed {await output}{await errors}");
+            throw new TimeoutException($"vectron-pd {string.Join(' ', arguments)} did not exit in time; its output was: {await output}{await errors}");
         }
 
         return new CliRun(process.ExitCode, await output, await errors);

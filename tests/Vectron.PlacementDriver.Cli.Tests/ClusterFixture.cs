@@ -7,18 +7,18 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
 /// Three nodes as real processes, with four workers and the collection <c>docs</c>, whose shards all have leaders. The
-/// workers send heartbeats only on request and count as healthy for an hour.
+/// workers send heartbeats only when a test asks for them, and stay healthy for an hour without one.
 /// </summary>
 public sealed class ClusterFixture : IAsyncLifetime
 {
-    private const int Workers = 4;
+    private const int WorkerCount = 4;
 
     private ProcessCluster cluster = null!;
 
     internal IReadOnlyList<DriverProcess> Nodes => cluster.Nodes;
 
     /// <summary>Creates a node that can join the cluster, without starting it.</summary>
-    internal DriverProcess Newcomer(ulong nodeId) => cluster.Newcomer(nodeId, [.. Nodes.Take(2)]);
+    internal DriverProcess CreateJoiningNode(ulong nodeId) => cluster.CreateJoiningNode(nodeId, [.. Nodes.Take(2)]);
 
     /// <summary>The addresses of all nodes, for --address.</summary>
     public string Addresses => string.Join(',', Nodes.Select(node => node.Addresses.Grpc));
@@ -26,7 +26,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     public async Task InitializeAsync()
     {
         cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h", "-shards-per-collection", "4");
-        for (var i = 1; i <= Workers; i++)
+        for (var i = 1; i <= WorkerCount; i++)
         {
             await Nodes[0].Client.RegisterWorkerAsync(new RegisterWorkerRequest
             {
@@ -48,19 +48,19 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     public async Task DisposeAsync() => await cluster.DisposeAsync();
 
-    /// <summary>Runs the command line against all nodes.</summary>
+    /// <summary>Runs the CLI against all nodes.</summary>
     internal Task<CliRun> RunAsync(params string[] arguments) =>
-        InProcess.RunAsync([.. arguments, "--address", Addresses]);
+        InProcessCli.RunAsync([.. arguments, "--address", Addresses]);
 
     /// <summary>Sends a heartbeat from each worker to acknowledge the retirement of deleted shards.</summary>
-    internal async Task ReleaseDeletedShardsAsync()
+    internal async Task AcknowledgeDeletedShardsAsync()
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Nodes[0].Addresses.Grpc] });
         var picture = await client.GetPictureAsync(new WatchRequest());
-        for (var worker = 1UL; worker <= Workers; worker++)
+        for (var workerId = 1UL; workerId <= WorkerCount; workerId++)
         {
-            var heartbeat = new HeartbeatRequest { WorkerId = $"{worker}" };
-            foreach (var shard in picture.Shards.Values.Where(shard => shard.Replicas.Contains(worker)))
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{workerId}" };
+            foreach (var shard in picture.Shards.Values.Where(shard => shard.Replicas.Contains(workerId)))
             {
                 heartbeat.RunningShards.Add(shard.ShardId);
                 heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.LeaderId });
@@ -77,10 +77,10 @@ public sealed class ClusterFixture : IAsyncLifetime
     internal async Task ReportLeadersAsync(string collection)
     {
         var status = await Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection });
-        for (var worker = 1UL; worker <= Workers; worker++)
+        for (var workerId = 1UL; workerId <= WorkerCount; workerId++)
         {
-            var hostedShards = status.Shards.Where(shard => shard.Replicas.Contains(worker)).ToArray();
-            var heartbeat = new HeartbeatRequest { WorkerId = $"{worker}" };
+            var hostedShards = status.Shards.Where(shard => shard.Replicas.Contains(workerId)).ToArray();
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{workerId}" };
             heartbeat.RunningShards.AddRange(hostedShards.Select(shard => (ulong)shard.ShardId));
             heartbeat.ShardLeaderInfo.AddRange(hostedShards.Select(
                 shard => new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.Replicas[0] }));

@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// Creates and deletes collections. Each test has its own cluster, because other tests count the collections of the
 /// shared cluster.
 /// </summary>
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class CollectionCommandTests
 {
     [Fact]
-    public async Task Collections_CreatedAndDeleted_ReportEachOutcome()
+    public async Task CreateAndDelete_ValidAndInvalidRequests_ReportEachOutcome()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
@@ -33,13 +33,13 @@ public sealed class CollectionCommandTests
         (duplicate.ExitCode, invalid.ExitCode, unconfirmed.ExitCode, deletedAgain.ExitCode).Should().Be((5, 2, 9, 4));
         mistyped.ExitCode.Should().Be(4, "an unknown collection fails before the confirmation prompt");
         invalid.Errors.Should().Contain("dimension");
-        unconfirmed.Errors.Should().Contain("deleted for good");
+        unconfirmed.Errors.Should().Contain("permanently deleted");
         deleted.Output.Trim().Should().Be("docs is deleted; its workers are removing its shards");
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Wait_AfterCreateAndDelete_EndsWhenShardsHaveLeadersOrAreRemoved()
+    public async Task CreateAndDelete_WithWait_ReturnOnceShardsHaveLeadersOrAreRemoved()
     {
         var cluster = new ClusterFixture();
         await cluster.InitializeAsync();
@@ -55,33 +55,33 @@ public sealed class CollectionCommandTests
 
     private static async Task CreateAndDeleteWithWaitAsync(ClusterFixture cluster)
     {
-        var creating = cluster.RunAsync("collections", "create", "notes", "--dimension", "8", "--wait");
+        var createTask = cluster.RunAsync("collections", "create", "notes", "--dimension", "8", "--wait");
         await Eventually.TrueAsync(
             async () =>
             {
                 await cluster.ReportLeadersAsync("notes");
-                return creating.IsCompleted;
+                return createTask.IsCompleted;
             },
-            () => "each shard has a leader");
+            () => "the create command should finish once every shard has a leader");
         var timedOut = await cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait", "--wait-timeout", "500ms");
         var recreated = await cluster.RunAsync("collections", "create", "notes", "--dimension", "8");
-        var deleting = cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait");
+        var deleteTask = cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait");
         await Eventually.TrueAsync(
             async () =>
             {
-                await cluster.ReleaseDeletedShardsAsync();
-                return deleting.IsCompleted;
+                await cluster.AcknowledgeDeletedShardsAsync();
+                return deleteTask.IsCompleted;
             },
-            () => "the workers release the deleted shards");
+            () => "the delete command should finish once the workers have removed the shards");
 
-        (await creating).Output.Trim().Should().Be("notes is created, and all its shards have a leader");
-        (await creating).Errors.Should().Contain("shards of notes without a leader: 0 left");
+        (await createTask).Output.Trim().Should().Be("notes is created, and all its shards have a leader");
+        (await createTask).Errors.Should().Contain("shards of notes without a leader: 0 left");
         timedOut.ExitCode.Should().Be(8, timedOut.ToString());
         timedOut.Output.Trim().Should().StartWith("notes is deleted; its workers are removing its shards; ").And.EndWith("; the change continues");
         recreated.ExitCode.Should().Be(0);
-        (await deleting).Output.Trim().Should().Be("notes is deleted, and its workers have removed its shards");
+        (await deleteTask).Output.Trim().Should().Be("notes is deleted, and its workers have removed its shards");
     }
 
     private static Task<CliRun> RunAsync(DriverProcess node, params string[] arguments) =>
-        InProcess.RunAsync(["collections", .. arguments, "--address", node.Addresses.Grpc]);
+        InProcessCli.RunAsync(["collections", .. arguments, "--address", node.Addresses.Grpc]);
 }

@@ -7,14 +7,14 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed partial class CommandGoldenTests
 {
     // Runs a command with --dry-run, checks its output, and asserts that the state did not change.
-    private async Task DryRunAsync(string name, params string[] arguments)
+    private async Task CheckDryRunAsync(string goldenName, params string[] arguments)
     {
-        var before = await StateAsync();
-        await TableAsync($"{name}-dry-run", [.. arguments.Length == 0 ? [name] : arguments, "--dry-run"]);
-        (await StateAsync()).Should().Be(before, "{0} was a dry run", name);
+        var stateBefore = await DescribeStateAsync();
+        await CheckTableAsync($"{goldenName}-dry-run", [.. arguments.Length == 0 ? [goldenName] : arguments, "--dry-run"]);
+        (await DescribeStateAsync()).Should().Be(stateBefore, "{0} was a dry run", goldenName);
     }
 
-    private async Task<string> StateAsync()
+    private async Task<string> DescribeStateAsync()
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. cluster.Addresses.Split(',')] });
         var picture = await client.GetPictureAsync(new WatchRequest());
@@ -28,28 +28,28 @@ public sealed partial class CommandGoldenTests
         return string.Join('\n', state);
     }
 
-    private async Task TableAndJsonAsync(string name, params string[] arguments)
+    private async Task CheckTableAndJsonAsync(string goldenName, params string[] arguments)
     {
-        await TableAsync(name, arguments);
-        await JsonAsync(name, arguments);
+        await CheckTableAsync(goldenName, arguments);
+        await CheckJsonAsync(goldenName, arguments);
     }
 
-    private async Task TableAsync(string name, params string[] arguments) =>
-        Check(name, await cluster.RunAsync(arguments.Length == 0 ? [name] : arguments));
+    private async Task CheckTableAsync(string goldenName, params string[] arguments) =>
+        ShouldMatchGolden(goldenName, await cluster.RunAsync(arguments.Length == 0 ? [goldenName] : arguments));
 
-    private async Task JsonAsync(string name, params string[] arguments) =>
-        Check($"{name}-json", await cluster.RunAsync([.. arguments.Length == 0 ? [name] : arguments, "-o", "json"]));
+    private async Task CheckJsonAsync(string goldenName, params string[] arguments) =>
+        ShouldMatchGolden($"{goldenName}-json", await cluster.RunAsync([.. arguments.Length == 0 ? [goldenName] : arguments, "-o", "json"]));
 
-    private void Check(string name, CliRun run) => GoldenOutput.ShouldEqual(
-        name,
-        run with { Output = Mask(run.Output), Errors = Mask(run.Errors) },
+    private void ShouldMatchGolden(string goldenName, CliRun run) => GoldenOutput.ShouldEqual(
+        goldenName,
+        run with { Output = MaskVaryingText(run.Output), Errors = MaskVaryingText(run.Errors) },
         cluster,
-        numbers: WithVaryingNumbers.Contains(name.Replace("-json", "", StringComparison.Ordinal)));
+        maskNumbers: GoldensWithVaryingNumbers.Contains(goldenName.Replace("-json", "", StringComparison.Ordinal)));
 
     // Masks ports, the temporary directory and node roles, which differ between runs.
-    private string Mask(string text)
+    private string MaskVaryingText(string text)
     {
-        foreach (var node in newcomers.Concat(cluster.Nodes))
+        foreach (var node in addedNodes.Concat(cluster.Nodes))
         {
             text = text.Replace(node.Addresses.Grpc, "<clients>", StringComparison.Ordinal)
                 .Replace(node.Addresses.Raft, "<nodes>", StringComparison.Ordinal);

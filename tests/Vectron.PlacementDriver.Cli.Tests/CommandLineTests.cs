@@ -2,14 +2,14 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class CommandLineTests(ClusterFixture cluster)
 {
     [Fact]
     public async Task Help_ListsEveryCommand() => GoldenOutput.ShouldEqual("help", await CliProcess.RunAsync("--help"), cluster);
 
     [Fact]
-    public async Task Run_WithAnUnknownCommand_IsWrongUsage() =>
+    public async Task Run_WithAnUnknownCommand_ExitsWithWrongUsage() =>
         (await CliProcess.RunAsync("nothing")).ExitCode.Should().Be((int)ExitCode.WrongUsage);
 
     [Fact]
@@ -36,18 +36,18 @@ public sealed class CommandLineTests(ClusterFixture cluster)
         "wrong-address", await CliProcess.RunAsync("status", "--address", "localhost"), cluster);
 
     [Fact]
-    public async Task Run_WithNoDriverListening_IsUnreachable()
+    public async Task Run_WithNoDriverListening_ExitsWithUnreachable()
     {
         // Retry, because on a busy machine the 500 ms may pass before the first connection attempt.
         var run = await Eventually.ResultAsync(
-            () => InProcess.RunAsync("status", "--address", "127.0.0.1:1", "--timeout", "500ms"), run => run.Errors.Contains("127.0.0.1:1", StringComparison.Ordinal));
+            () => InProcessCli.RunAsync("status", "--address", "127.0.0.1:1", "--timeout", "500ms"), run => run.Errors.Contains("127.0.0.1:1", StringComparison.Ordinal));
 
         run.ExitCode.Should().Be((int)ExitCode.Unreachable);
         run.Errors.Should().StartWith("vectron-pd: GetClusterStatus got no answer within 0.5 s").And.Contain("127.0.0.1:1");
     }
 
     [Fact]
-    public async Task DryRun_AgainstADriverWithoutDryRuns_IsRefusedAndChangesNothing()
+    public async Task DryRun_DriverDoesNotSupportDryRuns_IsRefusedAndChangesNothing()
     {
         await using var olderDriver = await RecordedDriver.StartAsync(untilMs: 80_000);
 
@@ -61,19 +61,19 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     [InlineData("bash")]
     [InlineData("zsh")]
     [InlineData("fish")]
-    public async Task Completion_OfAShell_IsAScript(string shell) => GoldenOutput.ShouldEqual(
+    public async Task Completion_ForEachShell_PrintsTheCompletionScript(string shell) => GoldenOutput.ShouldEqual(
         $"completion-{shell}", await CliProcess.RunAsync("completion", shell), cluster);
 
     [Theory]
     [InlineData("settings get max_w", "max_workers")]
     [InlineData("settings set max_w", "max_workers=")]
-    public async Task Suggest_OfSettings_AsksTheDriver(string typedText, string expected)
+    public async Task Suggest_PartialSettingName_GetsCompletionsFromTheDriver(string typedText, string expected)
     {
         var line = $"vectron-pd --address {cluster.Addresses} {typedText}";
 
         // Retry, because completion returns no suggestions when the driver is slow, to avoid blocking the prompt.
         var run = await Eventually.ResultAsync(
-            () => InProcess.RunAsync($"[suggest:{line.Length}]", line), run => run.Output.Trim().Length > 0);
+            () => InProcessCli.RunAsync($"[suggest:{line.Length}]", line), run => run.Output.Trim().Length > 0);
 
         run.Output.Split('\n', StringSplitOptions.TrimEntries).Should().Equal(expected, "");
     }
@@ -82,7 +82,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     [InlineData("vectron-pd set", "settings")]
     [InlineData("vectron-pd settings ", "history")]
     [InlineData("vectron-pd status --out", "--output")]
-    public async Task Suggest_OfAnUnfinishedLine_CompletesIt(string line, string expected) =>
+    public async Task Suggest_UnfinishedLine_OffersTheExpectedCompletion(string line, string expected) =>
         (await CliProcess.RunAsync($"[suggest:{line.Length}]", line)).Output.Split('\n', StringSplitOptions.TrimEntries)
         .Should().Contain(expected);
 }

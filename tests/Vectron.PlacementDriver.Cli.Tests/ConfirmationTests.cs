@@ -11,13 +11,13 @@ public sealed class ConfirmationTests
     [InlineData("\n", false)]
     [InlineData("yesterday\n", false)]
     [InlineData("", false)]
-    public void Prompt_ReturnsTrueOnlyForYes(string typed, bool expected)
+    public void Prompt_ReturnsTrueOnlyForYes(string typedText, bool expected)
     {
-        using var answers = new StringReader(typed);
-        using var questions = new StringWriter();
+        using var input = new StringReader(typedText);
+        using var output = new StringWriter();
 
-        Confirmation.Prompt("docs will be gone.", answers, questions).Should().Be(expected);
+        Confirmation.Prompt("docs will be gone.", input, output).Should().Be(expected);
 
-        questions.ToString().Should().StartWith("docs will be gone. Go on? [y/n] (n): ");
+        output.ToString().Should().StartWith("docs will be gone. Continue? [y/n] (n): ");
     }
 }

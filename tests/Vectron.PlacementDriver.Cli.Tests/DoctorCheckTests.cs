@@ -9,10 +9,10 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class DoctorCheckTests
 {
     [Fact]
-    public void NodeChecks_OfAHealthyDriver_FindNothing() => NodeChecks.Run(Driver()).Should().BeEmpty();
+    public void NodeChecks_OfAHealthyDriver_FindNothing() => NodeChecks.Run(CreateClusterStatus()).Should().BeEmpty();
 
     [Fact]
-    public void WorkerAddressChecks_OfHealthyWorkers_FindNothing() => WorkerAddressChecks.Run(Fleet()).Should().BeEmpty();
+    public void WorkerAddressChecks_OfHealthyWorkers_FindNothing() => WorkerAddressChecks.Run(CreateClusterPicture()).Should().BeEmpty();
 
     [Theory]
     [InlineData("two", "node-count", nameof(DoctorSeverity.Warning), "2 nodes", "add a third node")]
@@ -21,85 +21,85 @@ public sealed class DoctorCheckTests
     [InlineData("down", "node-down", nameof(DoctorSeverity.Error), "node 3 at n3:7001: no answer", "start it")]
     [InlineData("down", "node-redundancy", nameof(DoctorSeverity.Error), "2 of 3 nodes are serving", "restart the nodes that are down")]
     [InlineData("directory", "node-directory", nameof(DoctorSeverity.Error), "another data directory", "readmit the node")]
-    [InlineData("directory-in-words", "node-directory", nameof(DoctorSeverity.Error), "its data directory is not the one that was admitted", "readmit the node")]
+    [InlineData("directory-text-only", "node-directory", nameof(DoctorSeverity.Error), "its data directory is not the one that was admitted", "readmit the node")]
     [InlineData("refused", "certificate", nameof(DoctorSeverity.Error), "node 3 at n3:7001: node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from", "replace the node's certificate and key now, and the CA certificate")]
-    [InlineData("refused-in-words", "certificate", nameof(DoctorSeverity.Error), "node 3 was refused: its certificate", "replace the node's certificate and key now, and the CA certificate")]
+    [InlineData("refused-text-only", "certificate", nameof(DoctorSeverity.Error), "node 3 was refused: its certificate", "replace the node's certificate and key now, and the CA certificate")]
     [InlineData("waiting", "node-waiting", nameof(DoctorSeverity.Error), "node 3 at n3:7001: for a leader", "see its log")]
     [InlineData("leaderless", "leader", nameof(DoctorSeverity.Error), "there is no leader", "check that a majority of the nodes are running")]
     [InlineData("clock-ahead", "clock", nameof(DoctorSeverity.Error), "2.1 s off", "chrony")]
     [InlineData("clock-behind", "clock", nameof(DoctorSeverity.Error), "-2.1 s off", "chrony")]
     [InlineData("disk-low", "disk", nameof(DoctorSeverity.Warning), "5 GiB of 100 GiB free", "free up space")]
     [InlineData("disk-full", "disk", nameof(DoctorSeverity.Error), "of 100 GiB free", "free up space")]
-    [InlineData("certificate-soon", "certificate", nameof(DoctorSeverity.Warning), "the certificate of node 3 at n3:7001 expires 2026-01-07 23:59:59Z", "without a restart")]
-    [InlineData("certificate-now", "certificate", nameof(DoctorSeverity.Error), "expires 2026-01-01 23:59:59Z", "replace the node's certificate")]
-    [InlineData("certificate-ended", "certificate", nameof(DoctorSeverity.Error), "expired 2025-12-31 23:59:59Z", "replace the node's certificate")]
+    [InlineData("certificate-expires-soon", "certificate", nameof(DoctorSeverity.Warning), "the certificate of node 3 at n3:7001 expires 2026-01-07 23:59:59Z", "without a restart")]
+    [InlineData("certificate-expires-today", "certificate", nameof(DoctorSeverity.Error), "expires 2026-01-01 23:59:59Z", "replace the node's certificate")]
+    [InlineData("certificate-expired", "certificate", nameof(DoctorSeverity.Error), "expired 2025-12-31 23:59:59Z", "replace the node's certificate")]
     [InlineData("lag", "lag", nameof(DoctorSeverity.Warning), "node 3 is 10001 log entries behind", "its disk or its network")]
     [InlineData("loopback", "advertised", nameof(DoctorSeverity.Error), "node 3 tells clients to dial 127.0.0.1:9190", "-advertise-grpc-addr")]
     [InlineData("same-address", "advertised", nameof(DoctorSeverity.Error), "nodes 2 and 3 advertise the same address n2:9190", "its own -advertise-grpc-addr")]
     [InlineData("notice", "noticed", nameof(DoctorSeverity.Error), "two workers register with the same raft address w1:9191", "see the log of node 3")]
-    [InlineData("spelling", "advertised", nameof(DoctorSeverity.Error), "the same address n2:9190, also spelt N2.:09190", "its own -advertise-grpc-addr")]
-    [InlineData("all-held-back", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 2, although this version supports level 3", "without -max-feature-level")]
-    [InlineData("held-back", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 1: node 3 supports no higher level", "upgrade it")]
+    [InlineData("spelling", "advertised", nameof(DoctorSeverity.Error), "the same address n2:9190, also written as N2.:09190", "its own -advertise-grpc-addr")]
+    [InlineData("all-at-lower-level", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 2, although this version supports level 3", "without -max-feature-level")]
+    [InlineData("one-at-lower-level", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 1: node 3 does not support a higher level", "upgrade it")]
     [InlineData("version", "version", nameof(DoctorSeverity.Warning), "1.0 on 1, 2; 1.1 on 3", "finish the upgrade")]
-    public void NodeChecks_DriverWithAProblem_SayWhatToDo(
-        string problem, string check, string severity, string what, string remedy) =>
-        ShouldHaveFinding(NodeChecks.Run(Driver(problem)), check, severity, what, remedy);
+    public void NodeChecks_DriverWithAProblem_ReportTheProblemAndARemedy(
+        string variant, string check, string severity, string expectedProblem, string expectedRemedy) =>
+        ShouldHaveFinding(NodeChecks.Run(CreateClusterStatus(variant)), check, severity, expectedProblem, expectedRemedy);
 
     [Theory]
     [InlineData(-1, nameof(DoctorSeverity.Error), "anna.pem expired ", "request a new certificate")]
     [InlineData(23, nameof(DoctorSeverity.Error), "anna.pem expires ", "request a new certificate")]
     [InlineData(25, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node rejects your calls")]
     [InlineData(167, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node rejects your calls")]
-    public async Task CertificateChecks_CallersCertificateExpiresSoon_ReportTheExpiry(int hours, string severity, string what, string expectedRemedy)
+    public async Task CertificateChecks_CallersCertificateExpiresSoon_ReportTheExpiry(int hoursUntilExpiry, string severity, string expectedProblem, string expectedRemedy)
     {
         await using var authority = TestAuthority.Create();
-        var (file, _) = authority.Issue("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
+        var (certificatePath, _) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
 
-        var findings = CertificateChecks.CheckCaller(file, DateTimeOffset.UtcNow.AddDays(8).AddHours(-hours).ToUnixTimeMilliseconds());
+        var findings = CertificateChecks.CheckClientCertificate(certificatePath, DateTimeOffset.UtcNow.AddDays(8).AddHours(-hoursUntilExpiry).ToUnixTimeMilliseconds());
 
         var finding = findings.Should().ContainSingle().Which;
         finding.Severity.ToString().Should().Be(severity);
-        $"{finding.What}; {finding.Remedy}".Should().Contain(what).And.Contain(expectedRemedy);
+        $"{finding.What}; {finding.Remedy}".Should().Contain(expectedProblem).And.Contain(expectedRemedy);
     }
 
     [Fact]
     public async Task CertificateChecks_LongLivedOrMissingCertificate_FindNothing()
     {
         await using var authority = TestAuthority.Create();
-        var (file, _) = authority.Issue("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
+        var (certificatePath, _) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-        CertificateChecks.CheckCaller(file, now).Should().BeEmpty();
-        CertificateChecks.CheckCaller(null, now).Should().BeEmpty();
-        CertificateChecks.CheckCaller(file + ".gone", now).Should().BeEmpty();
+        CertificateChecks.CheckClientCertificate(certificatePath, now).Should().BeEmpty();
+        CertificateChecks.CheckClientCertificate(null, now).Should().BeEmpty();
+        CertificateChecks.CheckClientCertificate(certificatePath + ".gone", now).Should().BeEmpty();
     }
 
     [Theory]
-    [InlineData("clock-within")]
-    [InlineData("clock-unsure")]
+    [InlineData("clock-within-limit")]
+    [InlineData("clock-uncertain")]
     [InlineData("disk-enough")]
     [InlineData("disk-unknown")]
     [InlineData("lag-small")]
-    [InlineData("certificate-later")]
+    [InlineData("certificate-expires-later")]
     [InlineData("one-machine")]
-    [InlineData("newcomer")]
-    public void NodeChecks_JustWithinTheLimits_FindNothing(string borderline) => NodeChecks.Run(Driver(borderline)).Should().BeEmpty();
+    [InlineData("non-member")]
+    public void NodeChecks_JustWithinTheLimits_FindNothing(string variant) => NodeChecks.Run(CreateClusterStatus(variant)).Should().BeEmpty();
 
     [Theory]
     [InlineData("loopback", "advertised", nameof(DoctorSeverity.Error), "worker 4 registered as 127.0.0.1:1 and w4:2", "announce a name")]
     [InlineData("loopback-raft", "advertised", nameof(DoctorSeverity.Error), "worker 4 registered as w4:1 and localhost:2", "announce a name")]
     [InlineData("same-address", "advertised", nameof(DoctorSeverity.Error), "workers 3 and 4 registered the same address w3:1", "its own address")]
-    public void WorkerAddressChecks_WorkersWithAProblem_SayWhatToDo(
-        string problem, string check, string severity, string what, string remedy) =>
-        ShouldHaveFinding(WorkerAddressChecks.Run(Fleet(problem)), check, severity, what, remedy);
+    public void WorkerAddressChecks_WorkersWithAProblem_ReportTheProblemAndARemedy(
+        string variant, string check, string severity, string expectedProblem, string expectedRemedy) =>
+        ShouldHaveFinding(WorkerAddressChecks.Run(CreateClusterPicture(variant)), check, severity, expectedProblem, expectedRemedy);
 
     [Theory]
     [InlineData("one-machine")]
-    public void WorkerAddressChecks_JustWithinTheLimits_FindNothing(string borderline) => WorkerAddressChecks.Run(Fleet(borderline)).Should().BeEmpty();
+    public void WorkerAddressChecks_AllWorkersOnOneMachine_FindNothing(string variant) => WorkerAddressChecks.Run(CreateClusterPicture(variant)).Should().BeEmpty();
 
     [Fact]
     public void WorkerAddressChecks_OfAWorkerThatCameBackWithANewDisk_ReportNoAddressConflict() =>
-        WorkerAddressChecks.Run(Fleet("replaced")).Should().NotContain(finding => finding.Check == "advertised");
+        WorkerAddressChecks.Run(CreateClusterPicture("replaced")).Should().NotContain(finding => finding.Check == "advertised");
 
     [Theory]
     [InlineData("w1:9191", "W1:9191", true)]
@@ -111,15 +111,15 @@ public sealed class DoctorCheckTests
     [InlineData("w1:9191", "w2:9191", false)]
     public void WorkerAddressChecks_OfRaftAddressesThatDifferOnlyInSpelling_ReportBothAddresses(string firstAddress, string secondAddress, bool areSame)
     {
-        var picture = Fleet("replaced");
+        var picture = CreateClusterPicture("replaced");
         var workers = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
         (workers[0].RaftAddress, workers[1].RaftAddress) = (firstAddress, secondAddress);
 
-        WorkerAddressChecks.Run(picture).Any(finding => finding.What.Contains($"{firstAddress}, also spelt {secondAddress}", StringComparison.Ordinal)).Should().Be(areSame);
+        WorkerAddressChecks.Run(picture).Any(finding => finding.What.Contains($"{firstAddress}, also written as {secondAddress}", StringComparison.Ordinal)).Should().Be(areSame);
     }
 
     [Fact]
-    public void ReportedHealth_OfAFinding_KeepsEveryField()
+    public void ReportedHealth_ConvertingAFinding_PreservesEveryField()
     {
         var reported = new HealthFinding
         {
@@ -132,19 +132,19 @@ public sealed class DoctorCheckTests
             ShardIds = { 7, 8 },
         };
 
-        ReportedHealth.FindingsOf(new ClusterHealth { Findings = { reported } }).Should().ContainSingle().Which.Should().BeEquivalentTo(
+        ReportedHealth.GetFindings(new ClusterHealth { Findings = { reported } }).Should().ContainSingle().Which.Should().BeEquivalentTo(
             new DoctorFinding(DoctorSeverity.Error, "worker-down", "worker 4 is silent", "start it") { Outlook = "Repair starts in 4 min.", WorkerIds = [4], ShardIds = [7, 8] });
     }
 
     [Fact]
-    public void ReportedHealth_OfAnOlderNode_IsUnknown() =>
-        ShouldHaveFinding(ReportedHealth.FindingsOf(null), "health-unknown", nameof(DoctorSeverity.Warning), "too old", "--address");
+    public void ReportedHealth_OlderNodeSendsNoHealth_WarnsThatHealthIsUnknown() =>
+        ShouldHaveFinding(ReportedHealth.GetFindings(null), "health-unknown", nameof(DoctorSeverity.Warning), "too old", "--address");
 
-    private static void ShouldHaveFinding(IEnumerable<DoctorFinding> findings, string check, string severity, string what, string remedy)
+    private static void ShouldHaveFinding(IEnumerable<DoctorFinding> findings, string check, string severity, string expectedProblem, string expectedRemedy)
     {
         var finding = findings.Should().ContainSingle(found => found.Check == check).Which;
         finding.Severity.ToString().Should().Be(severity);
-        finding.What.Should().Contain(what);
-        finding.Remedy.Should().Contain(remedy);
+        finding.What.Should().Contain(expectedProblem);
+        finding.Remedy.Should().Contain(expectedRemedy);
     }
 }

@@ -18,41 +18,41 @@ public sealed class DrainCommandTests
             Move = new MoveView { Kind = "drain", Phase = "removing", SourceWorkerId = 1, TargetWorkerId = 4 },
         };
 
-        DrainCommand.CountHeldReplicas(Picture(shard, held: 1), 1).Should().Be(1, "removing the worker would still be refused");
+        DrainCommand.CountHeldReplicas(CreatePicture(shard, heldReplicas: 1), 1).Should().Be(1, "removing the worker would still be refused");
         shard.Move = null;
-        DrainCommand.CountHeldReplicas(Picture(shard, held: 0), 1).Should().Be(0);
+        DrainCommand.CountHeldReplicas(CreatePicture(shard, heldReplicas: 0), 1).Should().Be(0);
     }
 
     [Fact]
     public void CountHeldReplicas_OfARemovedWorker_IsZero() => DrainCommand.CountHeldReplicas(ClusterPicture.Empty, 1).Should().Be(0);
 
     [Fact]
-    public void DetectUndrain_OnceTheWorkerStopsDraining_ReportsTheUndrain()
+    public void DetectUndrain_WorkerStopsDraining_ReportsThatTheDrainWasCancelled()
     {
-        var detectUndrain = DrainCommand.DetectUndrain(1);
+        var detectUndrain = DrainCommand.CreateUndrainDetector(1);
 
-        detectUndrain(PictureWithState("ready")).Should().BeNull("the picture may predate the drain, or come from a driver that never reports draining");
+        detectUndrain(PictureWithState("ready")).Should().BeNull("the cluster state may predate the drain, or come from a driver that never reports draining");
         detectUndrain(PictureWithState("draining")).Should().BeNull();
         detectUndrain(PictureWithState("in maintenance")).Should().BeNull("a worker in maintenance may still be draining");
         detectUndrain(ClusterPicture.Empty).Should().BeNull("the worker was removed, so it holds no replicas");
         detectUndrain(PictureWithState("ready")).Should().Contain("worker 1 is no longer draining").And.Contain("3 replicas stay");
 
-        static ClusterPicture PictureWithState(string state) => ClusterPicture.Empty.With(
+        static ClusterPicture PictureWithState(string state) => ClusterPicture.Empty.WithChanges(
             new StateView { Workers = { new WorkerView { WorkerId = 1, Replicas = 3, State = state } } });
     }
 
     [Fact]
-    public void DetectUndrain_OfAWorkerThatIsDown_ReportsTheUndrain()
+    public void DetectUndrain_DownWorkerStopsDraining_ReportsThatTheDrainWasCancelled()
     {
-        var detectUndrain = DrainCommand.DetectUndrain(1);
+        var detectUndrain = DrainCommand.CreateUndrainDetector(1);
 
         detectUndrain(PictureWithDownWorker(draining: true)).Should().BeNull();
         detectUndrain(PictureWithDownWorker(draining: false)).Should().Contain("worker 1 is no longer draining");
 
-        static ClusterPicture PictureWithDownWorker(bool draining) => ClusterPicture.Empty.With(
+        static ClusterPicture PictureWithDownWorker(bool draining) => ClusterPicture.Empty.WithChanges(
             new StateView { Workers = { new WorkerView { WorkerId = 1, State = "down", Health = "down", Draining = draining } } });
     }
 
-    private static ClusterPicture Picture(ShardView shard, int held) => ClusterPicture.Empty.With(
-        new StateView { Workers = { new WorkerView { WorkerId = 1, Replicas = held } }, Shards = { shard } });
+    private static ClusterPicture CreatePicture(ShardView shard, int heldReplicas) => ClusterPicture.Empty.WithChanges(
+        new StateView { Workers = { new WorkerView { WorkerId = 1, Replicas = heldReplicas } }, Shards = { shard } });
 }

@@ -7,9 +7,9 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class DryRunReportTests
 {
     [Fact]
-    public void Render_PlanOfSeveralSentences_PrefixesOnlyTheFirst()
+    public void Render_PlanWithSeveralLines_PrefixesOnlyTheFirstLine()
     {
-        var answer = new DryRunResponse
+        var response = new DryRunResponse
         {
             Revision = 7,
             Sentences = { "worker 1: now draining" },
@@ -18,7 +18,7 @@ public sealed class DryRunReportTests
         using var writer = new StringWriter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer) });
 
-        DryRunReport.Of([answer], []).Render(console);
+        DryRunReport.Of([response], []).Render(console);
 
         writer.ToString().Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Should().Equal(
             "worker 1: now draining",

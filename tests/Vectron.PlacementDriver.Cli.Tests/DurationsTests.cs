@@ -15,8 +15,8 @@ public sealed class DurationsTests
     [InlineData("7d", 604_800_000)]
     [InlineData("1.5d", 129_600_000)]
     [InlineData("1d12h", 129_600_000)]
-    public void Parse_NumbersAndUnits_IsRead(string text, double milliseconds) =>
-        Durations.Parse(text)!.Value.TotalMilliseconds.Should().Be(milliseconds);
+    public void Parse_ValidText_ReturnsTheDuration(string text, double expectedMilliseconds) =>
+        Durations.Parse(text)!.Value.TotalMilliseconds.Should().Be(expectedMilliseconds);
 
     [Theory]
     [InlineData(null)]
@@ -32,5 +32,5 @@ public sealed class DurationsTests
     [InlineData("21d")]
     [InlineData("d")]
     [InlineData("1d1d")]
-    public void Parse_AnythingElse_IsNull(string? text) => Durations.Parse(text).Should().BeNull();
+    public void Parse_InvalidOrOutOfRangeText_ReturnsNull(string? text) => Durations.Parse(text).Should().BeNull();
 }

@@ -9,9 +9,9 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// </summary>
 public sealed partial class GettingStartedTests : IDisposable
 {
-    // "dotnet run" starts the programs that were built with the tests. Like the manual page, this test never uses the
-    // native builds.
-    private const string Prelude = """
+    // Redefines "dotnet run" to start the programs that were built with the tests. The page does not use the native
+    // builds, so this test does not use them either.
+    private const string ScriptPrelude = """
         PATH=$PATH:/usr/sbin:/sbin
         ip link set lo up
         shopt -s expand_aliases
@@ -36,12 +36,12 @@ public sealed partial class GettingStartedTests : IDisposable
     [Trait("Category", "Long")]
     public async Task Commands_RunInOrder_AllSucceed()
     {
-        Skip.If((await RunAsync("curl --version")).ExitCode != 0, "this needs curl, ip, and the right to create namespaces");
+        Skip.If((await RunScriptAsync("curl --version")).ExitCode != 0, "this test needs curl, ip, and permission to create namespaces");
         var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "getting-started.md"));
-        string[] blocks = [.. CodeBlock().Matches(page).Select(match => CommandsOf(match.Groups[1].Value))];
+        string[] blocks = [.. CodeBlockRegex().Matches(page).Select(match => ExtractCommands(match.Groups[1].Value))];
         blocks.Should().HaveCount(6);
 
-        var singleNodeRun = await RunAsync($"""
+        var singleNodeRun = await RunScriptAsync($"""
             {blocks[0]} >node.log &
             await curl -f localhost:8001/readyz
             {blocks[1]}
@@ -54,7 +54,7 @@ public sealed partial class GettingStartedTests : IDisposable
         singleNodeRun.ExitCode.Should().Be(0, singleNodeRun.ToString());
         singleNodeRun.Output.Should().Contain(".simulated:").And.Contain("passed: every shard has a leader");
 
-        var threeNodeRun = await RunAsync($"""
+        var threeNodeRun = await RunScriptAsync($"""
             {blocks[4]}
             for id in 1 2 3; do node $id >node$id.log & done
             for id in 1 2 3; do await curl -f localhost:800$id/readyz; done
@@ -65,18 +65,18 @@ public sealed partial class GettingStartedTests : IDisposable
     }
 
     [GeneratedRegex("```\n(.*?)\n```", RegexOptions.Singleline)]
-    private static partial Regex CodeBlock();
+    private static partial Regex CodeBlockRegex();
 
     // If a block starts with a prompt, only its first line is a command. The rest is output.
-    private static string CommandsOf(string block) =>
+    private static string ExtractCommands(string block) =>
         (block.StartsWith("$ ", StringComparison.Ordinal) ? block[2..block.IndexOf('\n', StringComparison.Ordinal)] : block)
         .Replace("--duration 2m", "--duration 45s", StringComparison.Ordinal);
 
     // The script is the first process of its PID namespace, so the nodes are killed when it ends.
-    private async Task<CliRun> RunAsync(string script)
+    private async Task<CliRun> RunScriptAsync(string script)
     {
         using var shell = Process.Start(new ProcessStartInfo(
-            "timeout", ["-s", "KILL", "5m", "unshare", "--map-root-user", "--net", "--pid", "--kill-child", "--mount-proc", "bash", "-ec", $"{Prelude}\n{script}"])
+            "timeout", ["-s", "KILL", "5m", "unshare", "--map-root-user", "--net", "--pid", "--kill-child", "--mount-proc", "bash", "-ec", $"{ScriptPrelude}\n{script}"])
         {
             WorkingDirectory = directory.FullName,
             RedirectStandardOutput = true,

@@ -10,9 +10,9 @@ internal static partial class GoldenOutput
 {
     private static readonly string? RewriteDirectory = Environment.GetEnvironmentVariable("VECTRON_GOLDEN_DIR");
 
-    public static void ShouldEqual(string name, CliRun run, ClusterFixture? cluster, bool numbers = false)
+    public static void ShouldEqual(string name, CliRun run, ClusterFixture? cluster, bool maskNumbers = false)
     {
-        var actual = Normalize(run.ToString(), cluster, numbers);
+        var actual = Normalize(run.ToString(), cluster, maskNumbers);
         if (RewriteDirectory is not null)
         {
             File.WriteAllText(Path.Combine(RewriteDirectory, $"{name}.txt"), actual);
@@ -23,7 +23,7 @@ internal static partial class GoldenOutput
             File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Golden", $"{name}.txt")), "the output must match Golden/{0}.txt", name);
     }
 
-    private static string Normalize(string text, ClusterFixture? cluster, bool numbers)
+    private static string Normalize(string text, ClusterFixture? cluster, bool maskNumbers)
     {
         foreach (var node in cluster?.Nodes ?? [])
         {
@@ -32,45 +32,45 @@ internal static partial class GoldenOutput
         }
 
         text = text.Replace($"{Environment.UserName}@{Environment.MachineName}", "<who>", StringComparison.Ordinal);
-        text = VaryingNumber().Replace(text, "$1<n>");
-        text = Time().Replace(text, "<time>");
-        text = Version().Replace(text, "<version>");
-        text = Uid().Replace(text, "<uid>");
-        text = Age().Replace(text, "<age>");
-        text = Bytes().Replace(text, "<bytes>");
-        text = numbers ? Number().Replace(text, "<n>") : text;
-        text = RepeatedSpaces().Replace(text, "  ");
-        return TrailingWhitespace().Replace(HorizontalRule().Replace(text, "──"), "");
+        text = VaryingNumberRegex().Replace(text, "$1<n>");
+        text = TimeRegex().Replace(text, "<time>");
+        text = VersionRegex().Replace(text, "<version>");
+        text = UidRegex().Replace(text, "<uid>");
+        text = AgeRegex().Replace(text, "<age>");
+        text = ByteSizeRegex().Replace(text, "<bytes>");
+        text = maskNumbers ? NumberRegex().Replace(text, "<n>") : text;
+        text = RepeatedSpacesRegex().Replace(text, "  ");
+        return TrailingWhitespaceRegex().Replace(HorizontalRuleRegex().Replace(text, "──"), "");
     }
 
     // These numbers depend on elections, node announcements and the scheduler.
     [GeneratedRegex("((?:node|revision|index|epoch|term|\"(?:leaderNodeId|term|revision|index|assignmentsEpoch|clockOffsetMs|lag)\":) +)-?[0-9]+")]
-    private static partial Regex VaryingNumber();
+    private static partial Regex VaryingNumberRegex();
 
     [GeneratedRegex("[0-9a-f]{32}")]
-    private static partial Regex Uid();
+    private static partial Regex UidRegex();
 
     [GeneratedRegex("[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}Z|(?<=UnixM?[sS]\": )[0-9]+")]
-    private static partial Regex Time();
+    private static partial Regex TimeRegex();
 
     [GeneratedRegex(@"[0-9]+\.[0-9]+\.[0-9]+(\+[0-9a-f.]+)?(?=[\s""])")]
-    private static partial Regex Version();
+    private static partial Regex VersionRegex();
 
     [GeneratedRegex(@"(?<= )(now|[0-9]+ [smhd])(?= )|(?<=AgoMs"": )[0-9]+")]
-    private static partial Regex Age();
+    private static partial Regex AgeRegex();
 
     [GeneratedRegex(@"[0-9.]+ [KMGTP]iB|(?<=[bB]ytes"": )[0-9]+")]
-    private static partial Regex Bytes();
+    private static partial Regex ByteSizeRegex();
 
     [GeneratedRegex(@"(?<![-\w])(?<!exit code )-?[0-9]+\b")]
-    private static partial Regex Number();
+    private static partial Regex NumberRegex();
 
     [GeneratedRegex("(?<=\\S) {2,}")]
-    private static partial Regex RepeatedSpaces();
+    private static partial Regex RepeatedSpacesRegex();
 
     [GeneratedRegex("─{2,}")]
-    private static partial Regex HorizontalRule();
+    private static partial Regex HorizontalRuleRegex();
 
     [GeneratedRegex("[ \r]+(?=\n|$)")]
-    private static partial Regex TrailingWhitespace();
+    private static partial Regex TrailingWhitespaceRegex();
 }

@@ -7,168 +7,168 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// All views of a damaged cluster must show the same health. The expected values are derived only from the damage that
-/// the test causes.
+/// The CLI, the status page and the metrics must report the same health for a damaged cluster. The expected values are
+/// derived only from the faults that the test injects.
 /// </summary>
 public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 {
     private const ulong DeadWorkerId = 6;
 
     private readonly HttpClient http = new();
-    private HeartbeatScene scene = null!;
+    private HeartbeatFixture fixture = null!;
 
     // For each shard: its status, and how many of its three replicas are both live and complete.
-    private Dictionary<ulong, (string Status, int Counted)> expected = [];
+    private Dictionary<ulong, (string Status, int HealthyReplicas)> expectedByShardId = [];
     private ulong[] leaderlessShardIds = [];
     private ulong lastCopyShardId;
     private ulong noMajorityShardId;
 
-    private ulong[] DamagedShardIds => [.. expected.Keys.Where(id => expected[id].Status != "full").Order()];
+    private ulong[] DamagedShardIds => [.. expectedByShardId.Keys.Where(id => expectedByShardId[id].Status != "full").Order()];
 
-    private Dictionary<string, int> ShardCounts => ((string[])["full", "reduced", "no majority", "none"])
-        .ToDictionary(status => status, status => expected.Values.Count(shard => shard.Status == status));
+    private Dictionary<string, int> ExpectedShardCountsByStatus => ((string[])["full", "reduced", "no majority", "none"])
+        .ToDictionary(status => status, status => expectedByShardId.Values.Count(shard => shard.Status == status));
 
-    public async Task InitializeAsync() => scene = await HeartbeatScene.StartAsync("", "", "", "", "", "");
+    public async Task InitializeAsync() => fixture = await HeartbeatFixture.StartAsync("", "", "", "", "", "");
 
-    public async Task DisposeAsync() => await scene.DisposeAsync();
+    public async Task DisposeAsync() => await fixture.DisposeAsync();
 
     public void Dispose() => http.Dispose();
 
     [Fact]
-    public async Task AllViews_OfADeadWorkerAStoppedReplicaAndAnIncompleteCopy_Agree()
+    public async Task AllViews_WithDeadWorkerStoppedReplicaAndIncompleteCopy_ReportTheSameHealth()
     {
-        await DamageAsync();
+        await InjectFaultsAsync();
 
         var findings = await CheckDoctorAsync();
         await CheckStatusAsync(findings);
         await CheckListsAsync();
         await CheckExplainAsync();
-        await CheckPageAsync(findings);
+        await CheckStatusPageAsync(findings);
         await CheckMetricsAsync();
         await Eventually.TrueAsync(
-            () => Task.FromResult(scene.Log.Contains("is \\\"down\\\"", StringComparison.Ordinal) && scene.Log.Contains("worker-6:9190", StringComparison.Ordinal)),
-            () => scene.Log);
+            () => Task.FromResult(fixture.Log.Contains("is \\\"down\\\"", StringComparison.Ordinal) && fixture.Log.Contains("worker-6:9190", StringComparison.Ordinal)),
+            () => fixture.Log);
     }
 
-    private static string Text(JsonElement element, string name) => element.GetProperty(name).GetString()!;
+    private static string GetString(JsonElement element, string name) => element.GetProperty(name).GetString()!;
 
-    private static ulong[] Ids(JsonElement element, string name) => [.. element.GetProperty(name).EnumerateArray().Select(id => id.GetUInt64())];
+    private static ulong[] GetIds(JsonElement element, string name) => [.. element.GetProperty(name).EnumerateArray().Select(id => id.GetUInt64())];
 
-    private async Task DamageAsync()
+    private async Task InjectFaultsAsync()
     {
-        await scene.KillAsync(DeadWorkerId);
-        var shards = (await scene.PictureAsync()).Shards.Values.ToArray();
+        await fixture.KillWorkerAsync(DeadWorkerId);
+        var shards = (await fixture.GetPictureAsync()).Shards.Values.ToArray();
         var shardsOnDeadWorker = shards.Where(shard => shard.Replicas.Contains(DeadWorkerId)).ToArray();
         var otherShard = shards.Except(shardsOnDeadWorker).First();
         (lastCopyShardId, noMajorityShardId) = (shardsOnDeadWorker[0].ShardId, shardsOnDeadWorker[1].ShardId);
         leaderlessShardIds = [.. shardsOnDeadWorker.Where(shard => shard.Replicas[0] == DeadWorkerId).Select(shard => shard.ShardId)];
 
-        scene.Stopped.Add((otherShard.Replicas[^1], otherShard.ShardId));
-        scene.Stopped.Add((shardsOnDeadWorker[1].Replicas.Last(id => id != DeadWorkerId), noMajorityShardId));
-        await scene.BeatAsync();
-        await scene.Client.Admin.MarkCopiesAsync(new MarkCopiesRequest { WorkerId = $"{shardsOnDeadWorker[0].Replicas.Last(id => id != DeadWorkerId)}", ShardIds = { lastCopyShardId } });
+        fixture.StoppedReplicas.Add((otherShard.Replicas[^1], otherShard.ShardId));
+        fixture.StoppedReplicas.Add((shardsOnDeadWorker[1].Replicas.Last(id => id != DeadWorkerId), noMajorityShardId));
+        await fixture.SendHeartbeatsAsync();
+        await fixture.Client.Admin.MarkCopiesAsync(new MarkCopiesRequest { WorkerId = $"{shardsOnDeadWorker[0].Replicas.Last(id => id != DeadWorkerId)}", ShardIds = { lastCopyShardId } });
 
-        expected = shards.ToDictionary(shard => shard.ShardId, shard => shardsOnDeadWorker.Contains(shard) || shard == otherShard ? ("reduced", 2) : ("full", 3));
-        (expected[lastCopyShardId], expected[noMajorityShardId]) = (("reduced", 1), ("no majority", 1));
+        expectedByShardId = shards.ToDictionary(shard => shard.ShardId, shard => shardsOnDeadWorker.Contains(shard) || shard == otherShard ? ("reduced", 2) : ("full", 3));
+        (expectedByShardId[lastCopyShardId], expectedByShardId[noMajorityShardId]) = (("reduced", 1), ("no majority", 1));
     }
 
     private async Task<JsonElement[]> CheckDoctorAsync()
     {
-        (await scene.RunAsync("doctor")).ExitCode.Should().Be(7);
+        (await fixture.RunAsync("doctor")).ExitCode.Should().Be(7);
 
-        // Only doctor reports on the driver's own node and machine.
-        JsonElement[] findings = [.. (await scene.JsonAsync("doctor")).GetProperty("findings").EnumerateArray()
-            .Where(item => Text(item, "check") is not ("node-redundancy" or "disk" or "disk-slow"))];
-        Ids(Single("shards-under-replicated"), "shardIds").Should().Equal(DamagedShardIds);
-        Ids(Single("shards-no-majority"), "shardIds").Should().Equal(noMajorityShardId);
-        Ids(Single("last-copy"), "shardIds").Should().Equal(lastCopyShardId, noMajorityShardId);
-        Ids(Single("copies-marked"), "shardIds").Should().Equal(lastCopyShardId);
-        Ids(Single("worker-down"), "workerIds").Should().Equal(DeadWorkerId);
-        Text(Single("worker-down"), "what").Should().Contain("is down");
+        // Skip the findings about the driver's own node and machine, because only the doctor command reports them.
+        JsonElement[] findings = [.. (await fixture.RunJsonAsync("doctor")).GetProperty("findings").EnumerateArray()
+            .Where(item => GetString(item, "check") is not ("node-redundancy" or "disk" or "disk-slow"))];
+        GetIds(GetFinding("shards-under-replicated"), "shardIds").Should().Equal(DamagedShardIds);
+        GetIds(GetFinding("shards-no-majority"), "shardIds").Should().Equal(noMajorityShardId);
+        GetIds(GetFinding("last-copy"), "shardIds").Should().Equal(lastCopyShardId, noMajorityShardId);
+        GetIds(GetFinding("copies-marked"), "shardIds").Should().Equal(lastCopyShardId);
+        GetIds(GetFinding("worker-down"), "workerIds").Should().Equal(DeadWorkerId);
+        GetString(GetFinding("worker-down"), "what").Should().Contain("is down");
         return findings;
 
-        JsonElement Single(string check) => findings.Single(finding => Text(finding, "check") == check);
+        JsonElement GetFinding(string check) => findings.Single(finding => GetString(finding, "check") == check);
     }
 
     private async Task CheckStatusAsync(JsonElement[] findings)
     {
-        var status = await scene.JsonAsync("status");
+        var status = await fixture.RunJsonAsync("status");
 
-        Text(status, "health").Should().Be("degraded");
+        GetString(status, "health").Should().Be("degraded");
         status.GetProperty("underReplicatedShards").GetInt32().Should().Be(DamagedShardIds.Length);
         status.GetProperty("leaderlessShards").GetInt32().Should().Be(leaderlessShardIds.Length);
-        status.GetProperty("shardHealth").EnumerateArray().ToDictionary(item => Text(item, "status"), item => item.GetProperty("count").GetInt32())
-            .Should().Equal(ShardCounts);
-        status.GetProperty("findings").EnumerateArray().Select(finding => Describe(finding, "what"))
-            .Should().Equal(findings.Select(finding => Describe(finding, "what")));
-        (await scene.RunAsync("status")).Output.Should().Contain("6 (5 up, 1 down)").And.Contain($"{DamagedShardIds.Length} with too few replicas");
+        status.GetProperty("shardHealth").EnumerateArray().ToDictionary(item => GetString(item, "status"), item => item.GetProperty("count").GetInt32())
+            .Should().Equal(ExpectedShardCountsByStatus);
+        status.GetProperty("findings").EnumerateArray().Select(finding => DescribeFinding(finding, "what"))
+            .Should().Equal(findings.Select(finding => DescribeFinding(finding, "what")));
+        (await fixture.RunAsync("status")).Output.Should().Contain("6 (5 up, 1 down)").And.Contain($"{DamagedShardIds.Length} with too few replicas");
     }
 
     private async Task CheckListsAsync()
     {
-        (await scene.JsonAsync("shards")).GetProperty("shards").EnumerateArray()
-            .ToDictionary(shard => shard.GetProperty("shardId").GetUInt64(), shard => Text(shard, "health"))
-            .Should().Equal(expected.ToDictionary(shard => shard.Key, shard => shard.Value.Status));
-        var problems = (await scene.JsonAsync("shards", "--problems")).GetProperty("shards").EnumerateArray()
-            .ToDictionary(shard => shard.GetProperty("shardId").GetUInt64(), shard => Text(shard, "problem"));
+        (await fixture.RunJsonAsync("shards")).GetProperty("shards").EnumerateArray()
+            .ToDictionary(shard => shard.GetProperty("shardId").GetUInt64(), shard => GetString(shard, "health"))
+            .Should().Equal(expectedByShardId.ToDictionary(shard => shard.Key, shard => shard.Value.Status));
+        var problems = (await fixture.RunJsonAsync("shards", "--problems")).GetProperty("shards").EnumerateArray()
+            .ToDictionary(shard => shard.GetProperty("shardId").GetUInt64(), shard => GetString(shard, "problem"));
         problems.Keys.Should().Equal(DamagedShardIds);
-        problems.Should().OnlyContain(shard => shard.Value.Contains($"{expected[shard.Key].Counted} of 3 replicas"));
+        problems.Should().OnlyContain(shard => shard.Value.Contains($"{expectedByShardId[shard.Key].HealthyReplicas} of 3 replicas"));
         problems[lastCopyShardId].Should().Contain("only one complete copy").And.Contain("incomplete copy");
 
-        (await scene.JsonAsync("workers")).GetProperty("workers").EnumerateArray().Select(worker => Text(worker, "health"))
+        (await fixture.RunJsonAsync("workers")).GetProperty("workers").EnumerateArray().Select(worker => GetString(worker, "health"))
             .Should().Equal("up", "up", "up", "up", "up", "down");
-        var docs = (await scene.JsonAsync("collections")).GetProperty("collections")[0];
+        var docs = (await fixture.RunJsonAsync("collections")).GetProperty("collections")[0];
         (docs.GetProperty("underReplicatedShards").GetInt32(), docs.GetProperty("ledShards").GetInt32())
-            .Should().Be((DamagedShardIds.Length, expected.Count - leaderlessShardIds.Length));
+            .Should().Be((DamagedShardIds.Length, expectedByShardId.Count - leaderlessShardIds.Length));
     }
 
     private async Task CheckExplainAsync()
     {
-        foreach (var (id, shard) in expected)
+        foreach (var (id, shard) in expectedByShardId)
         {
-            (await scene.RunAsync("explain", $"{id}")).Output.Split('\n')[0].Should().Contain($"{shard.Counted} of 3 replicas", "of shard {0}", id);
+            (await fixture.RunAsync("explain", $"{id}")).Output.Split('\n')[0].Should().Contain($"{shard.HealthyReplicas} of 3 replicas", "that is the replica count of shard {0}", id);
         }
     }
 
-    private async Task CheckPageAsync(JsonElement[] findings)
+    private async Task CheckStatusPageAsync(JsonElement[] findings)
     {
-        using var feed = new StreamReader(await http.GetStreamAsync(new Uri(scene.Http, "/ui/api/feed")));
+        using var feed = new StreamReader(await http.GetStreamAsync(new Uri(fixture.HttpAddress, "/ui/api/feed")));
         var page = JsonElement.Parse((await feed.ReadLineAsync())!["data: ".Length..]);
         var health = page.GetProperty("health");
 
-        health.GetProperty("shards").EnumerateObject().ToDictionary(item => item.Name, item => item.Value.GetInt32()).Should().Equal(ShardCounts);
-        health.GetProperty("findings").EnumerateArray().Select(finding => Describe(finding, "problem"))
-            .Should().Equal(findings.Select(finding => Describe(finding, "what")));
-        page.GetProperty("shards").EnumerateArray().Select(shard => Text(shard, "h")).Should().Equal(expected.Values.Select(shard => shard.Status));
-        page.GetProperty("workers").EnumerateArray().Select(worker => Text(worker, "health")).Should().Equal("up", "up", "up", "up", "up", "down");
+        health.GetProperty("shards").EnumerateObject().ToDictionary(item => item.Name, item => item.Value.GetInt32()).Should().Equal(ExpectedShardCountsByStatus);
+        health.GetProperty("findings").EnumerateArray().Select(finding => DescribeFinding(finding, "problem"))
+            .Should().Equal(findings.Select(finding => DescribeFinding(finding, "what")));
+        page.GetProperty("shards").EnumerateArray().Select(shard => GetString(shard, "h")).Should().Equal(expectedByShardId.Values.Select(shard => shard.Status));
+        page.GetProperty("workers").EnumerateArray().Select(worker => GetString(worker, "health")).Should().Equal("up", "up", "up", "up", "up", "down");
 
-        var details = JsonElement.Parse(await http.GetStringAsync(new Uri(scene.Http, $"/ui/api/shards/{lastCopyShardId}")));
-        Text(details, "summary").Should().Be("Serving with reduced redundancy: 1 of 3 replicas.");
-        details.GetProperty("replicas").EnumerateArray().Select(replica => $"{Text(replica, "health")} {Text(replica, "copy")}")
+        var details = JsonElement.Parse(await http.GetStringAsync(new Uri(fixture.HttpAddress, $"/ui/api/shards/{lastCopyShardId}")));
+        GetString(details, "summary").Should().Be("Serving with reduced redundancy: 1 of 3 replicas.");
+        details.GetProperty("replicas").EnumerateArray().Select(replica => $"{GetString(replica, "health")} {GetString(replica, "copy")}")
             .Should().BeEquivalentTo("live complete", "live incomplete", "dead complete");
     }
 
     private async Task CheckMetricsAsync()
     {
-        var lines = (await http.GetStringAsync(new Uri(scene.Http, "/metrics"))).Split('\n');
+        var lines = (await http.GetStringAsync(new Uri(fixture.HttpAddress, "/metrics"))).Split('\n');
 
-        ShardCounts.Keys.ToDictionary(status => status, status => Value("shards_redundancy", $"level=\"{status.Replace(' ', '_')}\"")).Should().Equal(ShardCounts);
-        Value("shards_under_replicated").Should().Be(DamagedShardIds.Length);
-        Value("shards_without_leader").Should().Be(leaderlessShardIds.Length);
-        Value("degraded").Should().Be(1);
-        (Value("workers_health", "status=\"up\""), Value("workers_health", "status=\"down\"")).Should().Be((5, 1));
-        Value("violations", "check=\"shards-under-replicated\",severity=\"warning\"").Should().Be(DamagedShardIds.Length);
-        Value("violations", "check=\"last-copy\",severity=\"error\"").Should().Be(2);
-        Value("violations", "check=\"frozen\",severity=\"error\"").Should().Be(0);
+        ExpectedShardCountsByStatus.Keys.ToDictionary(status => status, status => GetMetricValue("shards_redundancy", $"level=\"{status.Replace(' ', '_')}\"")).Should().Equal(ExpectedShardCountsByStatus);
+        GetMetricValue("shards_under_replicated").Should().Be(DamagedShardIds.Length);
+        GetMetricValue("shards_without_leader").Should().Be(leaderlessShardIds.Length);
+        GetMetricValue("degraded").Should().Be(1);
+        (GetMetricValue("workers_health", "status=\"up\""), GetMetricValue("workers_health", "status=\"down\"")).Should().Be((5, 1));
+        GetMetricValue("violations", "check=\"shards-under-replicated\",severity=\"warning\"").Should().Be(DamagedShardIds.Length);
+        GetMetricValue("violations", "check=\"last-copy\",severity=\"error\"").Should().Be(2);
+        GetMetricValue("violations", "check=\"frozen\",severity=\"error\"").Should().Be(0);
 
-        int Value(string name, string labels = "") => int.Parse(
+        int GetMetricValue(string name, string labels = "") => int.Parse(
             lines.Single(line => line.StartsWith($"vectron_pd_{name}{{", StringComparison.Ordinal) && line.Contains(labels, StringComparison.Ordinal)).Split(' ')[1],
             CultureInfo.InvariantCulture);
     }
 
-    // Leaves out the age, because the cluster's clock may advance between two views.
-    private static string Describe(JsonElement finding, string text) => $"{Text(finding, "severity")}: {Age().Replace(Text(finding, text), "")}";
+    // Omits the time since the last heartbeat, because the cluster's clock may advance between two views.
+    private static string DescribeFinding(JsonElement finding, string messageProperty) => $"{GetString(finding, "severity")}: {AgeRegex().Replace(GetString(finding, messageProperty), "")}";
 
     [GeneratedRegex("(?<=no heartbeat for ).*(?= and holds)")]
-    private static partial Regex Age();
+    private static partial Regex AgeRegex();
 }

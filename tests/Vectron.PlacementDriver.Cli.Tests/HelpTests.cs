@@ -5,29 +5,29 @@ using Vectron.PlacementDriver.Cli.Commands;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Help must work without a reachable driver, so no command contacts one to print it.</summary>
+/// <summary>Help must work when no driver is reachable, so printing help must never contact the driver.</summary>
 public sealed class HelpTests
 {
-    public static TheoryData<string> Commands => [.. Paths(CommandTree.Build(), "")];
+    public static TheoryData<string> Commands => [.. GetCommandPaths(CommandTree.Build(), "")];
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public async Task Help_OfEveryCommand_DoesNotContactTheDriver(string path)
+    public async Task Help_OfEveryCommand_DoesNotContactTheDriver(string commandPath)
     {
-        using var driver = new TcpListener(IPAddress.Loopback, 0);
-        driver.Start();
+        using var fakeDriver = new TcpListener(IPAddress.Loopback, 0);
+        fakeDriver.Start();
         using var output = new StringWriter();
         using var errors = new StringWriter();
-        string[] line = [.. path.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--help", "--address", $"{driver.LocalEndpoint}"];
+        string[] arguments = [.. commandPath.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--help", "--address", $"{fakeDriver.LocalEndpoint}"];
 
-        var code = await CommandTree.Build().Parse(line).InvokeAsync(new InvocationConfiguration { Output = output, Error = errors });
+        var exitCode = await CommandTree.Build().Parse(arguments).InvokeAsync(new InvocationConfiguration { Output = output, Error = errors });
 
-        code.Should().Be(0);
+        exitCode.Should().Be(0);
         errors.ToString().Should().BeEmpty();
         output.ToString().Should().Contain("Usage:");
-        driver.Pending().Should().BeFalse("help must not contact the driver");
+        fakeDriver.Pending().Should().BeFalse("help must not contact the driver");
     }
 
-    private static IEnumerable<string> Paths(Command command, string path) =>
-        command.Subcommands.SelectMany(sub => Paths(sub, $"{path} {sub.Name}".Trim())).Prepend(path);
+    private static IEnumerable<string> GetCommandPaths(Command command, string commandPath) =>
+        command.Subcommands.SelectMany(subcommand => GetCommandPaths(subcommand, $"{commandPath} {subcommand.Name}".Trim())).Prepend(commandPath);
 }

@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Imports from a driver that replays recorded traffic into a cluster of real processes.</summary>
-[Collection(ClusterScene.Name)]
-public sealed class ImportCommandTests(ClusterFixture scene)
+/// <summary>Tests <c>import</c>. The source is a fake driver that replays a recording. The target is a real cluster.</summary>
+[Collection(SharedCluster.Name)]
+public sealed class ImportCommandTests(ClusterFixture sharedCluster)
 {
     // At this time in the recording there are three workers, every shard of 'products' has a leader, and 'articles' is
     // deleted.
@@ -18,7 +18,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     private const long AfterWorkerDeathMs = 162_000;
 
     [Fact]
-    public async Task Import_OfARecordedCluster_KeepsItsWorkersShardsAndLeaders()
+    public async Task Import_OfARecordedCluster_PreservesWorkersShardsAndLeaders()
     {
         await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);
         await using var cluster = await ProcessCluster.StartAsync(1);
@@ -27,26 +27,26 @@ public sealed class ImportCommandTests(ClusterFixture scene)
         var dryRun = await RunAsync(node, "import", oldDriver.Address, "--dry-run");
         var jsonDryRun = await RunAsync(node, "import", oldDriver.Address, "--dry-run", "-o", "json");
         var run = await RunAsync(node, "import", oldDriver.Address);
-        var again = await RunAsync(node, "import", oldDriver.Address);
+        var secondRun = await RunAsync(node, "import", oldDriver.Address);
         var resumed = await RunAsync(node, "scheduling", "resume", "all");
 
-        GoldenOutput.ShouldEqual("import-dry-run", MaskAddress(dryRun, oldDriver), scene);
-        GoldenOutput.ShouldEqual("import-json", MaskAddress(jsonDryRun, oldDriver), scene);
-        GoldenOutput.ShouldEqual("import", MaskAddress(run, oldDriver), scene);
-        GoldenOutput.ShouldEqual("import-again", MaskAddress(again, oldDriver), scene);
-        GoldenOutput.ShouldEqual("scheduling-resume-all", resumed, scene);
-        await ShouldServeAsync(node);
+        GoldenOutput.ShouldEqual("import-dry-run", MaskAddress(dryRun, oldDriver), sharedCluster);
+        GoldenOutput.ShouldEqual("import-json", MaskAddress(jsonDryRun, oldDriver), sharedCluster);
+        GoldenOutput.ShouldEqual("import", MaskAddress(run, oldDriver), sharedCluster);
+        GoldenOutput.ShouldEqual("import-again", MaskAddress(secondRun, oldDriver), sharedCluster);
+        GoldenOutput.ShouldEqual("scheduling-resume-all", resumed, sharedCluster);
+        await ShouldServeImportedStateAsync(node);
     }
 
     [Fact]
-    public async Task Import_OfAnUnstableCluster_NamesEachReason()
+    public async Task Import_OfAnUnstableCluster_IsRefusedAndListsEveryReason()
     {
         await using var oldDriver = await RecordedDriver.StartAsync(AfterWorkerDeathMs);
         await using var cluster = await ProcessCluster.StartAsync(1);
 
         var run = await RunAsync(cluster.Nodes[0], "import", oldDriver.Address);
 
-        GoldenOutput.ShouldEqual("import-refused", MaskAddress(run, oldDriver), scene);
+        GoldenOutput.ShouldEqual("import-refused", MaskAddress(run, oldDriver), sharedCluster);
         (await cluster.Nodes[0].Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().BeEmpty();
     }
 
@@ -65,17 +65,17 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [InlineData("is led by worker 9, which is not one of its replicas", 11)]
     [InlineData("worker 2 has collections [articles, products]", 12)]
     [InlineData("dimension 0 must be from 1 to 65536", 13)]
-    public async Task Import_OfAnUnsafeState_IsRefusedWithTheReason(string expected, int alteration)
+    public async Task Import_OfAnUnsafeState_IsRefusedWithTheReason(string expectedReason, int alterationNumber)
     {
         await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);
-        oldDriver.Alter = message => Alter(message, alteration);
+        oldDriver.ModifyResponse = message => Alter(message, alterationNumber);
 
-        var run = await scene.RunAsync(alteration == 6
+        var run = await sharedCluster.RunAsync(alterationNumber == 6
             ? ["import", oldDriver.Address, "--dry-run", "--replication-factor", "1"]
             : ["import", oldDriver.Address, "--dry-run"]);
 
         run.ExitCode.Should().Be((int)ExitCode.No, run.ToString());
-        run.Output.Should().Contain(expected).And.Contain("nothing was imported from");
+        run.Output.Should().Contain(expectedReason).And.Contain("nothing was imported from");
     }
 
     [Fact]
@@ -83,9 +83,9 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     {
         await using var leader = await RecordedDriver.StartAsync(SteadyStateMs);
         await using var follower = await RecordedDriver.StartAsync(SteadyStateMs);
-        follower.Alter = message => (message as GetCollectionStatusResponse)?.Shards[0].Replicas.RemoveAt(0);
+        follower.ModifyResponse = message => (message as GetCollectionStatusResponse)?.Shards[0].Replicas.RemoveAt(0);
 
-        var run = await scene.RunAsync("import", $"{leader.Address},{follower.Address}", "--dry-run", "-o", "json");
+        var run = await sharedCluster.RunAsync("import", $"{leader.Address},{follower.Address}", "--dry-run", "-o", "json");
 
         run.ExitCode.Should().Be((int)ExitCode.No);
         JsonDocument.Parse(run.Output).RootElement.GetProperty("obstacles")[0].GetString()
@@ -96,17 +96,17 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     public async Task Import_OfACollectionWithoutALiveReplica_IsRefusedWithTheReason()
     {
         await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);
-        oldDriver.ListForCollectionError = new Status(StatusCode.Unavailable, "no healthy replica");
-        oldDriver.Alter = message => (message as ListWorkersResponse)?.Workers.ToList().ForEach(worker => worker.Healthy = false);
+        oldDriver.ListWorkersForCollectionError = new Status(StatusCode.Unavailable, "no healthy replica");
+        oldDriver.ModifyResponse = message => (message as ListWorkersResponse)?.Workers.ToList().ForEach(worker => worker.Healthy = false);
 
-        var run = await scene.RunAsync("import", oldDriver.Address, "--dry-run");
+        var run = await sharedCluster.RunAsync("import", oldDriver.Address, "--dry-run");
 
         run.ExitCode.Should().Be((int)ExitCode.No, run.ToString());
         run.Output.Should().Contain("worker 1 holds replicas and is not alive").And.Contain("worker 3 holds replicas and is not alive");
     }
 
     [Fact]
-    public async Task Import_OfTheClusterItself_IsRefused()
+    public async Task Import_SourceIsTheTargetCluster_IsRefused()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
 
@@ -117,17 +117,17 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     }
 
     [Fact]
-    public async Task Import_FromAnUnreachableAddress_SaysSo()
+    public async Task Import_FromAnUnreachableAddress_ReportsTheAddressAsUnreachable()
     {
-        var run = await scene.RunAsync("import", "127.0.0.1:1", "--timeout", "3s");
+        var run = await sharedCluster.RunAsync("import", "127.0.0.1:1", "--timeout", "3s");
 
         run.ExitCode.Should().Be((int)ExitCode.Unreachable);
         run.Errors.Should().Contain("127.0.0.1:1");
     }
 
-    private static void Alter(IMessage message, int alteration)
+    private static void Alter(IMessage message, int alterationNumber)
     {
-        switch (alteration, message)
+        switch (alterationNumber, message)
         {
             case (0, ListWorkersResponse list):
                 list.Workers[1].WorkerId = list.Workers[0].WorkerId;
@@ -177,29 +177,29 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     private static ShardStatus FindShard(GetCollectionStatusResponse status, uint id) => status.Shards.Single(shard => shard.ShardId == id);
 
     private static Task<CliRun> RunAsync(DriverProcess node, params string[] arguments) =>
-        InProcess.RunAsync([.. arguments, "--address", node.Addresses.Grpc]);
+        InProcessCli.RunAsync([.. arguments, "--address", node.Addresses.Grpc]);
 
     private static CliRun MaskAddress(CliRun run, RecordedDriver oldDriver) =>
         run with { Output = run.Output.Replace(oldDriver.Address, "<old>", StringComparison.Ordinal) };
 
     // Asserts that the recorded workers keep their ids and shards, and that gateways get routes.
-    private static async Task ShouldServeAsync(DriverProcess node)
+    private static async Task ShouldServeImportedStateAsync(DriverProcess node)
     {
         var status = await node.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "products" });
         status.Shards.Select(shard => shard.ShardId).Should().Equal(Enumerable.Range(1, 16).Select(id => (uint)id));
         status.Shards.Should().OnlyContain(shard => shard.Ready && shard.Replicas.Count == 3 && shard.ShardEpoch == (1 << 20) + 1);
-        var again = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest
+        var registration = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest
         {
             GrpcAddress = "127.0.0.1:26202",
             RaftAddress = "127.0.0.1:27202",
             Capabilities = { "write" },
             Zone = "zone-2",
         });
-        again.WorkerId.Should().Be("1", "the worker's disk is bound to the id that the old driver assigned");
+        registration.WorkerId.Should().Be("1", "the worker's disk is bound to the id that the old driver assigned");
         var heartbeat = new HeartbeatRequest { WorkerId = "1", RunningShards = { Enumerable.Range(1, 16).Select(id => (ulong)id) } };
-        var list = JsonDocument.Parse((await node.Client.HeartbeatAsync(heartbeat)).Message).RootElement;
-        list.GetArrayLength().Should().Be(16, "a worker deletes any shard that is missing from its list");
-        list.EnumerateArray().Should().OnlyContain(item => !item.GetProperty("bootstrap").GetBoolean());
+        var assignments = JsonDocument.Parse((await node.Client.HeartbeatAsync(heartbeat)).Message).RootElement;
+        assignments.GetArrayLength().Should().Be(16, "a worker deletes any shard that is missing from its assignment list");
+        assignments.EnumerateArray().Should().OnlyContain(item => !item.GetProperty("bootstrap").GetBoolean());
         var route = await node.Client.GetWorkerAsync(new GetWorkerRequest { Collection = "products", VectorId = "a" });
         route.GrpcAddress.Should().NotBeEmpty();
     }

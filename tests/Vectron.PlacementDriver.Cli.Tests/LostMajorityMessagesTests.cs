@@ -7,21 +7,21 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class LostMajorityMessagesTests
 {
     [Fact]
-    public async Task Commands_WithoutAMajority_SayWhatIsWrong()
+    public async Task Commands_WithoutAMajority_ReportTheMissingMajority()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
         await cluster.EnrollWorkerAsync();
         await Task.WhenAll(cluster.Nodes.Skip(1).Select(node => node.KillAsync()));
-        var address = string.Join(',', cluster.Nodes.Select(node => node.Addresses.Grpc));
+        var addresses = string.Join(',', cluster.Nodes.Select(node => node.Addresses.Grpc));
 
-        var status = await InProcess.RunAsync("status", "--address", address);
-        var scheduling = await InProcess.RunAsync("scheduling", "--address", address);
-        var created = await InProcess.RunAsync("collections", "create", "docs", "--dimension", "4", "--address", address);
+        var statusRun = await InProcessCli.RunAsync("status", "--address", addresses);
+        var schedulingRun = await InProcessCli.RunAsync("scheduling", "--address", addresses);
+        var createRun = await InProcessCli.RunAsync("collections", "create", "docs", "--dimension", "4", "--address", addresses);
 
-        status.ExitCode.Should().Be((int)ExitCode.Unreachable, status.ToString());
-        status.Output.Should().Contain("unavailable").And.Contain("1 of 3 answer").And.Contain("workers      1")
+        statusRun.ExitCode.Should().Be((int)ExitCode.Unreachable, statusRun.ToString());
+        statusRun.Output.Should().Contain("unavailable").And.Contain("1 of 3 answer").And.Contain("workers      1")
             .And.Contain("a majority of the nodes").And.Contain($"node 2 at {cluster.Nodes[1].Addresses.Raft}: does not answer");
-        foreach (var run in (CliRun[])[scheduling, created])
+        foreach (var run in (CliRun[])[schedulingRun, createRun])
         {
             run.ExitCode.Should().Be((int)ExitCode.Unreachable);
             run.Errors.Should().Contain("a majority of the nodes", "the node reports the cause before the client times out");

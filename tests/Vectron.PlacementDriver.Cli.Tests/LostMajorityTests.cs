@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Two of three nodes are lost for good. The third node's data is salvaged and restored into a new cluster, which grows
+/// Two of three nodes are lost permanently. The third node's data is salvaged and restored into a new cluster, which grows
 /// to three nodes again.
 /// </summary>
 [Trait("Category", "Long")]
@@ -15,48 +15,48 @@ public sealed class LostMajorityTests
     private readonly List<DriverProcess> addedNodes = [];
 
     [Fact]
-    public async Task Salvage_TwoOfThreeDestroyed_BecomesAClusterOfThreeAgain()
+    public async Task SalvageAndRestore_TwoOfThreeNodesDestroyed_RebuildAThreeNodeCluster()
     {
         var directory = Directory.CreateTempSubdirectory("vectron-pd-salvage-");
         await using var oldCluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h", "-shards-per-collection", "2");
         await oldCluster.EnrollWorkerAsync();
         await oldCluster.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        (await oldCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await oldCluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
         foreach (var node in oldCluster.Nodes)
         {
             await node.KillAsync();
         }
 
-        Directory.Delete(oldCluster.DataDirectoryOf(oldCluster.Nodes[0]), recursive: true);
-        Directory.Delete(oldCluster.DataDirectoryOf(oldCluster.Nodes[1]), recursive: true);
+        Directory.Delete(oldCluster.GetDataDirectory(oldCluster.Nodes[0]), recursive: true);
+        Directory.Delete(oldCluster.GetDataDirectory(oldCluster.Nodes[1]), recursive: true);
         var backupPath = Path.Combine(directory.FullName, "saved.jsonl");
-        var salvage = await DriverProgram.RunAsync("salvage", oldCluster.DataDirectoryOf(oldCluster.Nodes[2]), backupPath, "--accept-loss");
+        var salvage = await DriverProgram.RunAsync("salvage", oldCluster.GetDataDirectory(oldCluster.Nodes[2]), backupPath, "--accept-loss");
         salvage.Code.Should().Be(0, salvage.Error);
         salvage.Error.Should().Contain("1 workers, 1 collections, 2 shards").And.Contain($"vectron-pd restore {backupPath}");
 
         await using var newCluster = await ProcessCluster.StartAsync(1, NewClusterFlags);
-        var address = newCluster.Nodes[0].Addresses.Grpc;
-        var restored = await InProcess.RunAsync("restore", backupPath, "--yes", "--address", address);
+        var addresses = newCluster.Nodes[0].Addresses.Grpc;
+        var restored = await InProcessCli.RunAsync("restore", backupPath, "--yes", "--address", addresses);
         restored.ExitCode.Should().Be(0, restored.ToString());
-        foreach (var newcomer in newCluster.CreateSecondAndThirdNodes(NewClusterFlags))
+        foreach (var newNode in newCluster.CreateSecondAndThirdNodes(NewClusterFlags))
         {
-            newcomer.Start();
+            newNode.Start();
             var added = await Eventually.ResultAsync(
-                () => InProcess.RunAsync("members", "add", $"{newcomer.NodeId}", newcomer.Addresses.Raft, "--address", address),
+                () => InProcessCli.RunAsync("members", "add", $"{newNode.NodeId}", newNode.Addresses.Raft, "--address", addresses),
                 run => run.ExitCode == 0);
             added.Output.Should().Contain("is a member");
-            await newcomer.WaitUntilReadyAsync();
-            address += $",{newcomer.Addresses.Grpc}";
-            addedNodes.Add(newcomer);
+            await newNode.WaitUntilReadyAsync();
+            addresses += $",{newNode.Addresses.Grpc}";
+            addedNodes.Add(newNode);
         }
 
         await newCluster.Nodes[0].KillAsync();
-        var status = await Eventually.ResultAsync(
-            () => InProcess.RunAsync("collections", "-o", "json", "--address", address), run => run.ExitCode == 0);
+        var collectionsRun = await Eventually.ResultAsync(
+            () => InProcessCli.RunAsync("collections", "-o", "json", "--address", addresses), run => run.ExitCode == 0);
 
-        status.Output.Should().Contain("docs", "the two new nodes form a majority and have all the data");
-        var frozen = await InProcess.RunAsync("scheduling", "--address", address);
-        frozen.Output.Should().StartWith("The cluster is frozen: it was restored from a backup.");
+        collectionsRun.Output.Should().Contain("docs", "the two new nodes form a majority and have all the data");
+        var schedulingRun = await InProcessCli.RunAsync("scheduling", "--address", addresses);
+        schedulingRun.Output.Should().StartWith("The cluster is frozen: it was restored from a backup.");
         foreach (var node in addedNodes)
         {
             await node.DisposeAsync();

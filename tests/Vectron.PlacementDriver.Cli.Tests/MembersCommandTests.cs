@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class MembersCommandTests(ClusterFixture cluster)
 {
     [Fact]
@@ -13,7 +13,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         var run = await cluster.RunAsync("leader", "transfer");
         var after = await cluster.RunAsync("leader");
 
-        GoldenOutput.ShouldEqual("leader-transfer", run, cluster, numbers: true);
+        GoldenOutput.ShouldEqual("leader-transfer", run, cluster, maskNumbers: true);
         cluster.Nodes.Select(node => node.Addresses.Grpc).Should().Contain(before.Output.Trim()).And.Contain(after.Output.Trim());
         after.Output.Should().NotBe(before.Output);
     }
@@ -24,12 +24,12 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     [InlineData("members-replace-stranger", "replace", "9", "4", "127.0.0.1:1", "--yes")]
     [InlineData("members-replace-by-member", "replace", "3", "3", "127.0.0.1:1", "--yes")]
     [InlineData("members-add-wildcard", "add", "4", "0.0.0.0:7001")]
-    public async Task InvalidChange_SaysWhy(string name, params string[] arguments) =>
-        GoldenOutput.ShouldEqual(name, await cluster.RunAsync(["members", .. arguments]), cluster);
+    public async Task MembershipChange_InvalidOrUnconfirmed_FailsWithTheReason(string goldenName, params string[] arguments) =>
+        GoldenOutput.ShouldEqual(goldenName, await cluster.RunAsync(["members", .. arguments]), cluster);
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Add_OfANodeThatIsNotRunning_ReportsItAsUnreachable()
+    public async Task Add_OfANodeThatIsNotRunning_ReportsTheNodeAsUnreachable()
     {
         // Run both at once, because the driver retries an unreachable new node for five seconds in case it is still
         // starting.
@@ -70,15 +70,15 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         await using var ownCluster = await ProcessCluster.StartAsync(1);
         await using var secondNode = ownCluster.CreateSecondAndThirdNodes()[0];
         await secondNode.StartAndWaitForStateAsync();
-        string[] replace = ["members", "replace", "1", "2", secondNode.Addresses.Raft, "--address", ownCluster.Nodes[0].Addresses.Grpc];
+        string[] replaceCommand = ["members", "replace", "1", "2", secondNode.Addresses.Raft, "--address", ownCluster.Nodes[0].Addresses.Grpc];
 
-        var dryRun = await RunUntilSuccessAsync([.. replace, "--dry-run"]);
-        var replaced = await RunUntilSuccessAsync([.. replace, "--yes"]);
-        var remainingMembers = await InProcess.RunAsync("members", "--address", secondNode.Addresses.Grpc, "--output", "json");
+        var dryRun = await RunUntilSuccessAsync([.. replaceCommand, "--dry-run"]);
+        var replaced = await RunUntilSuccessAsync([.. replaceCommand, "--yes"]);
+        var remainingMembers = await InProcessCli.RunAsync("members", "--address", secondNode.Addresses.Grpc, "--output", "json");
 
         dryRun.ExitCode.Should().Be(0, dryRun.ToString());
         dryRun.Output.Should().Contain("node 2").And.Contain("would be a member").And.Contain("node 1 is the leader: it would transfer leadership");
-        replaced.ExitCode.Should().Be(0, "only the old node's address was given, and it points to the new leader: {0}", replaced);
+        replaced.ExitCode.Should().Be(0, "the old node, the only address given, redirects the CLI to the new leader: {0}", replaced);
         using var nodes = JsonDocument.Parse(remainingMembers.Output);
         nodes.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
             .Select(node => node.GetProperty("nodeId").GetInt32()).Should().Equal(2);
@@ -94,32 +94,32 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         var address = ownCluster.Nodes[0].Addresses.Grpc;
         _ = await RunUntilSuccessAsync("members", "add", "2", secondNode.Addresses.Raft, "--address", address);
 
-        var wrongAddressRun = await InProcess.RunAsync("members", "replace", "1", "2", "127.0.0.1:1", "--yes", "--address", address);
+        var wrongAddressRun = await InProcessCli.RunAsync("members", "replace", "1", "2", "127.0.0.1:1", "--yes", "--address", address);
         var replaced = await RunUntilSuccessAsync("members", "replace", "1", "2", secondNode.Addresses.Raft, "--yes", "--address", address);
 
-        wrongAddressRun.ExitCode.Should().Be((int)ExitCode.WrongUsage, "node 2 is a member under another address");
+        wrongAddressRun.ExitCode.Should().Be((int)ExitCode.WrongUsage, "node 2 is already a member with a different address");
         replaced.Output.Should().Contain("node 1").And.Contain("no longer a member");
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Replace_ADeadNode_LetsTheNewNodeVote()
+    public async Task Replace_OfADeadNode_MakesTheNewNodeAVotingMember()
     {
         await using var ownCluster = await ProcessCluster.StartAsync(3);
         var addresses = string.Join(',', ownCluster.Nodes.Select(node => node.Addresses.Grpc));
         await ownCluster.EnrollWorkerAsync();
-        var leader = await ownCluster.LeaderAsync();
-        var dead = ownCluster.Nodes.First(node => node != leader);
-        await dead.KillAsync();
-        await using var newNode = ownCluster.Newcomer(4, [.. ownCluster.Nodes.Where(node => node != dead)]);
+        var leader = await ownCluster.GetLeaderAsync();
+        var deadNode = ownCluster.Nodes.First(node => node != leader);
+        await deadNode.KillAsync();
+        await using var newNode = ownCluster.CreateJoiningNode(4, [.. ownCluster.Nodes.Where(node => node != deadNode)]);
         newNode.Start();
 
-        var replaced = await RunUntilSuccessAsync("members", "replace", $"{dead.NodeId}", "4", newNode.Addresses.Raft, "--yes", "--address", addresses);
+        var replaced = await RunUntilSuccessAsync("members", "replace", $"{deadNode.NodeId}", "4", newNode.Addresses.Raft, "--yes", "--address", addresses);
         await newNode.WaitUntilReadyAsync();
 
-        replaced.Output.Should().Contain("node 4").And.Contain("is a member").And.Contain($"node {dead.NodeId}").And.Contain("no longer a member");
-        var third = ownCluster.Nodes.First(node => node != dead && node.IsRunning);
-        await third.KillAsync();
+        replaced.Output.Should().Contain("node 4").And.Contain("is a member").And.Contain($"node {deadNode.NodeId}").And.Contain("no longer a member");
+        var survivingNode = ownCluster.Nodes.First(node => node != deadNode && node.IsRunning);
+        await survivingNode.KillAsync();
         await Eventually.TrueAsync(
             async () =>
             {
@@ -131,5 +131,5 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
     // Retries, because a new node may be too busy to answer in time.
     private static Task<CliRun> RunUntilSuccessAsync(params string[] arguments) =>
-        Eventually.ResultAsync(() => InProcess.RunAsync(arguments), run => run.ExitCode == 0);
+        Eventually.ResultAsync(() => InProcessCli.RunAsync(arguments), run => run.ExitCode == 0);
 }

@@ -14,36 +14,36 @@ public sealed class MembersUnderWritesTests
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
-        var leader = await cluster.LeaderAsync();
+        var leader = await cluster.GetLeaderAsync();
         var followers = cluster.Nodes.Where(node => node != leader).ToArray();
-        await using var fourth = cluster.Newcomer(4, followers);
-        await using var fifth = cluster.Newcomer(5, [followers[1], fourth]);
+        await using var fourthNode = cluster.CreateJoiningNode(4, followers);
+        await using var fifthNode = cluster.CreateJoiningNode(5, [followers[1], fourthNode]);
 
         // The node that will be removed is listed first, so that clients keep calling it for as long as they can.
-        DriverProcess[] nodes = [leader, .. followers, fourth, fifth];
+        DriverProcess[] nodes = [leader, .. followers, fourthNode, fifthNode];
         var addresses = nodes.Select(node => node.Addresses.Grpc).ToArray();
-        await using var writers = new PacedWriters("writer", addresses);
-        await writers.WaitForMoreAsync(WritesBetweenSteps);
+        await using var writers = new RateLimitedWriters("writer", addresses);
+        await writers.WaitForMoreWritesAsync(WritesBetweenSteps);
 
-        await fourth.StartAndWaitForStateAsync();
+        await fourthNode.StartAndWaitForStateAsync();
 
         // The replaced leader keeps running, and must not answer from its stale state.
-        await ChangeMembersAsync("members", "replace", $"{leader.NodeId}", "4", fourth.Addresses.Raft, "--yes");
-        await fourth.WaitUntilReadyAsync();
+        await ChangeMembersAsync("members", "replace", $"{leader.NodeId}", "4", fourthNode.Addresses.Raft, "--yes");
+        await fourthNode.WaitUntilReadyAsync();
 
-        var dead = followers[0];
-        await dead.KillAsync();
-        await fifth.StartAndWaitForStateAsync();
-        await ChangeMembersAsync("members", "add", "5", fifth.Addresses.Raft);
-        await fifth.WaitUntilReadyAsync();
-        await ChangeMembersAsync("members", "remove", $"{dead.NodeId}", "--yes");
+        var deadNode = followers[0];
+        await deadNode.KillAsync();
+        await fifthNode.StartAndWaitForStateAsync();
+        await ChangeMembersAsync("members", "add", "5", fifthNode.Addresses.Raft);
+        await fifthNode.WaitUntilReadyAsync();
+        await ChangeMembersAsync("members", "remove", $"{deadNode.NodeId}", "--yes");
 
-        DriverProcess[] members = [followers[1], fourth, fifth];
+        DriverProcess[] members = [followers[1], fourthNode, fifthNode];
         foreach (var node in members)
         {
-            node.Signal(Signals.Terminate);
+            node.SendSignal(Signals.Terminate);
             (await node.WaitForExitAsync()).Should().Be(0, node.Output);
-            await writers.WaitForMoreAsync(WritesBetweenSteps);
+            await writers.WaitForMoreWritesAsync(WritesBetweenSteps);
             node.Start();
             await node.WaitUntilReadyAsync();
         }
@@ -53,20 +53,20 @@ public sealed class MembersUnderWritesTests
         foreach (var node in members)
         {
             (await node.CollectionsAsync()).Order(StringComparer.Ordinal).Should().Equal(
-                writers.Acknowledged.Order(StringComparer.Ordinal), "nothing acknowledged may be missing on node {0}", node.NodeId);
+                writers.AcknowledgedCollections.Order(StringComparer.Ordinal), "node {0} must have every acknowledged write", node.NodeId);
         }
 
-        using var listed = JsonDocument.Parse((await InProcess.RunAsync(
+        using var membersJson = JsonDocument.Parse((await InProcessCli.RunAsync(
             "members", "-o", "json", "--address", string.Join(',', members.Select(node => node.Addresses.Grpc)))).Output);
-        listed.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
+        membersJson.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
             .Select(node => node.GetProperty("nodeId").GetUInt64()).Should().BeEquivalentTo(members.Select(node => node.NodeId));
 
-        async Task ChangeMembersAsync(params string[] change)
+        async Task ChangeMembersAsync(params string[] arguments)
         {
             // Retry, because a new node may be too busy to answer in time.
             _ = await Eventually.ResultAsync(
-                () => InProcess.RunAsync([.. change, "--address", string.Join(',', addresses)]), run => run.ExitCode == 0);
-            await writers.WaitForMoreAsync(WritesBetweenSteps);
+                () => InProcessCli.RunAsync([.. arguments, "--address", string.Join(',', addresses)]), run => run.ExitCode == 0);
+            await writers.WaitForMoreWritesAsync(WritesBetweenSteps);
         }
     }
 }

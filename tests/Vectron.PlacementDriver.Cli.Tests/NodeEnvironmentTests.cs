@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// In a node's container, the command line inherits the node's certificate. It also needs an operator's token, as
+/// In a node's container, the CLI inherits the node's certificate. The CLI also needs an operator's token, as
 /// <c>docs/security.md</c> describes.
 /// </summary>
 public sealed class NodeEnvironmentTests
@@ -16,37 +16,37 @@ public sealed class NodeEnvironmentTests
     {
         await using var authority = TestAuthority.Create();
         var addresses = new NodeAddresses($"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}");
-        var (certificate, key) = authority.Issue("node", "vectron://1/peer/1");
-        var anna = authority.Sign("vectron://1/operator/anna");
-        authority.Write("tom.token", "a-token-that-is-long-enough-for-a-test\n");
-        authority.Write("tokens", $"operator tom {Convert.ToHexStringLower(SHA256.HashData("a-token-that-is-long-enough-for-a-test"u8))}\n");
+        var (certificatePath, keyPath) = authority.IssueCertificateFiles("node", "vectron://1/peer/1");
+        var operatorCertificate = authority.IssueCertificate("vectron://1/operator/anna");
+        authority.WriteFile("tom.token", "a-token-that-is-long-enough-for-a-test\n");
+        authority.WriteFile("tokens", $"operator tom {Convert.ToHexStringLower(SHA256.HashData("a-token-that-is-long-enough-for-a-test"u8))}\n");
         await using var node = new DriverProcess(
             1,
             addresses,
             [
-                "-grpc-addr", addresses.Grpc, "-raft-addr", addresses.Raft, "-http-addr", addresses.Http, "-data-dir", PathOf("data"),
-                "-tls-cert", certificate, "-tls-key", key, "-tls-ca", authority.File, "-auth-tokens", PathOf("tokens"),
+                "-grpc-addr", addresses.Grpc, "-raft-addr", addresses.Raft, "-http-addr", addresses.Http, "-data-dir", GetPath("data"),
+                "-tls-cert", certificatePath, "-tls-key", keyPath, "-tls-ca", authority.CertificatePath, "-auth-tokens", GetPath("tokens"),
             ],
-            secure: () => authority.Handler(anna));
+            createTlsHandler: () => authority.CreateHttpHandler(operatorCertificate));
         node.Start();
         await node.WaitUntilReadyAsync();
 
-        (await StatusAsync(tokenFile: null)).Should().Be(6);
-        (await StatusAsync(PathOf("tom.token"))).Should().Be(0);
+        (await GetStatusExitCodeAsync(tokenFile: null)).Should().Be(6);
+        (await GetStatusExitCodeAsync(GetPath("tom.token"))).Should().Be(0);
 
-        string PathOf(string name) => Path.Combine(authority.Directory, name);
+        string GetPath(string name) => Path.Combine(authority.Directory, name);
 
-        async Task<int> StatusAsync(string? tokenFile)
+        async Task<int> GetStatusExitCodeAsync(string? tokenFile)
         {
-            using var cli = Process.Start(new ProcessStartInfo(CliProcess.Host, [CliProcess.Program, "status", "--address", addresses.Grpc, "--timeout", "1m"])
+            using var cli = Process.Start(new ProcessStartInfo(CliProcess.HostPath, [CliProcess.ProgramPath, "status", "--address", addresses.Grpc, "--timeout", "1m"])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
                 Environment =
                 {
-                    ["VECTRON_PD_TLS_CA"] = authority.File,
-                    ["VECTRON_PD_TLS_CERT"] = certificate,
-                    ["VECTRON_PD_TLS_KEY"] = key,
+                    ["VECTRON_PD_TLS_CA"] = authority.CertificatePath,
+                    ["VECTRON_PD_TLS_CERT"] = certificatePath,
+                    ["VECTRON_PD_TLS_KEY"] = keyPath,
                     ["VECTRON_PD_TOKEN_FILE"] = tokenFile,
                 },
             })!;

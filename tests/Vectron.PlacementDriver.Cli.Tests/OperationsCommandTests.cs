@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>The text, JSON and exit codes of the operator's commands.</summary>
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class OperationsCommandTests(ClusterFixture cluster)
 {
     [Theory]
@@ -13,45 +13,45 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "worker '9' not found", "9")]
     [InlineData(4, "no worker is in zone 'moon'", "--zone", "moon")]
     [InlineData(2, "specify the workers by their ids, or with --zone")]
-    public async Task CanStop_AnswersInTextAndByItsExitCode(int code, string expected, params string[] arguments)
+    public async Task CanStop_ReportsTheResultInTheOutputAndTheExitCode(int expectedExitCode, string expectedText, params string[] arguments)
     {
         var run = await cluster.RunAsync(["can-stop", .. arguments]);
 
-        run.ExitCode.Should().Be(code, run.ToString());
-        run.ToString().Should().Contain(expected);
+        run.ExitCode.Should().Be(expectedExitCode, run.ToString());
+        run.ToString().Should().Contain(expectedText);
     }
 
     [Fact]
-    public async Task Explain_AShard_SaysWhereItIs()
+    public async Task Explain_OfAShard_DescribesTheShardAndItsReplicas()
     {
         var run = await cluster.RunAsync("explain", "1");
         var json = await cluster.RunAsync("explain", "1", "--worker", "1", "-o", "json");
         var unknown = await cluster.RunAsync("explain", "999");
 
         run.Output.Should().StartWith("Shard 1 of collection 'docs' is at epoch ").And.Contain("(leader, zone zone-1) is live.");
-        using var answer = JsonDocument.Parse(json.Output);
-        answer.RootElement.GetProperty("sentences").GetArrayLength().Should().BeGreaterThan(3);
-        answer.RootElement.GetProperty("answer").GetProperty("revision").GetInt64().Should().BePositive();
+        using var document = JsonDocument.Parse(json.Output);
+        document.RootElement.GetProperty("sentences").GetArrayLength().Should().BeGreaterThan(3);
+        document.RootElement.GetProperty("answer").GetProperty("revision").GetInt64().Should().BePositive();
         (unknown.ExitCode, unknown.Errors.Trim()).Should().Be((4, "vectron-pd: shard 999 not found"));
     }
 
     [Fact]
-    public async Task Placement_Set_KeepsTheRulesThatWereNotNamed()
+    public async Task PlacementSet_WithOneRule_LeavesTheOtherRulesUnchanged()
     {
         var before = await cluster.RunAsync("placement", "show", "docs", "-o", "json");
         var dryRun = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon", "--dry-run");
         var unchanged = await cluster.RunAsync("placement", "show", "docs", "-o", "json");
         var changed = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon");
-        var dropped = await cluster.RunAsync("placement", "set", "docs", "--clear", "avoid-zone", "-o", "json");
+        var cleared = await cluster.RunAsync("placement", "set", "docs", "--clear", "avoid-zone", "-o", "json");
 
         using var rules = JsonDocument.Parse(before.Output);
-        var factor = rules.RootElement.GetProperty("replicationFactor").GetInt32();
+        var replicationFactor = rules.RootElement.GetProperty("replicationFactor").GetInt32();
         dryRun.Output.Should().StartWith(
-            $"docs: nothing was changed; the rules would be\nreplication factor     {factor}\nrequired capabilities  none\n"
+            $"docs: nothing was changed; the rules would be\nreplication factor     {replicationFactor}\nrequired capabilities  none\n"
             + "allowed zones          any\nforbidden zones        moon\nwarning: ");
         unchanged.Output.Should().Be(before.Output);
         (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves, run vectron-pd moves"));
-        dropped.Output.Should().Be(before.Output);
+        cleared.Output.Should().Be(before.Output);
     }
 
     [Theory]
@@ -59,12 +59,12 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "not found", "set", "nothing", "--avoid-zone", "moon")]
     [InlineData(2, "replication_factor", "set", "docs", "--replication-factor", "99")]
     [InlineData(2, "--clear", "set", "docs", "--clear", "everything")]
-    public async Task Placement_InvalidRequest_SaysWhy(int code, string expected, params string[] arguments)
+    public async Task PlacementCommand_InvalidRequest_FailsWithTheReason(int expectedExitCode, string expectedText, params string[] arguments)
     {
         var run = await cluster.RunAsync(["placement", .. arguments]);
 
-        run.ExitCode.Should().Be(code, run.ToString());
-        run.ToString().Should().Contain(expected);
+        run.ExitCode.Should().Be(expectedExitCode, run.ToString());
+        run.ToString().Should().Contain(expectedText);
     }
 
     [Fact]
@@ -102,15 +102,15 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "worker '9' not found", "remove", "9")]
     [InlineData(4, "worker '9' not found", "maintenance", "9", "5m")]
     [InlineData(2, "'soon' must be a time like", "maintenance", "1", "soon")]
-    [InlineData(9, "This retires worker 1 for good", "disk-lost", "1")]
+    [InlineData(9, "This retires worker 1 permanently", "disk-lost", "1")]
     [InlineData(9, "sent a heartbeat", "disk-lost", "1")]
     [InlineData(5, "still holds", "remove", "1")]
-    public async Task Worker_InvalidRequest_SaysWhy(int code, string expected, params string[] arguments)
+    public async Task WorkerCommand_InvalidRequest_FailsWithTheReason(int expectedExitCode, string expectedText, params string[] arguments)
     {
         var run = await cluster.RunAsync(["worker", .. arguments]);
 
-        run.ExitCode.Should().Be(code, run.ToString());
-        run.Errors.Should().Contain(expected);
+        run.ExitCode.Should().Be(expectedExitCode, run.ToString());
+        run.Errors.Should().Contain(expectedText);
     }
 
     [Theory]
@@ -132,12 +132,12 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "node 9 is not a member", "members", "remove", "9")]
     [InlineData(2, "not a wildcard", "members", "add", "4", "0.0.0.0:7001")]
     [InlineData(2, "32 hexadecimal digits", "members", "readmit", "3", "x")]
-    public async Task DryRun_OfARefusedChange_GivesTheSameErrorAndExitCode(int code, string expected, params string[] arguments)
+    public async Task DryRun_OfARefusedChange_FailsLikeTheRealCommand(int expectedExitCode, string expectedText, params string[] arguments)
     {
         var dryRun = await cluster.RunAsync([.. arguments, "--dry-run"]);
 
-        dryRun.ExitCode.Should().Be(code, dryRun.ToString());
-        dryRun.Errors.Should().Contain(expected);
+        dryRun.ExitCode.Should().Be(expectedExitCode, dryRun.ToString());
+        dryRun.Errors.Should().Contain(expectedText);
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Worker_MaintenanceStartedAndEnded_ReportsBoth()
+    public async Task WorkerMaintenance_StartedAndEnded_ConfirmsEachChange()
     {
         (await cluster.RunAsync("worker", "maintenance", "1", "15m")).Output.Should().StartWith("worker 1 is in maintenance until ");
         (await cluster.RunAsync("worker", "maintenance", "1", "0")).Output.Trim().Should().Be("worker 1 is no longer in maintenance");

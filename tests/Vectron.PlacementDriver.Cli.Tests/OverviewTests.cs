@@ -2,17 +2,17 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class OverviewTests(ClusterFixture cluster)
 {
     [Fact]
-    public async Task Status_OfAHealthyCluster_ReportsHealthy() => await GoldenAsync("status", numbers: false, "status");
+    public async Task Status_OfAHealthyCluster_ReportsHealthy() => await AssertMatchesGoldenFileAsync("status", maskNumbers: false, "status");
 
     [Fact]
-    public async Task Status_AsJson_MatchesItsGoldenFile() => await GoldenAsync("status-json", numbers: false, "status", "--output", "json");
+    public async Task Status_AsJson_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("status-json", maskNumbers: false, "status", "--output", "json");
 
     [Fact]
-    public async Task Members_OfACluster_ShowRoleAndLag()
+    public async Task Members_AsJson_ShowsAddressRoleAndDiskSizeOfEachNode()
     {
         var run = await cluster.RunAsync("members", "-o", "json");
 
@@ -26,13 +26,13 @@ public sealed class OverviewTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Members_AsTable_HaveOneRowPerNode()
+    public async Task Members_AsTable_HasOneRowPerNode()
     {
         var run = await cluster.RunAsync("members");
 
-        // Any node may win the election.
+        // Any node may win the election, so give all nodes the same role before the comparison.
         run = run with { Output = run.Output.Replace("follower", "leader  ", StringComparison.Ordinal) };
-        GoldenOutput.ShouldEqual("members", run, cluster, numbers: true);
+        GoldenOutput.ShouldEqual("members", run, cluster, maskNumbers: true);
     }
 
     [Fact]
@@ -50,36 +50,36 @@ public sealed class OverviewTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Workers_AreListed() => await GoldenAsync("workers", numbers: false, "workers");
+    public async Task Workers_AsTable_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("workers", maskNumbers: false, "workers");
 
     [Fact]
-    public async Task Workers_Wide_HaveEveryColumn() => await GoldenAsync("workers-wide", numbers: false, "workers", "--wide");
+    public async Task Workers_WithWideOption_ShowsEveryColumn() => await AssertMatchesGoldenFileAsync("workers-wide", maskNumbers: false, "workers", "--wide");
 
     [Fact]
-    public async Task Workers_AsJson_AreListed() => await GoldenAsync("workers-json", numbers: false, "workers", "-o", "json");
+    public async Task Workers_AsJson_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("workers-json", maskNumbers: false, "workers", "-o", "json");
 
     [Fact]
-    public async Task Collections_AreListed() => await GoldenAsync("collections", numbers: false, "collections");
+    public async Task Collections_AsTable_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("collections", maskNumbers: false, "collections");
 
     [Fact]
-    public async Task Shards_OfACollection_AreListed() => await GoldenAsync("shards", numbers: false, "shards", "docs");
+    public async Task Shards_OfACollection_AreListed() => await AssertMatchesGoldenFileAsync("shards", maskNumbers: false, "shards", "docs");
 
     [Fact]
-    public async Task Shards_WithProblems_AreNoneInAHealthyCluster() =>
-        await GoldenAsync("shards-problems", numbers: false, "shards", "--problems");
+    public async Task Shards_WithProblemsOptionInAHealthyCluster_ListsNoShards() =>
+        await AssertMatchesGoldenFileAsync("shards-problems", maskNumbers: false, "shards", "--problems");
 
     [Fact]
-    public async Task Shards_OfAnUnknownCollection_AreNotFound() => await GoldenAsync("shards-unknown", numbers: false, "shards", "nothing");
+    public async Task Shards_OfAnUnknownCollection_FailsWithNotFound() => await AssertMatchesGoldenFileAsync("shards-unknown", maskNumbers: false, "shards", "nothing");
 
     [Fact]
-    public async Task Route_OfAVector_NamesShardAndWorker() => await GoldenAsync("route", numbers: false, "route", "docs", "hello");
+    public async Task Route_OfAVector_NamesShardAndWorker() => await AssertMatchesGoldenFileAsync("route", maskNumbers: false, "route", "docs", "hello");
 
     [Fact]
-    public async Task Shards_OfAWorker_AreListed() => await GoldenAsync("shards-worker", numbers: false, "shards", "--worker", "4");
+    public async Task Shards_OfAWorker_AreListed() => await AssertMatchesGoldenFileAsync("shards-worker", maskNumbers: false, "shards", "--worker", "4");
 
     [Fact]
-    public async Task Doctor_OfATestCluster_SeesNoError() => await GoldenAsync("doctor", numbers: false, "doctor");
+    public async Task Doctor_OfATestCluster_ReportsNoError() => await AssertMatchesGoldenFileAsync("doctor", maskNumbers: false, "doctor");
 
-    private async Task GoldenAsync(string name, bool numbers, params string[] arguments) =>
-        GoldenOutput.ShouldEqual(name, await cluster.RunAsync(arguments), cluster, numbers);
+    private async Task AssertMatchesGoldenFileAsync(string goldenFileName, bool maskNumbers, params string[] arguments) =>
+        GoldenOutput.ShouldEqual(goldenFileName, await cluster.RunAsync(arguments), cluster, maskNumbers);
 }

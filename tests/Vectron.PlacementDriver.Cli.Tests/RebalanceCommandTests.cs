@@ -8,40 +8,40 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class RebalanceCommandTests
 {
     [Fact]
-    public void IsPlanned_WithPendingBalancingMoves_IsTrue()
+    public void HasPlannedBalancingMoves_WithPendingBalancingMoves_IsTrue()
     {
-        RebalanceCommand.IsPlanned(Plan(1, "rebalance")).Should().BeTrue();
-        RebalanceCommand.IsPlanned(Plan(2, "drain", "rebalance")).Should().BeTrue();
-        RebalanceCommand.IsPlanned(Plan(1_001, "drain")).Should().BeTrue("the response lists only the most urgent moves");
+        RebalanceCommand.HasPlannedBalancingMoves(CreatePlan(1, "rebalance")).Should().BeTrue();
+        RebalanceCommand.HasPlannedBalancingMoves(CreatePlan(2, "drain", "rebalance")).Should().BeTrue();
+        RebalanceCommand.HasPlannedBalancingMoves(CreatePlan(1_001, "drain")).Should().BeTrue("the response lists only the most urgent moves, so an unlisted one may be a balancing move");
     }
 
     [Fact]
-    public void IsPlanned_WithoutBalancingMoves_IsFalse()
+    public void HasPlannedBalancingMoves_WithoutBalancingMoves_IsFalse()
     {
-        RebalanceCommand.IsPlanned(Plan(0)).Should().BeFalse();
-        RebalanceCommand.IsPlanned(Plan(1, "drain")).Should().BeFalse();
+        RebalanceCommand.HasPlannedBalancingMoves(CreatePlan(0)).Should().BeFalse();
+        RebalanceCommand.HasPlannedBalancingMoves(CreatePlan(1, "drain")).Should().BeFalse();
     }
 
     [Fact]
-    public void DescribeRound_AlsoReportsARoundThatTheDriverStartedItself()
+    public void DescribeRound_DistinguishesNewRoundFromRoundAlreadyInProgress()
     {
-        var moving = ClusterPicture.Empty.With(new StateView
+        var snapshotWithMove = ClusterPicture.Empty.WithChanges(new StateView
         {
             Shards = { new ShardView { ShardId = 1, Move = new MoveView { Kind = "rebalance" } } },
         });
 
-        RebalanceCommand.DescribeRound(started: false, moving).Should().Be("a round of balancing was already in progress");
-        RebalanceCommand.DescribeRound(started: false, ClusterPicture.Empty).Should().BeNull();
-        RebalanceCommand.DescribeRound(started: true, ClusterPicture.Empty).Should().Be("a round of balancing has started");
+        RebalanceCommand.DescribeRound(hasStarted: false, snapshotWithMove).Should().Be("a round of balancing was already in progress");
+        RebalanceCommand.DescribeRound(hasStarted: false, ClusterPicture.Empty).Should().BeNull();
+        RebalanceCommand.DescribeRound(hasStarted: true, ClusterPicture.Empty).Should().Be("a round of balancing has started");
     }
 
     [Fact]
-    public void Explain_WhenNothingWasStarted_GivesTheDriversReason()
+    public void ExplainNotStarted_ReturnsTheReasonFromTheDriver()
     {
-        RebalanceCommand.Explain(new() { Message = "the replicas are balanced" }).Should().Be("nothing was moved: the replicas are balanced");
-        RebalanceCommand.Explain(new()).Should().Contain("this version of the driver does not say why");
+        RebalanceCommand.ExplainNotStarted(new() { Message = "the replicas are balanced" }).Should().Be("nothing was moved: the replicas are balanced");
+        RebalanceCommand.ExplainNotStarted(new()).Should().Contain("this version of the driver does not say why");
     }
 
-    private static PlanMovesResponse Plan(int total, params string[] kinds) =>
-        new() { Total = total, Moves = { kinds.Select(kind => new PlannedMove { Kind = kind }) } };
+    private static PlanMovesResponse CreatePlan(int totalMoves, params string[] listedMoveKinds) =>
+        new() { Total = totalMoves, Moves = { listedMoveKinds.Select(kind => new PlannedMove { Kind = kind }) } };
 }

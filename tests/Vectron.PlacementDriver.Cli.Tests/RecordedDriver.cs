@@ -13,54 +13,54 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Stands in for the Go driver at one moment of the recorded traffic. Each call gets the last recorded response to the
-/// same call. Methods that are not replayed return UNIMPLEMENTED, as an older driver would.
+/// A fake Go driver that replays recorded traffic up to a chosen time. Each request gets the latest response that was
+/// recorded for the same request. Methods that are not replayed return UNIMPLEMENTED, as an older driver would.
 /// </summary>
 internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IAsyncDisposable
 {
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
-    private readonly Dictionary<string, (long Ms, JsonElement Response)> answers = [];
+    private readonly Dictionary<string, (long Ms, JsonElement Response)> responsesByCall = [];
     private readonly Dictionary<string, long> deletionTimesMs = [];
     private WebApplication? app;
 
-    /// <summary>The host:port that it listens on.</summary>
+    /// <summary>The host:port that the driver listens on.</summary>
     public string Address { get; private set; } = "";
 
     /// <summary>Modifies each response before it is sent.</summary>
-    public Action<IMessage> Alter { get; set; } = _ => { };
+    public Action<IMessage> ModifyResponse { get; set; } = _ => { };
 
     /// <summary>The error that ListWorkersForCollection returns. The default is UNIMPLEMENTED.</summary>
-    public Status ListForCollectionError { get; set; } = new(StatusCode.Unimplemented, "");
+    public Status ListWorkersForCollectionError { get; set; } = new(StatusCode.Unimplemented, "");
 
     /// <summary>Starts a driver that replays the recording up to the given time, in milliseconds from its start.</summary>
     public static async Task<RecordedDriver> StartAsync(long untilMs)
     {
         var driver = new RecordedDriver();
-        driver.Read(untilMs);
-        await driver.ServeAsync();
+        driver.LoadRecording(untilMs);
+        await driver.StartServerAsync();
         return driver;
     }
 
     public override Task<ListWorkersResponse> ListWorkers(ListWorkersRequest request, ServerCallContext context) =>
-        Answer<ListWorkersResponse>("ListWorkers {}");
+        GetRecordedResponseAsync<ListWorkersResponse>("ListWorkers {}");
 
     public override async Task<ListCollectionsResponse> ListCollections(ListCollectionsRequest request, ServerCallContext context)
     {
-        var answer = await Answer<ListCollectionsResponse>("ListCollections {}");
-        foreach (var name in deletionTimesMs.Where(deletion => deletion.Value > answers["ListCollections {}"].Ms).Select(deletion => deletion.Key))
+        var response = await GetRecordedResponseAsync<ListCollectionsResponse>("ListCollections {}");
+        foreach (var name in deletionTimesMs.Where(deletion => deletion.Value > responsesByCall["ListCollections {}"].Ms).Select(deletion => deletion.Key))
         {
-            answer.Collections.Remove(name);
+            response.Collections.Remove(name);
         }
 
-        return answer;
+        return response;
     }
 
     public override Task<GetCollectionStatusResponse> GetCollectionStatus(GetCollectionStatusRequest request, ServerCallContext context) =>
-        Answer<GetCollectionStatusResponse>($$"""GetCollectionStatus {"name":"{{request.Name}}"}""");
+        GetRecordedResponseAsync<GetCollectionStatusResponse>($$"""GetCollectionStatus {"name":"{{request.Name}}"}""");
 
     public override Task<ListWorkersForCollectionResponse> ListWorkersForCollection(
-        ListWorkersForCollectionRequest request, ServerCallContext context) => throw new RpcException(ListForCollectionError);
+        ListWorkersForCollectionRequest request, ServerCallContext context) => throw new RpcException(ListWorkersForCollectionError);
 
     public async ValueTask DisposeAsync()
     {
@@ -70,20 +70,20 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
         }
     }
 
-    private Task<T> Answer<T>(string call)
+    private Task<T> GetRecordedResponseAsync<T>(string callKey)
         where T : IMessage<T>, new()
     {
-        if (!answers.TryGetValue(call, out var answer))
+        if (!responsesByCall.TryGetValue(callKey, out var recorded))
         {
-            throw new RpcException(new Status(StatusCode.NotFound, call));
+            throw new RpcException(new Status(StatusCode.NotFound, callKey));
         }
 
-        var message = Parser.Parse<T>(answer.Response.GetRawText());
-        Alter(message);
+        var message = Parser.Parse<T>(recorded.Response.GetRawText());
+        ModifyResponse(message);
         return Task.FromResult(message);
     }
 
-    private void Read(long untilMs)
+    private void LoadRecording(long untilMs)
     {
         using var file = new GZipStream(
             File.OpenRead(Path.Combine(AppContext.BaseDirectory, "Traces", "four-workers.jsonl.gz")), CompressionMode.Decompress);
@@ -91,21 +91,21 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
         while (reader.ReadLine() is { } line)
         {
             var call = JsonDocument.Parse(line).RootElement;
-            var (ms, method) = (call.GetProperty("ms").GetInt64(), call.GetProperty("method").GetString()!);
-            if (ms > untilMs)
+            var (timeMs, method) = (call.GetProperty("ms").GetInt64(), call.GetProperty("method").GetString()!);
+            if (timeMs > untilMs)
             {
                 return;
             }
 
-            answers[$"{method} {call.GetProperty("request").GetRawText()}"] = (ms, call.GetProperty("response"));
+            responsesByCall[$"{method} {call.GetProperty("request").GetRawText()}"] = (timeMs, call.GetProperty("response"));
             if (method == "DeleteCollection")
             {
-                deletionTimesMs[call.GetProperty("request").GetProperty("name").GetString()!] = ms;
+                deletionTimesMs[call.GetProperty("request").GetProperty("name").GetString()!] = timeMs;
             }
         }
     }
 
-    private async Task ServeAsync()
+    private async Task StartServerAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();

@@ -5,14 +5,14 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>Restores a backup of one cluster into another, with real processes.</summary>
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 {
     private readonly string directory = Directory.CreateTempSubdirectory("vectron-pd-restore-").FullName;
 
-    private string Backup => Path.Combine(directory, "backup.jsonl");
+    private string BackupPath => Path.Combine(directory, "backup.jsonl");
 
-    public async Task InitializeAsync() => (await cluster.RunAsync("backup", Backup)).ExitCode.Should().Be(0);
+    public async Task InitializeAsync() => (await cluster.RunAsync("backup", BackupPath)).ExitCode.Should().Be(0);
 
     public Task DisposeAsync()
     {
@@ -23,7 +23,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     [Fact]
     public async Task Restore_IntoAClusterThatIsNotNew_IsRefused()
     {
-        GoldenOutput.ShouldEqual("restore-used", MaskDirectory(await cluster.RunAsync("restore", Backup, "--yes")), cluster);
+        GoldenOutput.ShouldEqual("restore-used", MaskDirectory(await cluster.RunAsync("restore", BackupPath, "--yes")), cluster);
         (await cluster.RunAsync("scheduling")).Output.Trim().Should().Be("Nothing is paused and the cluster is not frozen.");
     }
 
@@ -32,20 +32,20 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     {
         var missingFile = Path.Combine(directory, "none.jsonl");
         var truncatedFile = Path.Combine(directory, "cut.jsonl");
-        await File.WriteAllBytesAsync(truncatedFile, (await File.ReadAllBytesAsync(Backup))[..500]);
+        await File.WriteAllBytesAsync(truncatedFile, (await File.ReadAllBytesAsync(BackupPath))[..500]);
 
         (await cluster.RunAsync("restore", missingFile, "--yes")).ExitCode.Should().Be((int)ExitCode.WrongUsage);
         (await cluster.RunAsync("restore", truncatedFile, "--yes")).ExitCode.Should().Be((int)ExitCode.No);
     }
 
     [Fact]
-    public async Task Restore_OfABackupThatAnEditorSaved_AcceptsWhatTheCheckAccepts()
+    public async Task CheckAndRestore_OfABackupWithBomAndCrLf_BothSucceed()
     {
         await using var newCluster = await ProcessCluster.StartAsync(1, "-cluster-id", "9");
-        await File.WriteAllTextAsync(Backup, "\ufeff" + (await File.ReadAllTextAsync(Backup)).TrimEnd().ReplaceLineEndings("\r\n"));
+        await File.WriteAllTextAsync(BackupPath, "\ufeff" + (await File.ReadAllTextAsync(BackupPath)).TrimEnd().ReplaceLineEndings("\r\n"));
 
-        (await InProcess.RunAsync("backup", "check", Backup)).ExitCode.Should().Be(0);
-        var restore = await RunAsync(newCluster.Nodes[0].Addresses.Grpc, "restore", Backup, "--yes");
+        (await InProcessCli.RunAsync("backup", "check", BackupPath)).ExitCode.Should().Be(0);
+        var restore = await RunAsync(newCluster.Nodes[0].Addresses.Grpc, "restore", BackupPath, "--yes");
 
         restore.ExitCode.Should().Be(0, restore.Errors);
         (await newCluster.Nodes[0].CollectionsAsync()).Should().Contain("docs");
@@ -53,31 +53,31 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Restore_IntoANewCluster_StaysFrozenUntilFreezeLeave()
+    public async Task Restore_IntoANewCluster_KeepsClusterFrozenUntilFreezeLeaveCommand()
     {
         await using var newCluster = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
         var address = string.Join(',', newCluster.Nodes.Select(node => node.Addresses.Grpc));
-        var bytes = await File.ReadAllBytesAsync(Backup);
+        var backupBytes = await File.ReadAllBytesAsync(BackupPath);
 
-        GoldenOutput.ShouldEqual("restore-dry-run", MaskDirectory(await RunAsync(address, "restore", Backup, "--dry-run")), cluster);
-        GoldenOutput.ShouldEqual("restore-json", MaskDirectory(await RunAsync(address, "restore", Backup, "--dry-run", "-o", "json")), cluster);
-        GoldenOutput.ShouldEqual("restore-unconfirmed", MaskDirectory(await RunAsync(address, "restore", Backup)), cluster);
-        (await CliProcess.RunAsync(bytes.AsMemory()[..^300], ["restore", "-", "--yes", "--address", address])).ToString()
+        GoldenOutput.ShouldEqual("restore-dry-run", MaskDirectory(await RunAsync(address, "restore", BackupPath, "--dry-run")), cluster);
+        GoldenOutput.ShouldEqual("restore-json", MaskDirectory(await RunAsync(address, "restore", BackupPath, "--dry-run", "-o", "json")), cluster);
+        GoldenOutput.ShouldEqual("restore-unconfirmed", MaskDirectory(await RunAsync(address, "restore", BackupPath)), cluster);
+        (await CliProcess.RunAsync(backupBytes.AsMemory()[..^300], ["restore", "-", "--yes", "--address", address])).ToString()
             .Should().Contain("exit code 7").And.Contain("standard input");
-        (await CliProcess.RunAsync(bytes, ["restore", "-", "--address", address])).ExitCode.Should().Be((int)ExitCode.NotConfirmed);
+        (await CliProcess.RunAsync(backupBytes, ["restore", "-", "--address", address])).ExitCode.Should().Be((int)ExitCode.NotConfirmed);
         GoldenOutput.ShouldEqual(
-            "restore", await CliProcess.RunAsync(bytes, ["restore", "-", "--yes", "--reason", "tape 7", "--address", address]), cluster);
+            "restore", await CliProcess.RunAsync(backupBytes, ["restore", "-", "--yes", "--reason", "tape 7", "--address", address]), cluster);
 
-        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle("every node restored the same state");
-        (await newCluster.Nodes[0].StateAsync()).GetProperty("clusterNumber").GetUInt64().Should().Be(9);
+        (await newCluster.GetStateHashesAsync()).Distinct().Should().ContainSingle("every node restored the same state");
+        (await newCluster.Nodes[0].GetStateAsync()).GetProperty("clusterNumber").GetUInt64().Should().Be(9);
         (await SendHeartbeatAsync(newCluster, "1")).Message.Should().Be("[]");
-        var waiting = await RunAsync(address, "freeze", "leave", "--yes");
-        GoldenOutput.ShouldEqual("freeze-leave-early", waiting, cluster);
-        await ReportMembersAsync(newCluster);
+        var prematureLeave = await RunAsync(address, "freeze", "leave", "--yes");
+        GoldenOutput.ShouldEqual("freeze-leave-early", prematureLeave, cluster);
+        await ReportShardMembershipAsync(newCluster);
         GoldenOutput.ShouldEqual("freeze-leave-unconfirmed", await RunAsync(address, "freeze", "leave"), cluster);
         GoldenOutput.ShouldEqual("freeze-leave", await RunAsync(address, "freeze", "leave", "--yes"), cluster);
         (await SendHeartbeatAsync(newCluster, "1")).Message.Should().StartWith("[{").And.Contain("\"collection\":\"docs\"");
-        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await newCluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
     }
 
     [Fact]
@@ -86,39 +86,39 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     {
         await using var newCluster = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
         var address = string.Join(',', newCluster.Nodes.Select(node => node.Addresses.Grpc));
-        var leader = await newCluster.LeaderAsync();
-        using var restoring = CliProcess.Start("restore", Backup, "--yes", "-o", "json", "--address", address);
-        restoring.StandardInput.Close();
-        var output = restoring.StandardOutput.ReadToEndAsync();
-        var errors = restoring.StandardError.ReadToEndAsync();
+        var leader = await newCluster.GetLeaderAsync();
+        using var restoreProcess = CliProcess.Start("restore", BackupPath, "--yes", "-o", "json", "--address", address);
+        restoreProcess.StandardInput.Close();
+        var output = restoreProcess.StandardOutput.ReadToEndAsync();
+        var errors = restoreProcess.StandardError.ReadToEndAsync();
 
         // The kill may hit any phase of the restore: checking, sending or finishing.
         await Eventually.TrueAsync(
-            async () => (await newCluster.Nodes[0].StateAsync()).GetProperty("revision").GetInt64() > 4 || restoring.HasExited,
+            async () => (await newCluster.Nodes[0].GetStateAsync()).GetProperty("revision").GetInt64() > 4 || restoreProcess.HasExited,
             () => "the restore should begin");
         await leader.KillAsync();
-        await restoring.WaitForExitAsync();
+        await restoreProcess.WaitForExitAsync();
         leader.Start();
         await newCluster.WaitUntilReadyAsync();
 
-        restoring.ExitCode.Should().Be(0, await errors);
-        using var answer = JsonDocument.Parse(await output);
-        answer.RootElement.GetProperty("restored").GetProperty("shards").GetInt32().Should().Be(4);
-        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        restoreProcess.ExitCode.Should().Be(0, await errors);
+        using var json = JsonDocument.Parse(await output);
+        json.RootElement.GetProperty("restored").GetProperty("shards").GetInt32().Should().Be(4);
+        (await newCluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
         await newCluster.Nodes[0].KillAsync();
         newCluster.Nodes[0].Start();
         await newCluster.WaitUntilReadyAsync();
-        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle("a restarted node reaches the same state");
+        (await newCluster.GetStateHashesAsync()).Distinct().Should().ContainSingle("a restarted node reaches the same state");
     }
 
     private static Task<CliRun> RunAsync(string address, params string[] arguments) =>
-        InProcess.RunAsync([.. arguments, "--address", address]);
+        InProcessCli.RunAsync([.. arguments, "--address", address]);
 
-    private static async Task<HeartbeatResponse> SendHeartbeatAsync(ProcessCluster target, string worker) =>
-        await target.Nodes[0].Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker });
+    private static async Task<HeartbeatResponse> SendHeartbeatAsync(ProcessCluster target, string workerId) =>
+        await target.Nodes[0].Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = workerId });
 
     // Sends a membership report from the leader of each shard.
-    private static async Task ReportMembersAsync(ProcessCluster target)
+    private static async Task ReportShardMembershipAsync(ProcessCluster target)
     {
         var status = await target.Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
         foreach (var shard in status.Shards)

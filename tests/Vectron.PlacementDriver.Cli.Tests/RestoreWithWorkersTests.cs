@@ -5,12 +5,13 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
 /// A driver is destroyed while workers run, and its backup is restored into a new one. The simulated workers follow
-/// their lists as strictly as real ones, and the simulator fails if a worker deletes data that is still needed.
+/// their assignment lists as strictly as real workers do. The simulator fails if a worker deletes data that is still
+/// needed.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RestoreWithWorkersTests : IDisposable
 {
-    private const string Scenario = """
+    private const string ScenarioJson = """
         {
           "about": "The driver is destroyed and restored while workers run.",
           "seed": 31, "workers": 4, "collections": 1,
@@ -24,52 +25,52 @@ public sealed class RestoreWithWorkersTests : IDisposable
         }
         """;
 
-    private static readonly string Simulator = Path.Combine(AppContext.BaseDirectory, "vectron-simulator.dll");
+    private static readonly string SimulatorPath = Path.Combine(AppContext.BaseDirectory, "vectron-simulator.dll");
 
     private readonly DirectoryInfo directory = Directory.CreateTempSubdirectory("vectron-pd-workers-");
 
-    private string Backup => Path.Combine(directory.FullName, "backup.jsonl");
+    private string BackupPath => Path.Combine(directory.FullName, "backup.jsonl");
 
     [Fact]
     public async Task Restore_WhileWorkersRun_LosesNoData()
     {
         await using var oldCluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "4");
-        await using var newCluster = ProcessCluster.Plan(3, "-cluster-id", "2");
+        await using var newCluster = ProcessCluster.Create(3, "-cluster-id", "2");
         var scenarioFile = Path.Combine(directory.FullName, "story.json");
-        await File.WriteAllTextAsync(scenarioFile, Scenario);
-        using var workers = Start(scenarioFile, $"{AddressOf(oldCluster)},{AddressOf(newCluster)}");
-        var output = workers.StandardOutput.ReadToEndAsync();
+        await File.WriteAllTextAsync(scenarioFile, ScenarioJson);
+        using var simulator = StartSimulator(scenarioFile, $"{GetAddresses(oldCluster)},{GetAddresses(newCluster)}");
+        var output = simulator.StandardOutput.ReadToEndAsync();
         var errorLines = new List<string>();
 
-        while (await workers.StandardError.ReadLineAsync() is { } line)
+        while (await simulator.StandardError.ReadLineAsync() is { } line)
         {
             errorLines.Add(line);
             if (line.StartsWith("now take a backup", StringComparison.Ordinal))
             {
-                (await InProcess.RunAsync("backup", Backup, "--address", AddressOf(oldCluster))).ExitCode.Should().Be(0);
+                (await InProcessCli.RunAsync("backup", BackupPath, "--address", GetAddresses(oldCluster))).ExitCode.Should().Be(0);
             }
             else if (line.StartsWith("now destroy the driver", StringComparison.Ordinal))
             {
                 // Suspend the workers, because an operator would not point them at the new driver before the restore.
-                Signals.Send(workers.Id, Signals.Stop);
-                await ReplaceAsync(oldCluster, newCluster);
-                Signals.Send(workers.Id, Signals.Continue);
+                Signals.Send(simulator.Id, Signals.Stop);
+                await ReplaceClusterFromBackupAsync(oldCluster, newCluster);
+                Signals.Send(simulator.Id, Signals.Continue);
             }
             else if (line.StartsWith("now unfreeze the cluster", StringComparison.Ordinal))
             {
                 await Eventually.ResultAsync(
-                    () => InProcess.RunAsync("freeze", "leave", "--yes", "--address", AddressOf(newCluster)), run => run.ExitCode == 0);
+                    () => InProcessCli.RunAsync("freeze", "leave", "--yes", "--address", GetAddresses(newCluster)), run => run.ExitCode == 0);
             }
         }
 
-        await workers.WaitForExitAsync();
-        workers.ExitCode.Should().Be(0, "{0}\n{1}", await output, string.Join('\n', errorLines));
-        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        await simulator.WaitForExitAsync();
+        simulator.ExitCode.Should().Be(0, "{0}\n{1}", await output, string.Join('\n', errorLines));
+        (await newCluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
     }
 
     public void Dispose() => directory.Delete(recursive: true);
 
-    private async Task ReplaceAsync(ProcessCluster oldCluster, ProcessCluster newCluster)
+    private async Task ReplaceClusterFromBackupAsync(ProcessCluster oldCluster, ProcessCluster newCluster)
     {
         foreach (var node in oldCluster.Nodes)
         {
@@ -78,21 +79,21 @@ public sealed class RestoreWithWorkersTests : IDisposable
 
         newCluster.StartAll();
         await newCluster.WaitUntilReadyAsync();
-        var restored = await InProcess.RunAsync("restore", Backup, "--yes", "--address", AddressOf(newCluster));
-        restored.ExitCode.Should().Be(0, restored.ToString());
+        var restore = await InProcessCli.RunAsync("restore", BackupPath, "--yes", "--address", GetAddresses(newCluster));
+        restore.ExitCode.Should().Be(0, restore.ToString());
     }
 
-    private static Process Start(string scenarioFile, string addresses)
+    private static Process StartSimulator(string scenarioFile, string addresses)
     {
-        var start = new ProcessStartInfo(
+        var startInfo = new ProcessStartInfo(
             Environment.ProcessPath is { } host && Path.GetFileName(host) == "dotnet" ? host : "dotnet",
-            [Simulator, "simulate", "--scenario", scenarioFile, "--address", addresses])
+            [SimulatorPath, "simulate", "--scenario", scenarioFile, "--address", addresses])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        return Process.Start(start)!;
+        return Process.Start(startInfo)!;
     }
 
-    private static string AddressOf(ProcessCluster cluster) => string.Join(',', cluster.Nodes.Select(node => node.Addresses.Grpc));
+    private static string GetAddresses(ProcessCluster cluster) => string.Join(',', cluster.Nodes.Select(node => node.Addresses.Grpc));
 }

@@ -11,61 +11,61 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class RolledBackNodeTests
 {
     [Fact]
-    public async Task ThirdNode_WithTheOnlyCopyOfAWrite_RefusesCallsFailsVerifyAndCanBeSalvaged()
+    public async Task Node_WithTheOnlyCopyOfAWrite_RefusesCallsFailsVerifyAndCanBeSalvaged()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
-        var (resetNode, absentNode, thirdNode) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
-        var (directory, olderCopy) = (cluster.DataDirectoryOf(resetNode), cluster.DataDirectoryOf(resetNode) + "-older");
-        await absentNode.KillAsync();
+        var (resetNode, laggingNode, upToDateNode) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        var (directory, olderCopy) = (cluster.GetDataDirectory(resetNode), cluster.GetDataDirectory(resetNode) + "-older");
+        await laggingNode.KillAsync();
         await resetNode.KillAsync();
-        Copy(directory, olderCopy);
+        CopyDirectory(directory, olderCopy);
         resetNode.Start();
         await resetNode.WaitUntilReadyAsync();
         await Cluster.Tests.Eventually.TrueAsync(
-            async () => (await thirdNode.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "only:1", RaftAddress = "only:2" })).Success,
-            () => thirdNode.Output);
-        var lostTerm = await TermOfAsync(thirdNode);
+            async () => (await upToDateNode.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "only:1", RaftAddress = "only:2" })).Success,
+            () => upToDateNode.Output);
+        var lostWriteTerm = await GetTermAsync(upToDateNode);
         await resetNode.KillAsync();
-        await thirdNode.KillAsync();
+        await upToDateNode.KillAsync();
         Directory.Delete(directory, recursive: true);
         Directory.Move(olderCopy, directory);
 
-        // The two nodes must reach a higher term than the lost write's term. Until they write something, their log
-        // merely looks outdated.
-        while (!resetNode.IsRunning || await TermOfAsync(resetNode) <= lostTerm)
+        // Restart the two nodes that lack the write until their term is higher than the term of that write. Until they
+        // write an entry of their own, their log only looks outdated, not conflicting.
+        while (!resetNode.IsRunning || await GetTermAsync(resetNode) <= lostWriteTerm)
         {
-            await (resetNode.IsRunning ? Task.WhenAll(resetNode.KillAsync(), absentNode.KillAsync()) : Task.CompletedTask);
+            await (resetNode.IsRunning ? Task.WhenAll(resetNode.KillAsync(), laggingNode.KillAsync()) : Task.CompletedTask);
             resetNode.Start();
-            absentNode.Start();
+            laggingNode.Start();
             await resetNode.WaitUntilReadyAsync();
         }
 
-        thirdNode.Start();
+        upToDateNode.Start();
 
-        await Cluster.Tests.Eventually.TrueAsync(() => Task.FromResult(thirdNode.Output.Contains("salvage", StringComparison.Ordinal)), () => thirdNode.Output);
-        var read = () => thirdNode.Client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
+        await Cluster.Tests.Eventually.TrueAsync(() => Task.FromResult(upToDateNode.Output.Contains("salvage", StringComparison.Ordinal)), () => upToDateNode.Output);
+        var read = () => upToDateNode.Client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
         await Cluster.Tests.Eventually.TrueAsync(
             async () => (await read.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Contains("history conflicts", StringComparison.Ordinal),
-            () => thirdNode.Output);
-        var verify = await InProcess.RunAsync("verify", "--address", resetNode.Addresses.Grpc);
+            () => upToDateNode.Output);
+        var verify = await InProcessCli.RunAsync("verify", "--address", resetNode.Addresses.Grpc);
         (verify.ExitCode, verify.Output.Contains("not sound", StringComparison.Ordinal)).Should().Be((7, true), verify.ToString());
-        await thirdNode.KillAsync();
+        await upToDateNode.KillAsync();
         var backupPath = Path.Combine(Path.GetDirectoryName(directory)!, "saved.jsonl");
-        var salvage = await DriverProgram.RunAsync("salvage", cluster.DataDirectoryOf(thirdNode), backupPath, "--accept-loss");
+        var salvage = await DriverProgram.RunAsync("salvage", cluster.GetDataDirectory(upToDateNode), backupPath, "--accept-loss");
         salvage.Code.Should().Be(0, salvage.Error);
         (await File.ReadAllTextAsync(backupPath)).Should().Contain("only:1");
     }
 
-    private static async Task<long> TermOfAsync(DriverProcess node) => (await node.StateAsync()).GetProperty("term").GetInt64();
+    private static async Task<long> GetTermAsync(DriverProcess node) => (await node.GetStateAsync()).GetProperty("term").GetInt64();
 
-    private static void Copy(string from, string to)
+    private static void CopyDirectory(string source, string destination)
     {
-        foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
+        foreach (var file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories))
         {
-            var copy = Path.Combine(to, Path.GetRelativePath(from, file));
-            _ = Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
+            var targetPath = Path.Combine(destination, Path.GetRelativePath(source, file));
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(targetPath)!);
+            File.Copy(file, targetPath);
         }
     }
 }

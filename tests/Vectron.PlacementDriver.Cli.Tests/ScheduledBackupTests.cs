@@ -15,7 +15,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
 {
     private readonly TestAuthority authority = TestAuthority.Create();
 
-    private string Backups => Path.Combine(authority.Directory, "backups");
+    private string BackupDirectory => Path.Combine(authority.Directory, "backups");
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -23,12 +23,12 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Manual_RestoresAScheduledBackupIntoAWorkingCluster()
+    public async Task DocumentedCommands_RestoreAScheduledBackupIntoAWorkingCluster()
     {
         var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "backups.md"));
-        var scripts = Script().Matches(manual).Select(match => match.Groups[1].Value).ToArray();
+        var scripts = ShellBlockPattern().Matches(manual).Select(match => match.Groups[1].Value).ToArray();
         scripts.Should().HaveCount(2);
-        await using (var oldNode = await StartAsync("old"))
+        await using (var oldNode = await StartNodeAsync("old"))
         {
             using var channel = ConnectAsWorker(oldNode);
             var worker = new PlacementService.PlacementServiceClient(channel);
@@ -43,12 +43,12 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
         }
 
         var oldClusterBackups = ListBackups();
-        await using var newNode = await StartAsync("new");
-        var restore = await RunAsync(scripts[0], newNode);
+        await using var newNode = await StartNodeAsync("new");
+        var restore = await RunScriptAsync(scripts[0], newNode);
         restore.ExitCode.Should().Be(0, restore.ToString());
         (await SendHeartbeatAsync(newNode)).Message.Should().Be("[]", "the cluster is frozen");
-        var leave = await RunAsync(scripts[1], newNode);
-        leave.ExitCode.Should().Be(0, leave.ToString());
+        var freezeLeave = await RunScriptAsync(scripts[1], newNode);
+        freezeLeave.ExitCode.Should().Be(0, freezeLeave.ToString());
 
         (await SendHeartbeatAsync(newNode)).Message.Should().Contain("\"collection\":\"docs\"");
         (await newNode.Client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = "a" })).GrpcAddress.Should().Be("localhost:9190");
@@ -57,13 +57,13 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
     }
 
     [GeneratedRegex("```sh\n(.*?)```", RegexOptions.Singleline)]
-    private static partial Regex Script();
+    private static partial Regex ShellBlockPattern();
 
-    private string[] ListBackups() => Directory.Exists(Backups) ? Directory.GetFiles(Backups, "*.jsonl") : [];
+    private string[] ListBackups() => Directory.Exists(BackupDirectory) ? Directory.GetFiles(BackupDirectory, "*.jsonl") : [];
 
     private GrpcChannel ConnectAsWorker(DriverProcess node) => GrpcChannel.ForAddress(
         $"https://{node.Addresses.Grpc}",
-        new GrpcChannelOptions { HttpHandler = authority.Handler(authority.Sign("vectron://1/worker/localhost:9191")), DisposeHttpClient = true });
+        new GrpcChannelOptions { HttpHandler = authority.CreateHttpHandler(authority.IssueCertificate("vectron://1/worker/localhost:9191")), DisposeHttpClient = true });
 
     private async Task<HeartbeatResponse> SendHeartbeatAsync(DriverProcess node)
     {
@@ -78,21 +78,21 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
         });
     }
 
-    private async Task<DriverProcess> StartAsync(string name)
+    private async Task<DriverProcess> StartNodeAsync(string dataDirectoryName)
     {
         var addresses = new NodeAddresses($"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}");
-        var (certificate, key) = authority.Issue("node", "vectron://1/peer/1");
-        var anna = authority.Sign("vectron://1/operator/anna");
+        var (certificate, key) = authority.IssueCertificateFiles("node", "vectron://1/peer/1");
+        var operatorCertificate = authority.IssueCertificate("vectron://1/operator/anna");
         var node = new DriverProcess(
             1,
             addresses,
             [
                 "-grpc-addr", addresses.Grpc, "-raft-addr", addresses.Raft, "-http-addr", addresses.Http,
-                "-data-dir", Path.Combine(authority.Directory, name), "-tls-cert", certificate, "-tls-key", key, "-tls-ca", authority.File,
+                "-data-dir", Path.Combine(authority.Directory, dataDirectoryName), "-tls-cert", certificate, "-tls-key", key, "-tls-ca", authority.CertificatePath,
                 "-shards-per-collection", "1", "-replication-factor", "1", "-unhealthy-after", "10m",
-                "-backup-dir", Backups, "-backup-interval", "1s",
+                "-backup-dir", BackupDirectory, "-backup-interval", "1s",
             ],
-            secure: () => authority.Handler(anna));
+            createTlsHandler: () => authority.CreateHttpHandler(operatorCertificate));
         try
         {
             node.Start();
@@ -100,7 +100,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
 
             // The initial settings take effect once the cluster has its id.
             await Eventually.TrueAsync(
-                async () => (await node.Operator.GetClusterStatusAsync(new GetClusterStatusRequest())).ClusterUid.Length > 0, () => node.Output);
+                async () => (await node.ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest())).ClusterUid.Length > 0, () => node.Output);
             return node;
         }
         catch
@@ -110,21 +110,21 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
         }
     }
 
-    private async Task<CliRun> RunAsync(string script, DriverProcess node)
+    private async Task<CliRun> RunScriptAsync(string script, DriverProcess node)
     {
-        var (certificate, key) = authority.Issue("anna", "vectron://1/operator/anna");
+        var (certificate, key) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna");
         using var shell = Process.Start(new ProcessStartInfo(
             "bash", ["-ec", $"vectron-pd() {{ \"$HOST\" \"$CLI\" \"$@\"; }}\n{script}"])
         {
-            WorkingDirectory = Backups,
+            WorkingDirectory = BackupDirectory,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment =
             {
-                ["HOST"] = CliProcess.Host,
-                ["CLI"] = CliProcess.Program,
+                ["HOST"] = CliProcess.HostPath,
+                ["CLI"] = CliProcess.ProgramPath,
                 ["VECTRON_PD_ADDRESS"] = node.Addresses.Grpc,
-                ["VECTRON_PD_TLS_CA"] = authority.File,
+                ["VECTRON_PD_TLS_CA"] = authority.CertificatePath,
                 ["VECTRON_PD_TLS_CERT"] = certificate,
                 ["VECTRON_PD_TLS_KEY"] = key,
             },

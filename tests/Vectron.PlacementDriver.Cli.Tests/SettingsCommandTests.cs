@@ -1,10 +1,10 @@
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-[Collection(ClusterScene.Name)]
+[Collection(SharedCluster.Name)]
 public sealed class SettingsCommandTests(ClusterFixture cluster)
 {
     [Fact]
-    public async Task Settings_Changed_AreRecordedWithTheirAuthor()
+    public async Task Set_WithValidSettings_RecordsTheChangeAndItsAuthor()
     {
         GoldenOutput.ShouldEqual("settings-get", await cluster.RunAsync("settings", "get"), cluster);
         GoldenOutput.ShouldEqual(
@@ -17,7 +17,7 @@ public sealed class SettingsCommandTests(ClusterFixture cluster)
             "settings-set-again", await cluster.RunAsync("settings", "set", "max_workers=500"), cluster);
         GoldenOutput.ShouldEqual(
             "settings-get-one", await cluster.RunAsync("settings", "get", "max_workers", "-o", "json"), cluster);
-        GoldenOutput.ShouldEqual("settings-history", await cluster.RunAsync("settings", "history"), cluster, numbers: true);
+        GoldenOutput.ShouldEqual("settings-history", await cluster.RunAsync("settings", "history"), cluster, maskNumbers: true);
     }
 
     [Theory]
@@ -25,8 +25,8 @@ public sealed class SettingsCommandTests(ClusterFixture cluster)
     [InlineData("wrong-form", "max_workers")]
     [InlineData("wrong-unit", "max_workers=5s")]
     [InlineData("twice", "max_workers=5", "max_workers=6")]
-    public async Task Set_WithInvalidSettings_NamesEachError(string name, params string[] values) => GoldenOutput.ShouldEqual(
-        $"settings-{name}", await cluster.RunAsync(["settings", "set", .. values]), cluster);
+    public async Task Set_WithInvalidSettings_NamesEachError(string caseName, params string[] values) => GoldenOutput.ShouldEqual(
+        $"settings-{caseName}", await cluster.RunAsync(["settings", "set", .. values]), cluster);
 
     [Fact]
     public async Task Get_UnknownSetting_ListsTheValidNames() => GoldenOutput.ShouldEqual(

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class SlowDiskCheckTests
 {
     [Fact]
-    public void NodeChecks_OfANodeThatReportsASlowDisk_Warn()
+    public void Run_NodeReportsASlowDisk_ReturnsAWarning()
     {
         var node = new NodeStatus { NodeId = 1, RaftAddress = "n1:7001", Member = true, SlowDisk = "recent writes to the log took up to 260 ms" };
 

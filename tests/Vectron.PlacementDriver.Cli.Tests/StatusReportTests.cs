@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class StatusReportTests
 {
     [Fact]
-    public void Of_Findings_KeepsTheirSeveritiesAndListsDegradingOnesAsProblems()
+    public void Report_WithFindings_KeepsSeveritiesAndListsDegradingFindingsAsProblems()
     {
-        var report = StatusReport.Of(Answer(new ClusterHealth
+        var report = StatusReport.Of(CreateResponse(new ClusterHealth
         {
             Degraded = true,
             Findings =
@@ -24,30 +24,30 @@ public sealed class StatusReportTests
     }
 
     [Fact]
-    public void Of_OnlyWarnings_IsHealthy()
+    public void Report_WithOnlyWarnings_IsHealthy()
     {
-        var report = StatusReport.Of(Answer(new ClusterHealth { Findings = { new HealthFinding { Problem = "no spare worker" } } }));
+        var report = StatusReport.Of(CreateResponse(new ClusterHealth { Findings = { new HealthFinding { Problem = "no spare worker" } } }));
 
         (report.Health, report.Problems.Length, report.Findings.Length).Should().Be(("healthy", 0, 1));
     }
 
     [Fact]
-    public void Of_AnOlderNode_SaysThatTheHealthIsUnknown()
+    public void Report_FromAnOlderNodeVersion_ShowsUnknownHealth()
     {
-        var report = StatusReport.Of(Answer(health: null));
+        var report = StatusReport.Of(CreateResponse(health: null));
 
         (report.Health, report.ExitCode).Should().Be(("unknown", ExitCode.Done));
         report.Findings.Should().ContainSingle().Which.What.Should().Contain("too old");
     }
 
     [Fact]
-    public void Of_AFrozenClusterOfOlderNodes_IsDegraded()
+    public void Report_FromAFrozenClusterOfAnOlderVersion_IsDegraded()
     {
-        var answer = Answer(health: null);
-        answer.Frozen = "it was restored from a backup";
-        answer.Nodes.Add(new NodeStatus { NodeId = 2, Member = true, Problem = "does not answer" });
+        var response = CreateResponse(health: null);
+        response.Frozen = "it was restored from a backup";
+        response.Nodes.Add(new NodeStatus { NodeId = 2, Member = true, Problem = "does not answer" });
 
-        var report = StatusReport.Of(answer);
+        var report = StatusReport.Of(response);
 
         report.Health.Should().Be("degraded");
         report.Problems.Should().HaveCount(2);
@@ -55,7 +55,7 @@ public sealed class StatusReportTests
     }
 
     [Fact]
-    public void Of_TheStateOfOneNode_SaysThatItMayBeOutdated()
+    public void Report_FromOneNodesLocalState_WarnsThatStateMayBeOutdated()
     {
         var localStatus = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
 
@@ -66,13 +66,13 @@ public sealed class StatusReportTests
     }
 
     [Fact]
-    public void Of_AResponseOfTheFirstRelease_HasLevel1AndNoPerNodeLevels()
+    public void Report_FromTheFirstRelease_HasFeatureLevel1AndNoPerNodeLevels()
     {
-        var answer = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
+        var response = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
 
-        StatusReport.Of(answer).FeatureLevel.Should().Be(1);
-        MembersReport.Of(answer).Nodes[0].MaxFeatureLevel.Should().BeNull();
+        StatusReport.Of(response).FeatureLevel.Should().Be(1);
+        MembersReport.Of(response).Nodes[0].MaxFeatureLevel.Should().BeNull();
     }
 
-    private static GetClusterStatusResponse Answer(ClusterHealth? health) => new() { Counts = new ClusterCounts(), Health = health };
+    private static GetClusterStatusResponse CreateResponse(ClusterHealth? health) => new() { Counts = new ClusterCounts(), Health = health };
 }

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-[Collection(ClusterScene.Name)]
-public sealed class WatchCommandTests(ClusterFixture scene)
+[Collection(SharedCluster.Name)]
+public sealed class WatchCommandTests(ClusterFixture sharedCluster)
 {
     [Fact]
     public async Task Watch_WhileACollectionIsCreatedAndDeleted_PrintsEachChange()
@@ -15,7 +15,7 @@ public sealed class WatchCommandTests(ClusterFixture scene)
         await using var cluster = await ProcessCluster.StartAsync(1, "-shards-per-collection", "2");
         await cluster.EnrollWorkerAsync();
         var client = cluster.Nodes[0].Client;
-        using var watch = Watch(cluster.Nodes[0]);
+        using var watch = StartWatch(cluster.Nodes[0]);
         (await watch.StandardOutput.ReadLineAsync()).Should().EndWith("now 1 workers, 0 collections, 0 shards, 1 nodes");
 
         await client.CreateCollectionAsync(new CreateCollectionRequest { Name = "short", Dimension = 2, Distance = "dot" });
@@ -33,7 +33,7 @@ public sealed class WatchCommandTests(ClusterFixture scene)
     [Fact]
     public async Task Watch_AsJson_PrintsOneObjectPerLine()
     {
-        using var watch = Watch(scene.Nodes[0], "--progress", "-o", "json");
+        using var watch = StartWatch(sharedCluster.Nodes[0], "--progress", "-o", "json");
 
         var lines = await ReadUntilAsync(watch, line => line.Contains("progress", StringComparison.Ordinal));
 
@@ -43,22 +43,22 @@ public sealed class WatchCommandTests(ClusterFixture scene)
     }
 
     [Fact]
-    public async Task Watch_WithADuration_EndsByItself()
+    public async Task Watch_WithADuration_ExitsAfterThatDuration()
     {
-        var run = await scene.RunAsync("watch", "--for", "1s");
+        var run = await sharedCluster.RunAsync("watch", "--for", "1s");
 
         run.ExitCode.Should().Be(0, run.ToString());
     }
 
-    private static Process Watch(DriverProcess node, params string[] arguments) =>
+    private static Process StartWatch(DriverProcess node, params string[] arguments) =>
         CliProcess.Start(["watch", "--address", node.Addresses.Grpc, .. arguments]);
 
-    private static async Task<List<string>> ReadUntilAsync(Process watch, Func<string, bool> isLast)
+    private static async Task<List<string>> ReadUntilAsync(Process watch, Func<string, bool> isLastLine)
     {
         var lines = new List<string>();
-        while (lines.Count == 0 || !isLast(lines[^1]))
+        while (lines.Count == 0 || !isLastLine(lines[^1]))
         {
-            lines.Add(await watch.StandardOutput.ReadLineAsync() ?? throw new EndOfStreamException("the watch ended"));
+            lines.Add(await watch.StandardOutput.ReadLineAsync() ?? throw new EndOfStreamException("the watch command exited before it printed the expected line"));
         }
 
         return lines;

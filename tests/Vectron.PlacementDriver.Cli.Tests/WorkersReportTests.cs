@@ -8,15 +8,15 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class WorkersReportTests
 {
     [Fact]
-    public void Of_WorkersThatSendHeartbeatsButDoNotServe_ShowsWhatIsWrong()
+    public void Report_WorkersThatSendHeartbeatsButDoNotServe_ShowsEachCause()
     {
-        var state = new StateView { Workers = { Worker(1), Worker(2), Worker(3), Worker(4) } };
+        var state = new StateView { Workers = { CreateWorker(1), CreateWorker(2), CreateWorker(3), CreateWorker(4) } };
         state.Workers[1].HungShards.AddRange([4UL, 5, 6, 7, 8, 9]);
         state.Workers[3].ShowsLaterState = true;
         (state.Workers[1].Health, state.Workers[3].Health, state.Workers[0].Draining) = ("impaired", "impaired", true);
 
         var report = WorkersReport.Of(
-            ClusterPicture.Empty.With(state), new GetSchedulingResponse { WorkersWithTooLongLists = { 3 } });
+            ClusterPicture.Empty.WithChanges(state), new GetSchedulingResponse { WorkersWithTooLongLists = { 3 } });
 
         report.Workers.Select(worker => (worker.Healthy, worker.HungShards.Length, worker.ListTooLong))
             .Should().Equal((true, 0, false), (true, 6, false), (true, 0, true), (true, 0, false));
@@ -29,21 +29,21 @@ public sealed class WorkersReportTests
         lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(2).And.OnlyContain(line => line.Length <= 100);
         lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")
             .And.ContainMatch("worker 3: *larger than 4 MiB*")
-            .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty lists");
+            .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty assignment lists");
     }
 
     [Fact]
-    public void Of_AnOlderNode_DoesNotGuessTheHealth()
+    public void Report_FromAnOlderNodeVersion_ShowsUnknownHealth()
     {
-        var worker = Worker(1);
+        var worker = CreateWorker(1);
         (worker.Health, worker.State) = ("", "ready");
 
-        var report = WorkersReport.Of(ClusterPicture.Empty.With(new StateView { Workers = { worker } }), new GetSchedulingResponse());
+        var report = WorkersReport.Of(ClusterPicture.Empty.WithChanges(new StateView { Workers = { worker } }), new GetSchedulingResponse());
 
         (report.Workers[0].Health, report.Workers[0].State, report.Workers[0].Healthy).Should().Be(("unknown", "ready", true));
     }
 
-    private static WorkerView Worker(int id) => new()
+    private static WorkerView CreateWorker(int id) => new()
     {
         WorkerId = (ulong)id,
         RaftAddress = $"w{id}:9191",

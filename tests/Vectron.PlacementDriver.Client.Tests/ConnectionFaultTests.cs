@@ -11,21 +11,21 @@ public sealed class ConnectionFaultTests
     [Theory]
     [InlineData(SocketError.HostNotFound, "its host name cannot be resolved")]
     [InlineData(SocketError.TryAgain, "its host name cannot be resolved")]
-    [InlineData(SocketError.ConnectionRefused, "nothing listens there: is the node running?")]
+    [InlineData(SocketError.ConnectionRefused, "nothing is listening there: is the node running?")]
     [InlineData(SocketError.TimedOut, null)]
     public void Describe_FailedConnection_NamesTheCause(SocketError error, string? expected) =>
-        ConnectionFault.Describe(Failure(new HttpRequestException("connecting failed", new SocketException((int)error)))).Should().Be(expected);
+        ConnectionFault.Describe(CreateRpcException(new HttpRequestException("connecting failed", new SocketException((int)error)))).Should().Be(expected);
 
     [Fact]
     public void Describe_RejectedCertificate_ReturnsOnlyTheReason() =>
-        ConnectionFault.Describe(Failure(new HttpRequestException("failed", new AuthenticationException("the driver's certificate is not accepted"))))
+        ConnectionFault.Describe(CreateRpcException(new HttpRequestException("failed", new AuthenticationException("the driver's certificate is not accepted"))))
             .Should().Be("the driver's certificate is not accepted");
 
     [Fact]
     public void Describe_ProxyWhoseNodeIsDown_DoesNotMentionTls()
     {
-        var closed = new HttpIOException(HttpRequestError.ResponseEnded, "The response ended prematurely while waiting for the next frame from the server.");
-        var failure = Failure(new HttpRequestException(HttpRequestError.InvalidResponse, "no handshake", closed));
+        var connectionClosed = new HttpIOException(HttpRequestError.ResponseEnded, "The response ended prematurely while waiting for the next frame from the server.");
+        var failure = CreateRpcException(new HttpRequestException(HttpRequestError.InvalidResponse, "no handshake", connectionClosed));
 
         ConnectionFault.Describe(failure).Should().Be("it closed the connection without an answer");
         ConnectionFault.IsPermanent(failure).Should().BeFalse("the call must be retried, because the node may come back");
@@ -39,13 +39,13 @@ public sealed class ConnectionFaultTests
             await Task.Delay(Timeout.InfiniteTimeSpan, context.CancellationToken);
             return request;
         });
-        var closed = FakeDriverNode.ClosedAddress();
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [closed, hanging.Address] });
+        var connectionClosed = FakeDriverNode.GetUnusedAddress();
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [connectionClosed, hanging.Address] });
 
         var call = () => client.ListWorkersAsync(new(), new PlacementCallOptions { Timeout = TimeSpan.FromSeconds(3) });
 
-        (await call.Should().ThrowAsync<PlacementDriverException>()).Which.Detail.Should().StartWith($"{closed}: nothing listens there");
+        (await call.Should().ThrowAsync<PlacementDriverException>()).Which.Detail.Should().StartWith($"{connectionClosed}: nothing listens there");
     }
 
-    private static RpcException Failure(Exception cause) => new(new Status(StatusCode.Unavailable, "detail", cause));
+    private static RpcException CreateRpcException(Exception cause) => new(new Status(StatusCode.Unavailable, "detail", cause));
 }

@@ -42,14 +42,14 @@ public sealed class FakeDriverNode : IAsyncDisposable
         return new FakeDriverNode(app);
     }
 
-    public static Task<FakeDriverNode> StartAsync(Func<IMessage, IMessage> answer) =>
-        StartAsync((request, _) => Task.FromResult(answer(request)));
+    public static Task<FakeDriverNode> StartAsync(Func<IMessage, IMessage> respond) =>
+        StartAsync((request, _) => Task.FromResult(respond(request)));
 
-    public static Task<FakeDriverNode> StartRefusingAsync(StatusCode status, string detail = "refused by the test") =>
+    public static Task<FakeDriverNode> StartFailingAsync(StatusCode status, string detail = "refused by the test") =>
         StartAsync((_, _) => throw new RpcException(new Status(status, detail)));
 
     /// <summary>Returns a loopback address that nothing listens on.</summary>
-    public static string ClosedAddress()
+    public static string GetUnusedAddress()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

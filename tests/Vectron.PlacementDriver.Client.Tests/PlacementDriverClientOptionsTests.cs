@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Client.Tests;
 public sealed class PlacementDriverClientOptionsTests
 {
     [Fact]
-    public void NewClient_SeveralWrongOptions_NamesEach()
+    public void Constructor_SeveralInvalidOptions_ReportsEveryOption()
     {
         var options = new PlacementDriverClientOptions
         {
@@ -24,7 +24,7 @@ public sealed class PlacementDriverClientOptionsTests
     }
 
     [Fact]
-    public void NewClient_NoAddress_Throws()
+    public void Constructor_NoAddress_Throws()
     {
         var create = () => new PlacementDriverClient(new PlacementDriverClientOptions());
 
@@ -36,7 +36,7 @@ public sealed class PlacementDriverClientOptionsTests
     [InlineData("http://10.0.0.1:6001")]
     [InlineData("https://pd.example:443/")]
     [InlineData("[::1]:6001")]
-    public async Task NewClient_ValidAddress_IsAccepted(string address)
+    public async Task Constructor_ValidAddress_DoesNotThrow(string address)
     {
         var create = () => new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address] });
 
@@ -50,7 +50,7 @@ public sealed class PlacementDriverClientOptionsTests
     [InlineData("node-1:99999")]
     [InlineData(":6001")]
     [InlineData("ftp://node-1:6001")]
-    public void NewClient_WrongAddress_Throws(string address)
+    public void Constructor_InvalidAddress_Throws(string address)
     {
         var create = () => new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address] });
 

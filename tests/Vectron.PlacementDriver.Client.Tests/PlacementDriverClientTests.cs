@@ -13,45 +13,45 @@ public sealed class PlacementDriverClientTests
     {
         await using var node = await FakeDriverNode.StartAsync(
             _ => new ListCollectionsResponse { Collections = { "docs" } });
-        await using var client = NewClient(FakeDriverNode.ClosedAddress(), node.Address);
+        await using var client = CreateClient(FakeDriverNode.GetUnusedAddress(), node.Address);
 
-        var answer = await client.ListCollectionsAsync(new ListCollectionsRequest());
+        var result = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
-        answer.Value.Collections.Should().Equal("docs");
-        answer.Node.Should().Be(node.Address);
-        answer.Attempts.Should().Be(2);
+        result.Value.Collections.Should().Equal("docs");
+        result.Node.Should().Be(node.Address);
+        result.Attempts.Should().Be(2);
     }
 
     [Theory]
     [InlineData(StatusCode.Unavailable)]
     [InlineData(StatusCode.Internal)]
-    public async Task Call_NodeUnavailable_SwitchesToNextNodeAndStaysThere(StatusCode status)
+    public async Task Call_NodeUnavailable_SwitchesToNextNodeAndKeepsUsingIt(StatusCode status)
     {
-        await using var failing = await FakeDriverNode.StartRefusingAsync(status);
-        await using var serving = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
-        await using var client = NewClient(failing.Address, serving.Address);
+        await using var failingNode = await FakeDriverNode.StartFailingAsync(status);
+        await using var healthyNode = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
+        await using var client = CreateClient(failingNode.Address, healthyNode.Address);
 
         var first = await client.ListCollectionsAsync(new ListCollectionsRequest());
         var second = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
         first.Attempts.Should().Be(2);
         second.Attempts.Should().Be(1);
-        second.Node.Should().Be(serving.Address);
+        second.Node.Should().Be(healthyNode.Address);
     }
 
     [Fact]
-    public async Task Write_NodeFails_RetriedWithTheSameKey()
+    public async Task Write_NodeFails_IsRetriedWithTheSameIdempotencyKey()
     {
         var keys = new ConcurrentQueue<string?>();
-        FakeDriverNode.Handler answerOnRetry = (_, context) =>
+        FakeDriverNode.Handler succeedOnRetry = (_, context) =>
         {
             keys.Enqueue(context.RequestHeaders.GetValue("idempotency-key"));
             return keys.Count > 1
                 ? Task.FromResult<Google.Protobuf.IMessage>(new CreateCollectionResponse { Success = true })
                 : throw new RpcException(new Status(StatusCode.Unavailable, "leader lost"));
         };
-        await using var node = await FakeDriverNode.StartAsync(answerOnRetry);
-        await using var client = NewClient(node.Address);
+        await using var node = await FakeDriverNode.StartAsync(succeedOnRetry);
+        await using var client = CreateClient(node.Address);
 
         await client.CreateCollectionAsync(CreateRequest);
         await client.CreateCollectionAsync(CreateRequest);
@@ -61,51 +61,51 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Write_WithoutKeyAndNodeFails_NotRetriedAndMayHaveHappened()
+    public async Task Write_NodeFailsWithoutIdempotencyKey_IsNotRetriedAndReportsUnknownOutcome()
     {
-        await using var failing = await FakeDriverNode.StartRefusingAsync(StatusCode.Unavailable);
-        await using var serving = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
-        await using var client = NewClient(failing.Address, serving.Address);
+        await using var failingNode = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable);
+        await using var healthyNode = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
+        await using var client = CreateClient(failingNode.Address, healthyNode.Address);
 
         var call = () => client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
         var failure = (await call.Should().ThrowAsync<PlacementDriverException>()).Which;
         failure.Attempts.Should().Be(1);
         failure.MayHaveHappened.Should().BeTrue();
-        failure.Node.Should().Be(failing.Address);
+        failure.Node.Should().Be(failingNode.Address);
     }
 
     [Fact]
-    public async Task Write_WithoutKeyAndConnectionRefused_NextNodeAnswers()
+    public async Task Write_ConnectionRefusedWithoutIdempotencyKey_IsRetriedOnNextNode()
     {
-        await using var serving = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
-        await using var client = NewClient(FakeDriverNode.ClosedAddress(), serving.Address);
+        await using var healthyNode = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
+        await using var client = CreateClient(FakeDriverNode.GetUnusedAddress(), healthyNode.Address);
 
-        var answer = await client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
+        var result = await client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
-        answer.Value.Success.Should().BeTrue();
+        result.Value.Success.Should().BeTrue();
     }
 
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]
-    public async Task Write_WithoutKeyAndUnavailable_RetriedOnlyIfNothingWasWritten(bool isOutcomeUnknown, int attempts)
+    public async Task Write_UnavailableWithoutIdempotencyKey_IsRetriedOnlyIfNothingWasWritten(bool isOutcomeUnknown, int expectedAttempts)
     {
-        var calls = 0;
+        var callCount = 0;
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
         {
-            calls++;
+            callCount++;
             context.ResponseTrailers.Add("vectron-role", "follower");
             if (isOutcomeUnknown)
             {
                 context.ResponseTrailers.Add("vectron-outcome", "unknown");
             }
 
-            return calls > 1
+            return callCount > 1
                 ? Task.FromResult<Google.Protobuf.IMessage>(new CreateCollectionResponse { Success = true })
                 : throw new RpcException(new Status(StatusCode.Unavailable, "no leader"));
         });
-        await using var client = NewClient(node.Address);
+        await using var client = CreateClient(node.Address);
 
         var call = () => client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
@@ -118,11 +118,11 @@ public sealed class PlacementDriverClientTests
             await call.Should().NotThrowAsync();
         }
 
-        calls.Should().Be(attempts);
+        callCount.Should().Be(expectedAttempts);
     }
 
     [Fact]
-    public async Task Write_CallersKey_IsSent()
+    public async Task Write_WithCallerSuppliedIdempotencyKey_SendsThatKey()
     {
         string? key = null;
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
@@ -130,7 +130,7 @@ public sealed class PlacementDriverClientTests
             key = context.RequestHeaders.GetValue("idempotency-key");
             return Task.FromResult<Google.Protobuf.IMessage>(new DeleteCollectionResponse { Success = true });
         });
-        await using var client = NewClient(node.Address);
+        await using var client = CreateClient(node.Address);
 
         await client.DeleteCollectionAsync(
             new DeleteCollectionRequest { Name = "docs" }, new PlacementCallOptions { IdempotencyKey = "mine" });
@@ -139,29 +139,29 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Heartbeat_NodeFails_RetriedWithoutKey()
+    public async Task Heartbeat_NodeFails_IsRetriedWithoutIdempotencyKey()
     {
-        var headers = new ConcurrentQueue<string?>();
+        var idempotencyKeys = new ConcurrentQueue<string?>();
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
         {
-            headers.Enqueue(context.RequestHeaders.GetValue("idempotency-key"));
-            return headers.Count > 1
+            idempotencyKeys.Enqueue(context.RequestHeaders.GetValue("idempotency-key"));
+            return idempotencyKeys.Count > 1
                 ? Task.FromResult<Google.Protobuf.IMessage>(new HeartbeatResponse { Ok = true, Message = "[]" })
                 : throw new RpcException(new Status(StatusCode.Unavailable, "electing"));
         });
-        await using var client = NewClient(node.Address);
+        await using var client = CreateClient(node.Address);
 
-        var answer = await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        var result = await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
 
-        answer.Attempts.Should().Be(2);
-        headers.Should().AllSatisfy(header => header.Should().BeNull());
+        result.Attempts.Should().Be(2);
+        idempotencyKeys.Should().AllSatisfy(header => header.Should().BeNull());
     }
 
     [Fact]
-    public async Task Call_Refused_ThrowsTheReasonWithoutRetrying()
+    public async Task Call_Refused_ThrowsWithTheReasonAndDoesNotRetry()
     {
-        await using var node = await FakeDriverNode.StartRefusingAsync(StatusCode.NotFound, "collection 'x' not found");
-        await using var client = NewClient(node.Address, FakeDriverNode.ClosedAddress());
+        await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.NotFound, "collection 'x' not found");
+        await using var client = CreateClient(node.Address, FakeDriverNode.GetUnusedAddress());
 
         var call = () => client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "x" });
 
@@ -176,24 +176,24 @@ public sealed class PlacementDriverClientTests
     [Fact]
     public async Task Call_NodeHangs_NextNodeAnswers()
     {
-        await using var hanging = await FakeDriverNode.StartAsync(HangAsync);
-        await using var serving = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
+        await using var hangingNode = await FakeDriverNode.StartAsync(HangAsync);
+        await using var healthyNode = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
         {
-            Addresses = [hanging.Address, serving.Address],
+            Addresses = [hangingNode.Address, healthyNode.Address],
             AttemptTimeout = TimeSpan.FromMilliseconds(200),
         });
 
-        var answer = await client.ListCollectionsAsync(new ListCollectionsRequest());
+        var result = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
-        answer.Node.Should().Be(serving.Address);
+        result.Node.Should().Be(healthyNode.Address);
     }
 
     [Fact]
-    public async Task Call_NoNodeServesInTime_ThrowsLastStatus()
+    public async Task Call_NoNodeAvailableBeforeTimeout_ThrowsWithLastStatus()
     {
-        await using var node = await FakeDriverNode.StartRefusingAsync(StatusCode.Unavailable, "no leader");
-        await using var client = NewClient(node.Address);
+        await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable, "no leader");
+        await using var client = CreateClient(node.Address);
 
         var call = () => client.ListWorkersAsync(
             new ListWorkersRequest(), new PlacementCallOptions { Timeout = TimeSpan.FromSeconds(2) });
@@ -205,10 +205,10 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Call_OnlyNodeHangs_ThrowsDeadlineExceeded()
+    public async Task Call_TheOnlyNodeHangs_ThrowsDeadlineExceeded()
     {
         await using var node = await FakeDriverNode.StartAsync(HangAsync);
-        await using var client = NewClient(node.Address);
+        await using var client = CreateClient(node.Address);
 
         var call = () => client.CreateCollectionAsync(
             CreateRequest, new PlacementCallOptions { Timeout = TimeSpan.FromMilliseconds(300) });
@@ -221,17 +221,17 @@ public sealed class PlacementDriverClientTests
     [Fact]
     public async Task Call_CallerCancels_ThrowsOperationCanceled()
     {
-        var arrived = new TaskCompletionSource();
+        var requestArrived = new TaskCompletionSource();
         await using var node = await FakeDriverNode.StartAsync(async (request, context) =>
         {
-            arrived.SetResult();
+            requestArrived.SetResult();
             return await HangAsync(request, context);
         });
-        await using var client = NewClient(node.Address);
+        await using var client = CreateClient(node.Address);
         using var cancellation = new CancellationTokenSource();
 
         var call = client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellation.Token);
-        await arrived.Task;
+        await requestArrived.Task;
         await cancellation.CancelAsync();
 
         await FluentActions.Awaiting(() => call).Should().ThrowAsync<OperationCanceledException>();
@@ -248,17 +248,17 @@ public sealed class PlacementDriverClientTests
             context.ResponseTrailers.Add("vectron-role", "follower");
             return Task.FromResult<Google.Protobuf.IMessage>(new ListCollectionsResponse());
         });
-        await using var client = NewClient(node.Address);
+        await using var client = CreateClient(node.Address);
 
-        var answer = await client.ListCollectionsAsync(
+        var result = await client.ListCollectionsAsync(
             new ListCollectionsRequest(), new PlacementCallOptions { Consistency = Consistency.Local });
 
         consistency.Should().Be("local");
-        answer.AppliedIndex.Should().Be(42);
-        answer.Role.Should().Be("follower");
+        result.AppliedIndex.Should().Be(42);
+        result.Role.Should().Be("follower");
     }
 
-    private static PlacementDriverClient NewClient(params string[] addresses) =>
+    private static PlacementDriverClient CreateClient(params string[] addresses) =>
         new(new PlacementDriverClientOptions { Addresses = [.. addresses] });
 
     private static async Task<Google.Protobuf.IMessage> HangAsync(Google.Protobuf.IMessage _, ServerCallContext context)
@@ -268,7 +268,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Call_SlowWithLongerAttemptTimeout_IsNotRetried()
+    public async Task Call_SlowNodeWithLongerPerCallAttemptTimeout_IsNotRetried()
     {
         await using var node = await FakeDriverNode.StartAsync(async (_, context) =>
         {
@@ -281,9 +281,9 @@ public sealed class PlacementDriverClientTests
             AttemptTimeout = TimeSpan.FromMilliseconds(100),
         });
 
-        var answer = await client.ListCollectionsAsync(
+        var result = await client.ListCollectionsAsync(
             new ListCollectionsRequest(), new PlacementCallOptions { AttemptTimeout = TimeSpan.FromSeconds(30), Timeout = TimeSpan.FromSeconds(30) });
 
-        answer.Attempts.Should().Be(1);
+        result.Attempts.Should().Be(1);
     }
 }

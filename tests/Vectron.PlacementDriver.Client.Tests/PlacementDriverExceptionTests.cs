@@ -8,5 +8,5 @@ public sealed class PlacementDriverExceptionTests
     [InlineData("", "the call failed: DeadlineExceeded")]
     [InlineData("no leader", "the call failed: DeadlineExceeded: no leader")]
     public void Format_AppendsDetailOnlyIfPresent(string detail, string expected) =>
-        PlacementDriverException.Format("the call failed", StatusCode.DeadlineExceeded, detail).Should().Be(expected);
+        PlacementDriverException.FormatMessage("the call failed", StatusCode.DeadlineExceeded, detail).Should().Be(expected);
 }

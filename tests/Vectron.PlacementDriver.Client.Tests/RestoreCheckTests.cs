@@ -5,21 +5,22 @@ namespace Vectron.PlacementDriver.Client.Tests;
 
 public sealed class RestoreCheckTests
 {
-    // The first release ignores the version in the request, and reports feature level 0.
+    // The first release ignores the backup version in the request, so the client must check it. The client recognizes
+    // that release by its feature level of 0.
     [Theory]
     [InlineData(2, 0, false)]
     [InlineData(1, 0, true)]
     [InlineData(2, 1, true)]
-    public async Task CanRestore_ClusterOnFirstRelease_AcceptsOnlyVersion1(int version, uint level, bool expected)
+    public async Task CanRestore_ClusterOnFirstRelease_AcceptsOnlyBackupVersion1(int backupVersion, uint featureLevel, bool shouldBeAccepted)
     {
         await using var node = await FakeDriverNode.StartAsync(request => request is BeginRestoreRequest
             ? new BeginRestoreResponse { ClusterNumber = 7 }
-            : new GetClusterStatusResponse { FeatureLevel = level });
+            : new GetClusterStatusResponse { FeatureLevel = featureLevel });
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [node.Address] });
 
-        var check = () => client.Admin.CanRestoreAsync(version);
+        var check = () => client.Admin.CanRestoreAsync(backupVersion);
 
-        if (expected)
+        if (shouldBeAccepted)
         {
             (await check()).Value.ClusterNumber.Should().Be(7);
         }

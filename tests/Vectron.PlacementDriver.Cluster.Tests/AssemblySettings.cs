@@ -1,2 +1,2 @@
-// The tests start their own processes and measure timings, so run one at a time.
+// The tests start their own processes and measure timings, so they run one at a time.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class DataDirectoryTests
 {
     /// <summary>The exit code for a refused data directory.</summary>
-    private const int DirectoryRefused = 3;
+    private const int DirectoryRefusedExitCode = 3;
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -16,14 +16,14 @@ public sealed class DataDirectoryTests
     public async Task Start_SecondProcessOnTheSameDirectory_IsRefused()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
-        var running = cluster.Nodes[0];
-        await using var second = cluster.SecondProcessOn(running);
+        var runningNode = cluster.Nodes[0];
+        await using var secondProcess = cluster.CreateProcessSharingDataDirectory(runningNode);
 
-        second.Start();
+        secondProcess.Start();
 
-        (await second.WaitForExitAsync()).Should().Be(DirectoryRefused, second.Output);
-        second.Output.Should().Contain(cluster.DataDirectoryOf(running));
-        running.IsRunning.Should().BeTrue();
+        (await secondProcess.WaitForExitAsync()).Should().Be(DirectoryRefusedExitCode, secondProcess.Output);
+        secondProcess.Output.Should().Contain(cluster.GetDataDirectory(runningNode));
+        runningNode.IsRunning.Should().BeTrue();
     }
 
     // The log and the snapshots contain the cluster's state, which other users of the machine must not read.
@@ -33,7 +33,7 @@ public sealed class DataDirectoryTests
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         await cluster.EnrollWorkerAsync();
-        var directory = new DirectoryInfo(cluster.DataDirectoryOf(cluster.Nodes[0]));
+        var directory = new DirectoryInfo(cluster.GetDataDirectory(cluster.Nodes[0]));
 
         directory.EnumerateFileSystemInfos("*", SearchOption.AllDirectories).Append(directory)
             .Where(entry => (entry.UnixFileMode & ~OwnerOnly) != UnixFileMode.None)
@@ -42,38 +42,38 @@ public sealed class DataDirectoryTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task Start_DirectoryWithAWiderMode_WorksAndKeepsTheMode()
+    public async Task Start_DirectoryReadableByOtherUsers_SucceedsAndKeepsThePermissions()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
         await cluster.EnrollWorkerAsync();
         await node.KillAsync();
-        const UnixFileMode wide = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
-        File.SetUnixFileMode(cluster.DataDirectoryOf(node), wide);
+        const UnixFileMode permissiveMode = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        File.SetUnixFileMode(cluster.GetDataDirectory(node), permissiveMode);
 
         node.Start();
         await node.WaitUntilReadyAsync();
 
         (await node.Client.ListWorkersAsync(new())).Workers.Should().NotBeEmpty();
-        File.GetUnixFileMode(cluster.DataDirectoryOf(node)).Should().Be(wide);
+        File.GetUnixFileMode(cluster.GetDataDirectory(node)).Should().Be(permissiveMode);
     }
 
     [Theory]
     [InlineData("checkpoint", 1)]
     [InlineData("state", 1)]
     [InlineData("*.log", FeatureLevels.Newest)]
-    public async Task Start_WithAMissingLogFile_IsRefusedAndNamesTheFile(string file, int featureLevel)
+    public async Task Start_WithAMissingLogFile_IsRefusedAndNamesTheFile(string filePattern, int featureLevel)
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-max-feature-level", $"{featureLevel}");
         var node = cluster.Nodes[0];
         await cluster.EnrollWorkerAsync();
         await node.KillAsync();
-        var path = Directory.GetFiles(cluster.DataDirectoryOf(node), file, SearchOption.AllDirectories).Single();
+        var path = Directory.GetFiles(cluster.GetDataDirectory(node), filePattern, SearchOption.AllDirectories).Single();
         File.Delete(path);
 
         node.Start();
 
-        (await node.WaitForExitAsync()).Should().Be(DirectoryRefused, node.Output);
+        (await node.WaitForExitAsync()).Should().Be(DirectoryRefusedExitCode, node.Output);
         node.Output.Should().Contain(featureLevel == 1 ? path : Path.GetDirectoryName(path));
     }
 
@@ -83,69 +83,70 @@ public sealed class DataDirectoryTests
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
         await node.KillAsync();
-        await using var foreignNode = cluster.SecondProcessOn(node, "-cluster-id", "77");
+        await using var foreignNode = cluster.CreateProcessSharingDataDirectory(node, "-cluster-id", "77");
 
         foreignNode.Start();
 
-        (await foreignNode.WaitForExitAsync()).Should().Be(DirectoryRefused, foreignNode.Output);
+        (await foreignNode.WaitForExitAsync()).Should().Be(DirectoryRefusedExitCode, foreignNode.Output);
         foreignNode.Output.Should().Contain("77");
     }
 
-    // A restore keeps the -cluster-id, the node ids and the addresses. The old node has the longer log.
+    // After a restore, the new cluster has the same -cluster-id, node ids and addresses as the old one. A node of the
+    // old cluster must not join it, even though that node has the longer log.
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Start_NodeOfAnEarlierClusterWithTheSameNumber_CannotJoin()
+    public async Task Start_NodeOfAnEarlierClusterWithTheSameClusterId_CannotJoin()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
-        var (first, oldNode) = (cluster.Nodes[0], cluster.Nodes[2]);
+        var (firstNode, oldNode) = (cluster.Nodes[0], cluster.Nodes[2]);
         await cluster.EnrollWorkerAsync();
-        await ProcessCluster.WriteUntilAsync(oldNode, 50);
+        await ProcessCluster.WriteUntilIndexAsync(oldNode, 50);
         await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
-        var saved = cluster.DataDirectoryOf(oldNode) + "-saved";
-        Directory.Move(cluster.DataDirectoryOf(oldNode), saved);
-        Directory.Delete(cluster.DataDirectoryOf(first), recursive: true);
-        Directory.Delete(cluster.DataDirectoryOf(cluster.Nodes[1]), recursive: true);
+        var savedDirectory = cluster.GetDataDirectory(oldNode) + "-saved";
+        Directory.Move(cluster.GetDataDirectory(oldNode), savedDirectory);
+        Directory.Delete(cluster.GetDataDirectory(firstNode), recursive: true);
+        Directory.Delete(cluster.GetDataDirectory(cluster.Nodes[1]), recursive: true);
         cluster.StartAll();
         await cluster.WaitUntilReadyAsync();
-        var uid = await Eventually.ResultAsync(async () => (await first.Operator.GetClusterStatusAsync(new())).ClusterUid, found => found.Length > 0);
+        var newClusterUid = await Eventually.ResultAsync(async () => (await firstNode.ClusterClient.GetClusterStatusAsync(new())).ClusterUid, found => found.Length > 0);
         await oldNode.KillAsync();
-        Directory.Delete(cluster.DataDirectoryOf(oldNode), recursive: true);
-        Directory.Move(saved, cluster.DataDirectoryOf(oldNode));
+        Directory.Delete(cluster.GetDataDirectory(oldNode), recursive: true);
+        Directory.Move(savedDirectory, cluster.GetDataDirectory(oldNode));
         var outputLength = oldNode.Output.Length;
 
         oldNode.Start();
 
-        await Eventually.TrueAsync(() => Task.FromResult(oldNode.Output[outputLength..].Contains(uid, StringComparison.Ordinal)), () => oldNode.Output);
-        await first.WaitUntilReadyAsync();
-        (await first.Client.ListWorkersAsync(new())).Workers.Should().BeEmpty();
+        await Eventually.TrueAsync(() => Task.FromResult(oldNode.Output[outputLength..].Contains(newClusterUid, StringComparison.Ordinal)), () => oldNode.Output);
+        await firstNode.WaitUntilReadyAsync();
+        (await firstNode.Client.ListWorkersAsync(new())).Workers.Should().BeEmpty();
         var read = async () => await oldNode.Client.ListWorkersAsync(new(), deadline: DateTime.UtcNow.AddSeconds(2));
         await read.Should().ThrowAsync<Grpc.Core.RpcException>();
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Start_OfAWipedNode_DoesNotCountAsAMemberAndBothSidesLogWhy()
+    public async Task Start_WipedNode_DoesNotCountAsAMemberAndNodesLogHowToReadmitIt()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
-        var leader = await cluster.LeaderAsync();
+        var leader = await cluster.GetLeaderAsync();
         await cluster.EnrollWorkerAsync();
-        var victim = cluster.Nodes.First(node => node != leader);
-        await victim.KillAsync();
-        Directory.Delete(cluster.DataDirectoryOf(victim), recursive: true);
+        var wipedNode = cluster.Nodes.First(node => node != leader);
+        await wipedNode.KillAsync();
+        Directory.Delete(cluster.GetDataDirectory(wipedNode), recursive: true);
 
-        victim.Start();
+        wipedNode.Start();
 
         await Eventually.TrueAsync(
-            () => Task.FromResult(victim.Output.Contains("readmit", StringComparison.OrdinalIgnoreCase)),
-            () => $"the wiped node should say how to readmit it; it printed:\n{victim.Output}");
+            () => Task.FromResult(wipedNode.Output.Contains("readmit", StringComparison.OrdinalIgnoreCase)),
+            () => $"the wiped node should say how to readmit it; it printed:\n{wipedNode.Output}");
         await Eventually.TrueAsync(
             () => Task.FromResult(cluster.Nodes.Any(node =>
-                node != victim && node.Output.Contains("readmit", StringComparison.OrdinalIgnoreCase))),
+                node != wipedNode && node.Output.Contains("readmit", StringComparison.OrdinalIgnoreCase))),
             () => "another node should say how to readmit it");
 
         // Kill a second node. The leader and the wiped node must not form a majority.
-        var other = cluster.Nodes.Single(node => node != leader && node != victim);
-        await other.KillAsync();
+        var otherFollower = cluster.Nodes.Single(node => node != leader && node != wipedNode);
+        await otherFollower.KillAsync();
         var write = async () => await leader.Client.RegisterWorkerAsync(
             new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6202", RaftAddress = "127.0.0.1:7202" }, deadline: DateTime.UtcNow.AddSeconds(10));
         await write.Should().ThrowAsync<Grpc.Core.RpcException>();

@@ -15,7 +15,7 @@ internal sealed class DriverProcess : IAsyncDisposable
     public static readonly string CurrentProgram = TestedPrograms.Server;
 
     private readonly IReadOnlyList<string> arguments;
-    private readonly HttpClient http;
+    private readonly HttpClient httpClient;
     private readonly string scheme;
     private readonly string? networkNamespace;
     private readonly ConcurrentQueue<string> output = [];
@@ -27,15 +27,15 @@ internal sealed class DriverProcess : IAsyncDisposable
         NodeAddresses addresses,
         IReadOnlyList<string> arguments,
         string? networkNamespace = null,
-        Func<SocketsHttpHandler>? secure = null)
+        Func<SocketsHttpHandler>? createTlsHandler = null)
     {
         NodeId = nodeId;
         Addresses = addresses;
         this.arguments = arguments;
         this.networkNamespace = networkNamespace;
-        scheme = secure is null ? "http" : "https";
-        http = new HttpClient(secure?.Invoke() ?? new SocketsHttpHandler()) { Timeout = TimeSpan.FromSeconds(5) };
-        var handler = secure?.Invoke() ?? new SocketsHttpHandler { EnableMultipleHttp2Connections = true };
+        scheme = createTlsHandler is null ? "http" : "https";
+        httpClient = new HttpClient(createTlsHandler?.Invoke() ?? new SocketsHttpHandler()) { Timeout = TimeSpan.FromSeconds(5) };
+        var handler = createTlsHandler?.Invoke() ?? new SocketsHttpHandler { EnableMultipleHttp2Connections = true };
         handler.ConnectTimeout = TimeSpan.FromSeconds(1);
         channel = GrpcChannel.ForAddress(
             $"{scheme}://{addresses.Grpc}",
@@ -47,8 +47,8 @@ internal sealed class DriverProcess : IAsyncDisposable
                 MaxReconnectBackoff = TimeSpan.FromMilliseconds(200),
             });
         Client = new PlacementService.PlacementServiceClient(channel);
-        Operator = new ClusterService.ClusterServiceClient(channel);
-        Operations = new OperationsService.OperationsServiceClient(channel);
+        ClusterClient = new ClusterService.ClusterServiceClient(channel);
+        OperationsClient = new OperationsService.OperationsServiceClient(channel);
     }
 
     public ulong NodeId { get; }
@@ -57,10 +57,10 @@ internal sealed class DriverProcess : IAsyncDisposable
 
     public PlacementService.PlacementServiceClient Client { get; }
 
-    public ClusterService.ClusterServiceClient Operator { get; }
+    public ClusterService.ClusterServiceClient ClusterClient { get; }
 
     /// <summary>A client for the operations service, which pauses scheduling and handles freezes.</summary>
-    public OperationsService.OperationsServiceClient Operations { get; }
+    public OperationsService.OperationsServiceClient OperationsClient { get; }
 
     /// <summary>The program to run on the next start.</summary>
     public string Program { get; set; } = CurrentProgram;
@@ -75,36 +75,36 @@ internal sealed class DriverProcess : IAsyncDisposable
     /// <summary>The output of all runs of this node so far.</summary>
     public string Output => string.Join('\n', output);
 
-    /// <summary>Starts the node and calls <see cref="WaitUntilAnswersAsync"/>.</summary>
+    /// <summary>Starts the node and calls <see cref="WaitUntilRespondingAsync"/>.</summary>
     public Task StartAndWaitForStateAsync()
     {
         Start();
-        return WaitUntilAnswersAsync();
+        return WaitUntilRespondingAsync();
     }
 
     /// <summary>Waits until the node reports its state, whether or not it is a cluster member.</summary>
-    public Task WaitUntilAnswersAsync() =>
-        Eventually.TrueAsync(async () => (await StateAsync()).ValueKind == JsonValueKind.Object, () => Output);
+    public Task WaitUntilRespondingAsync() =>
+        Eventually.TrueAsync(async () => (await GetStateAsync()).ValueKind == JsonValueKind.Object, () => Output);
 
     public void Start()
     {
         string[] command = [TestedPrograms.HostOf(Program), Program, .. arguments];
 
-        // Avoid "ip netns exec": it gives the process its own mount namespace, which keeps the test's file systems
-        // busy.
+        // Avoid "ip netns exec": it gives the process its own mount namespace, which keeps the test's file systems in
+        // use after the test unmounts them.
         var fullCommand = networkNamespace is null ? command : ["nsenter", $"--net=/run/netns/{networkNamespace}", .. command];
-        var start = new ProcessStartInfo(fullCommand[0], fullCommand[1..])
+        var startInfo = new ProcessStartInfo(fullCommand[0], fullCommand[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
         foreach (var (name, value) in Environment)
         {
-            start.Environment[name] = value;
+            startInfo.Environment[name] = value;
         }
 
         process?.Dispose();
-        process = new Process { StartInfo = start };
+        process = new Process { StartInfo = startInfo };
         process.OutputDataReceived += (_, line) => RecordOutput(line.Data);
         process.ErrorDataReceived += (_, line) => RecordOutput(line.Data);
         process.Start();
@@ -112,20 +112,20 @@ internal sealed class DriverProcess : IAsyncDisposable
         process.BeginErrorReadLine();
     }
 
-    public void Signal(int signal) => Signals.Send(ProcessId, signal);
+    public void SendSignal(int signal) => Signals.Send(ProcessId, signal);
 
     /// <summary>Sends SIGKILL and waits until the process has exited.</summary>
     public async Task KillAsync()
     {
-        Signal(Signals.Kill);
+        SendSignal(Signals.Kill);
         await WaitForExitAsync();
     }
 
     /// <summary>Waits for the process to end and returns its exit code.</summary>
     public async Task<int> WaitForExitAsync()
     {
-        using var limit = new CancellationTokenSource(Eventually.Limit);
-        await process!.WaitForExitAsync(limit.Token);
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
+        await process!.WaitForExitAsync(timeout.Token);
         return process.ExitCode;
     }
 
@@ -138,18 +138,18 @@ internal sealed class DriverProcess : IAsyncDisposable
         await Eventually.TrueAsync(
             async () =>
             {
-                process!.HasExited.Should().BeFalse($"node {NodeId} should run; it printed:\n{Output}");
-                using var answer = await http.GetAsync(new Uri($"{scheme}://{Addresses.Http}/readyz"));
-                return answer.IsSuccessStatusCode;
+                process!.HasExited.Should().BeFalse($"node {NodeId} should be running; it printed:\n{Output}");
+                using var response = await httpClient.GetAsync(new Uri($"{scheme}://{Addresses.Http}/readyz"));
+                return response.IsSuccessStatusCode;
             },
             () => $"node {NodeId} should become ready; it printed:\n{Output}");
-        using var limit = new CancellationTokenSource(Eventually.Limit);
-        await channel.ConnectAsync(limit.Token);
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
+        await channel.ConnectAsync(timeout.Token);
     }
 
     /// <summary>Fetches the JSON from /debug/state.</summary>
-    public async Task<JsonElement> StateAsync() =>
-        await http.GetFromJsonAsync<JsonElement>(new Uri($"{scheme}://{Addresses.Http}/debug/state"));
+    public async Task<JsonElement> GetStateAsync() =>
+        await httpClient.GetFromJsonAsync<JsonElement>(new Uri($"{scheme}://{Addresses.Http}/debug/state"));
 
     /// <summary>Asks this node for the names of all collections.</summary>
     public async Task<IReadOnlyCollection<string>> CollectionsAsync() =>
@@ -159,7 +159,7 @@ internal sealed class DriverProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         channel.Dispose();
-        http.Dispose();
+        httpClient.Dispose();
         if (IsRunning)
         {
             await KillAsync();

@@ -5,24 +5,24 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 /// <summary>Runs the server program to completion.</summary>
 internal static class DriverProgram
 {
-    private static readonly string Path = TestedPrograms.Server;
+    private static readonly string ProgramPath = TestedPrograms.Server;
 
     /// <summary>Runs the program with these arguments, for at most <see cref="Eventually.Limit"/>.</summary>
-    public static Task<(int Code, string Output, string Error)> RunAsync(params string[] args) => RunWithTempAsync(System.IO.Path.GetTempPath(), args);
+    public static Task<(int Code, string Output, string Error)> RunAsync(params string[] args) => RunWithTempDirectoryAsync(System.IO.Path.GetTempPath(), args);
 
     /// <summary>Runs the program with a different directory for temporary files.</summary>
-    public static async Task<(int Code, string Output, string Error)> RunWithTempAsync(string temp, params string[] args)
+    public static async Task<(int Code, string Output, string Error)> RunWithTempDirectoryAsync(string tempDirectory, params string[] args)
     {
-        using var process = Process.Start(new ProcessStartInfo(TestedPrograms.HostOf(Path), [Path, .. args])
+        using var process = Process.Start(new ProcessStartInfo(TestedPrograms.HostOf(ProgramPath), [ProgramPath, .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["TMPDIR"] = temp },
+            Environment = { ["TMPDIR"] = tempDirectory },
         })!;
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(Eventually.Limit);
-        await process.WaitForExitAsync(limit.Token);
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
+        await process.WaitForExitAsync(timeout.Token);
         return (process.ExitCode, await output, await error);
     }
 }

@@ -4,7 +4,7 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Polls other processes until a condition holds.</summary>
+/// <summary>Waits for a condition in another process by polling.</summary>
 internal static class Eventually
 {
     /// <summary>Generous timeout for slow machines.</summary>
@@ -13,15 +13,15 @@ internal static class Eventually
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Polls until the condition is true. An unreachable node counts as false.</summary>
-    public static async Task TrueAsync(Func<Task<bool>> condition, Func<string> because)
+    public static async Task TrueAsync(Func<Task<bool>> condition, Func<string> getFailureMessage)
     {
-        var watch = Stopwatch.StartNew();
+        var stopwatch = Stopwatch.StartNew();
         using var timer = new PeriodicTimer(PollInterval);
-        while (!await HoldsAsync(condition))
+        while (!await IsConditionMetAsync(condition))
         {
-            if (watch.Elapsed > Limit)
+            if (stopwatch.Elapsed > Limit)
             {
-                throw new TimeoutException($"condition not met within {Limit.TotalSeconds:F0} s: {because()}");
+                throw new TimeoutException($"condition not met within {Limit.TotalSeconds:F0} s: {getFailureMessage()}");
             }
 
             await timer.WaitForNextTickAsync();
@@ -31,18 +31,18 @@ internal static class Eventually
     /// <summary>Polls until the result satisfies a condition, and returns that result.</summary>
     public static async Task<T> ResultAsync<T>(Func<Task<T>> query, Func<T, bool> isExpected)
     {
-        var answers = new List<T>();
+        var results = new List<T>();
         await TrueAsync(
             async () =>
             {
-                answers.Add(await query());
-                return isExpected(answers[^1]);
+                results.Add(await query());
+                return isExpected(results[^1]);
             },
-            () => $"the first of {answers.Count} answers was {answers.FirstOrDefault()}, and the last was {answers.LastOrDefault()}");
-        return answers[^1];
+            () => $"the first of {results.Count} results was {results.FirstOrDefault()}, and the last was {results.LastOrDefault()}");
+        return results[^1];
     }
 
-    private static async Task<bool> HoldsAsync(Func<Task<bool>> condition)
+    private static async Task<bool> IsConditionMetAsync(Func<Task<bool>> condition)
     {
         try
         {

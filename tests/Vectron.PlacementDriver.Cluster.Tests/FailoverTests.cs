@@ -11,91 +11,91 @@ public sealed class FailoverTests(ITestOutputHelper output)
     [Fact]
     public async Task Writes_LeaderKilled_NothingIsLostOrStale()
     {
-        await using var cluster = await LoadedCluster.StartAsync();
-        var leader = await cluster.Nodes.LeaderAsync();
+        await using var cluster = await ClusterUnderLoad.StartAsync();
+        var leader = await cluster.Processes.GetLeaderAsync();
 
-        var since = Stopwatch.GetTimestamp();
+        var faultTimestamp = Stopwatch.GetTimestamp();
         await leader.KillAsync();
-        await cluster.ReportGapAsync(output, since, "SIGKILL of the leader");
+        await cluster.ReportWriteGapAsync(output, faultTimestamp, "SIGKILL of the leader");
         leader.Start();
         await leader.WaitUntilReadyAsync();
 
-        await cluster.StopAndCheckAsync();
+        await cluster.StopAndVerifyAsync();
     }
 
     [Fact]
     [Trait("Category", "Long")]
     public async Task Writes_LeaderPaused_NothingIsLostOrStale()
     {
-        await using var cluster = await LoadedCluster.StartAsync();
-        var leader = await cluster.Nodes.LeaderAsync();
+        await using var cluster = await ClusterUnderLoad.StartAsync();
+        var leader = await cluster.Processes.GetLeaderAsync();
 
-        var since = Stopwatch.GetTimestamp();
-        leader.Signal(Signals.Stop);
+        var faultTimestamp = Stopwatch.GetTimestamp();
+        leader.SendSignal(Signals.Stop);
         try
         {
-            await cluster.ReportGapAsync(output, since, "SIGSTOP of the leader");
+            await cluster.ReportWriteGapAsync(output, faultTimestamp, "SIGSTOP of the leader");
         }
         finally
         {
-            leader.Signal(Signals.Continue);
+            leader.SendSignal(Signals.Continue);
         }
 
         await leader.WaitUntilReadyAsync();
-        await cluster.StopAndCheckAsync();
+        await cluster.StopAndVerifyAsync();
     }
 
     [Fact]
     [Trait("Category", "Long")]
     public async Task Writes_FollowerKilled_Continue()
     {
-        await using var cluster = await LoadedCluster.StartAsync();
-        var leader = await cluster.Nodes.LeaderAsync();
-        var follower = cluster.Nodes.Nodes.First(node => node != leader);
+        await using var cluster = await ClusterUnderLoad.StartAsync();
+        var leader = await cluster.Processes.GetLeaderAsync();
+        var follower = cluster.Processes.Nodes.First(node => node != leader);
 
         await follower.KillAsync();
-        await cluster.Writes.WaitForMoreAsync(WritesBetweenFaults);
-        (await cluster.Nodes.LeaderAsync()).Should().BeSameAs(leader, "losing a follower must not change the leader");
+        await cluster.Workload.WaitForMoreWritesAsync(WritesBetweenFaults);
+        (await cluster.Processes.GetLeaderAsync()).Should().BeSameAs(leader, "losing a follower must not change the leader");
         follower.Start();
         await follower.WaitUntilReadyAsync();
 
-        await cluster.StopAndCheckAsync();
+        await cluster.StopAndVerifyAsync();
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Writes_AllKilledAtOnceAndRestarted_NothingIsLost()
+    public async Task Writes_AllNodesKilledAtOnceAndRestarted_NothingIsLost()
     {
-        await using var cluster = await LoadedCluster.StartAsync();
+        await using var cluster = await ClusterUnderLoad.StartAsync();
 
-        foreach (var node in cluster.Nodes.Nodes)
+        foreach (var node in cluster.Processes.Nodes)
         {
-            node.Signal(Signals.Kill);
+            node.SendSignal(Signals.Kill);
         }
 
-        await Task.WhenAll(cluster.Nodes.Nodes.Select(node => node.WaitForExitAsync()));
-        cluster.Nodes.StartAll();
-        await cluster.Nodes.WaitUntilReadyAsync();
-        await cluster.Writes.WaitForMoreAsync(WritesBetweenFaults);
+        await Task.WhenAll(cluster.Processes.Nodes.Select(node => node.WaitForExitAsync()));
+        cluster.Processes.StartAll();
+        await cluster.Processes.WaitUntilReadyAsync();
+        await cluster.Workload.WaitForMoreWritesAsync(WritesBetweenFaults);
 
-        await cluster.StopAndCheckAsync();
+        await cluster.StopAndVerifyAsync();
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Writes_LeaderAskedToStop_TransfersLeadershipAndExitsWithZero()
+    public async Task Stop_LeaderUnderLoad_TransfersLeadershipAndExitsWithZero()
     {
-        await using var cluster = await LoadedCluster.StartAsync();
-        var leader = await cluster.Nodes.LeaderAsync();
+        await using var cluster = await ClusterUnderLoad.StartAsync();
+        var leader = await cluster.Processes.GetLeaderAsync();
 
-        var since = Stopwatch.GetTimestamp();
-        leader.Signal(Signals.Terminate);
+        var faultTimestamp = Stopwatch.GetTimestamp();
+        leader.SendSignal(Signals.Terminate);
         (await leader.WaitForExitAsync()).Should().Be(0, leader.Output);
-        await cluster.ReportGapAsync(output, since, "SIGTERM of the leader");
+        await cluster.ReportWriteGapAsync(output, faultTimestamp, "SIGTERM of the leader");
         leader.Start();
         await leader.WaitUntilReadyAsync();
 
-        await cluster.StopAndCheckAsync();
+        await cluster.StopAndVerifyAsync();
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
         foreach (var node in cluster.Nodes)
         {
-            node.Signal(Signals.Terminate);
+            node.SendSignal(Signals.Terminate);
         }
 
         foreach (var node in cluster.Nodes)
@@ -116,48 +116,48 @@ public sealed class FailoverTests(ITestOutputHelper output)
     }
 
     /// <summary>A cluster with one worker and running clients.</summary>
-    private sealed class LoadedCluster(ProcessCluster nodes, AcknowledgedWrites writes) : IAsyncDisposable
+    private sealed class ClusterUnderLoad(ProcessCluster processes, ReadWriteWorkload workload) : IAsyncDisposable
     {
-        public ProcessCluster Nodes => nodes;
+        public ProcessCluster Processes => processes;
 
-        public AcknowledgedWrites Writes => writes;
+        public ReadWriteWorkload Workload => workload;
 
-        public static async Task<LoadedCluster> StartAsync()
+        public static async Task<ClusterUnderLoad> StartAsync()
         {
-            var nodes = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");
-            await nodes.EnrollWorkerAsync();
-            var loaded = new LoadedCluster(nodes, new AcknowledgedWrites(nodes));
-            loaded.Writes.Start();
-            await loaded.Writes.WaitForMoreAsync(WritesBetweenFaults);
+            var processes = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");
+            await processes.EnrollWorkerAsync();
+            var loaded = new ClusterUnderLoad(processes, new ReadWriteWorkload(processes));
+            loaded.Workload.Start();
+            await loaded.Workload.WaitForMoreWritesAsync(WritesBetweenFaults);
             return loaded;
         }
 
         /// <summary>Waits for writes to resume after a fault, and reports the longest gap between them.</summary>
         /// <param name="output">Receives the report.</param>
-        /// <param name="since">When the fault was injected, from <see cref="Stopwatch.GetTimestamp"/>.</param>
-        /// <param name="fault">The fault's name in the report.</param>
-        public async Task ReportGapAsync(ITestOutputHelper output, long since, string fault)
+        /// <param name="faultTimestamp">When the fault was injected, from <see cref="Stopwatch.GetTimestamp"/>.</param>
+        /// <param name="faultName">The fault's name in the report.</param>
+        public async Task ReportWriteGapAsync(ITestOutputHelper output, long faultTimestamp, string faultName)
         {
-            await Writes.WaitForMoreAsync(WritesBetweenFaults);
-            output.WriteLine($"{fault}: no write acknowledged for {Writes.LongestGapSince(since).TotalMilliseconds:F0} ms");
+            await Workload.WaitForMoreWritesAsync(WritesBetweenFaults);
+            output.WriteLine($"{faultName}: no write acknowledged for {Workload.GetLongestGapSince(faultTimestamp).TotalMilliseconds:F0} ms");
         }
 
-        public async Task StopAndCheckAsync()
+        public async Task StopAndVerifyAsync()
         {
-            await Writes.StopAsync();
-            Writes.Violations.Should().BeEmpty();
-            Writes.Reads.Should().BePositive();
-            (await Nodes.StateHashesAsync()).Distinct().Should().ContainSingle("nodes at the same index must have the same state");
-            foreach (var node in Nodes.Nodes)
+            await Workload.StopAsync();
+            Workload.Violations.Should().BeEmpty();
+            Workload.ReadCount.Should().BePositive();
+            (await Processes.GetStateHashesAsync()).Distinct().Should().ContainSingle("nodes at the same index must have the same state");
+            foreach (var node in Processes.Nodes)
             {
-                (await node.CollectionsAsync()).Should().Contain(Writes.Acknowledged);
+                (await node.CollectionsAsync()).Should().Contain(Workload.AcknowledgedCollections);
             }
         }
 
         public async ValueTask DisposeAsync()
         {
-            await Writes.DisposeAsync();
-            await Nodes.DisposeAsync();
+            await Workload.DisposeAsync();
+            await Processes.DisposeAsync();
         }
     }
 }

@@ -4,32 +4,32 @@ using System.Net.Sockets;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Hands out unused loopback ports from outside the ephemeral range, which outgoing connections use.</summary>
+/// <summary>Allocates unused loopback ports. Avoids the ephemeral range, because outgoing connections use it.</summary>
 internal static class FreePorts
 {
-    private const int First = 20_000;
-    private const int Last = 29_999;
+    private const int FirstPort = 20_000;
+    private const int LastPort = 29_999;
 
     // Each TCP port is reserved by binding the UDP port with the same number, so that other test processes do not take
     // the port while its node is stopped.
     private static readonly ConcurrentBag<UdpClient> Reservations = [];
 
     // Start at an offset based on the process id, so that concurrent test runs use different ports.
-    private static int next = First + (Environment.ProcessId * 37 % (Last - First));
+    private static int portCounter = FirstPort + (Environment.ProcessId * 37 % (LastPort - FirstPort));
 
     /// <summary>Returns a port that this run has not handed out before.</summary>
     public static int Take()
     {
-        for (var tries = First; tries <= Last; tries++)
+        for (var attempt = FirstPort; attempt <= LastPort; attempt++)
         {
-            var port = First + (Interlocked.Increment(ref next) % (Last - First + 1));
+            var port = FirstPort + (Interlocked.Increment(ref portCounter) % (LastPort - FirstPort + 1));
             if (TryReserve(port))
             {
                 return port;
             }
         }
 
-        throw new InvalidOperationException($"no free port from {First} to {Last}");
+        throw new InvalidOperationException($"no free port from {FirstPort} to {LastPort}");
     }
 
     /// <summary>Returns several ports that this run has not handed out before.</summary>

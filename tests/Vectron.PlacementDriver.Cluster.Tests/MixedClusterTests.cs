@@ -5,48 +5,48 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Native and JIT nodes form one cluster, and read each other's log entries and snapshots.</summary>
+/// <summary>Native AOT nodes and JIT nodes form one cluster, and read each other's log entries and snapshots.</summary>
 [Trait("Category", "Long")]
 public sealed class MixedClusterTests
 {
     private const int SnapshotInterval = 100;
 
-    // Each level has a snapshot format of its own, which leaves out the members of later levels.
+    // Each feature level has its own snapshot format, which omits the properties that later levels added.
     public static TheoryData<int> Levels => [.. Enumerable.Range(FeatureLevels.First, FeatureLevels.Newest)];
 
     [SkippableTheory]
     [MemberData(nameof(Levels))]
-    public async Task Nodes_NativeAndJit_ReachEqualStateHashes(int level)
+    public async Task Cluster_WithNativeAndJitNodes_ReachesEqualStateHashes(int level)
     {
         Skip.If(TestedPrograms.Folder is null, "set VECTRON_BIN to the folder that .ci/native writes");
-        await using var cluster = ProcessCluster.Plan(
+        await using var cluster = ProcessCluster.Create(
             3, "-max-feature-level", $"{level}", "-snapshot-interval", $"{SnapshotInterval}", "-unhealthy-after", "1h");
         cluster.Nodes[0].Program = TestedPrograms.JitServer;
-        await StartAsync(cluster);
+        await StartAndVerifyProgramsAsync(cluster);
         await Eventually.ResultAsync(
-            async () => (await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel,
-            reported => Math.Max(reported, FeatureLevels.First) == level);
-        await WriteAsync(cluster, "before");
+            async () => (await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel,
+            reportedLevel => Math.Max(reportedLevel, FeatureLevels.First) == level);
+        await WriteThroughEachNodeAsync(cluster, "before");
         await Eventually.TrueAsync(
-            () => Task.FromResult(cluster.Nodes.All(node => HasSnapshot(cluster.DataDirectoryOf(node)))),
+            () => Task.FromResult(cluster.Nodes.All(node => HasSnapshot(cluster.GetDataDirectory(node)))),
             () => "every node should take a snapshot");
-        (await cluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
 
-        // Each node continues with the files that the other kind of program wrote.
+        // Swap the native and JIT programs, so that each one reads the files that the other wrote.
         foreach (var node in cluster.Nodes)
         {
             await node.KillAsync();
             node.Program = node.Program == TestedPrograms.JitServer ? TestedPrograms.Server : TestedPrograms.JitServer;
         }
 
-        await StartAsync(cluster);
-        await WriteAsync(cluster, "after");
+        await StartAndVerifyProgramsAsync(cluster);
+        await WriteThroughEachNodeAsync(cluster, "after");
 
-        (await cluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
         (await cluster.Nodes[0].CollectionsAsync()).Should().HaveCount(6);
     }
 
-    private static async Task StartAsync(ProcessCluster cluster)
+    private static async Task StartAndVerifyProgramsAsync(ProcessCluster cluster)
     {
         cluster.StartAll();
         await cluster.WaitUntilReadyAsync();
@@ -58,32 +58,32 @@ public sealed class MixedClusterTests
     }
 
     // Creates workers and a collection through each node.
-    private static async Task WriteAsync(ProcessCluster cluster, string name)
+    private static async Task WriteThroughEachNodeAsync(ProcessCluster cluster, string namePrefix)
     {
         foreach (var node in cluster.Nodes)
         {
             for (var i = 0; i < SnapshotInterval / 2; i++)
             {
-                await EnrollAsync(node, $"{name}-{node.NodeId}-{i % 4}");
+                await EnrollWorkerAsync(node, $"{namePrefix}-{node.NodeId}-{i % 4}");
             }
 
-            var request = new CreateCollectionRequest { Name = $"{name}-{node.NodeId}", Dimension = 4 };
+            var request = new CreateCollectionRequest { Name = $"{namePrefix}-{node.NodeId}", Dimension = 4 };
             await Eventually.TrueAsync(
-                async () => (await node.CollectionsAsync()).Contains(request.Name) || (await node.Client.CreateCollectionAsync(request, WithDeadline())).Success,
+                async () => (await node.CollectionsAsync()).Contains(request.Name) || (await node.Client.CreateCollectionAsync(request, CreateCallOptions())).Success,
                 () => node.Output);
         }
     }
 
-    private static Task EnrollAsync(DriverProcess node, string host) => Eventually.TrueAsync(
+    private static Task EnrollWorkerAsync(DriverProcess node, string host) => Eventually.TrueAsync(
         async () =>
         {
-            var worker = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"{host}:1", RaftAddress = $"{host}:2" }, WithDeadline());
-            return (await node.Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId }, WithDeadline())).Ok;
+            var worker = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"{host}:1", RaftAddress = $"{host}:2" }, CreateCallOptions());
+            return (await node.Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId }, CreateCallOptions())).Ok;
         },
         () => node.Output);
 
     private static bool HasSnapshot(string directory) =>
         Directory.EnumerateFiles(Path.Combine(directory, "snapshots")).Any();
 
-    private static CallOptions WithDeadline() => new(deadline: DateTime.UtcNow.AddSeconds(10));
+    private static CallOptions CreateCallOptions() => new(deadline: DateTime.UtcNow.AddSeconds(10));
 }

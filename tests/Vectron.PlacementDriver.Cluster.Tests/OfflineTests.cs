@@ -7,53 +7,53 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class OfflineTests
 {
     [Fact]
-    public async Task Inspect_OfAKilledNode_ShowsTheStateThatItServed()
+    public async Task Inspect_DataDirectoryOfAKilledNode_ShowsTheNodesLastState()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
-        var (_, last) = await CreateCollectionsAsync(cluster, collections: 3);
+        var (_, lastState) = await CreateCollectionsAsync(cluster, collectionCount: 3);
         var node = cluster.Nodes[0];
         await node.KillAsync();
-        var directory = cluster.DataDirectoryOf(node);
-        var before = LastWriteTimes(directory);
+        var directory = cluster.GetDataDirectory(node);
+        var writeTimesBefore = GetLastWriteTimes(directory);
 
-        var (code, output, error) = await DriverProgram.RunAsync("inspect", directory);
+        var (exitCode, output, error) = await DriverProgram.RunAsync("inspect", directory);
 
-        code.Should().Be(0, error);
+        exitCode.Should().Be(0, error);
         var report = JsonDocument.Parse(output).RootElement;
-        report.GetProperty("stateHash").GetString().Should().Be(last.GetProperty("stateHash").GetString());
+        report.GetProperty("stateHash").GetString().Should().Be(lastState.GetProperty("stateHash").GetString());
         report.GetProperty("collections").GetInt32().Should().Be(3);
-        LastWriteTimes(directory).Should().BeEquivalentTo(before, "inspecting must not change the directory");
+        GetLastWriteTimes(directory).Should().BeEquivalentTo(writeTimesBefore, "inspecting must not change the directory");
     }
 
     [Fact]
-    public async Task Inspect_WithoutATemporaryDirectory_SaysHowToSetOne()
+    public async Task Inspect_TempDirectoryDoesNotExist_SuggestsSettingTmpdir()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         await cluster.Nodes[0].KillAsync();
-        var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);
-        var missing = Path.Combine(directory, "missing");
+        var directory = cluster.GetDataDirectory(cluster.Nodes[0]);
+        var missingDirectory = Path.Combine(directory, "missing");
 
-        var (code, _, error) = await DriverProgram.RunWithTempAsync(missing, "inspect", directory);
+        var (exitCode, _, error) = await DriverProgram.RunWithTempDirectoryAsync(missingDirectory, "inspect", directory);
 
-        code.Should().NotBe(0);
-        error.Should().Contain(missing).And.Contain("set TMPDIR");
+        exitCode.Should().NotBe(0);
+        error.Should().Contain(missingDirectory).And.Contain("set TMPDIR");
     }
 
     // Operators may copy a data directory to a folder with any name before they wipe the original.
     [Fact]
-    public async Task Inspect_OfADirectoryWithAnotherName_ShowsItsState()
+    public async Task Inspect_RenamedDataDirectory_ShowsTheStoredState()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
-        var (_, last) = await CreateCollectionsAsync(cluster, collections: 1);
+        var (_, lastState) = await CreateCollectionsAsync(cluster, collectionCount: 1);
         await cluster.Nodes[0].KillAsync();
-        var saved = Path.Combine(cluster.DataDirectoryOf(cluster.Nodes[0]), "..", "saved");
-        Directory.Move(cluster.DataDirectoryOf(cluster.Nodes[0]), saved);
+        var renamedDirectory = Path.Combine(cluster.GetDataDirectory(cluster.Nodes[0]), "..", "saved");
+        Directory.Move(cluster.GetDataDirectory(cluster.Nodes[0]), renamedDirectory);
 
-        var (code, output, error) = await DriverProgram.RunAsync("inspect", saved);
+        var (exitCode, output, error) = await DriverProgram.RunAsync("inspect", renamedDirectory);
 
-        code.Should().Be(0, error);
+        exitCode.Should().Be(0, error);
         JsonDocument.Parse(output).RootElement.GetProperty("stateHash").GetString()
-            .Should().Be(last.GetProperty("stateHash").GetString());
+            .Should().Be(lastState.GetProperty("stateHash").GetString());
     }
 
     [Fact]
@@ -61,103 +61,103 @@ public sealed class OfflineTests
     public async Task Inspect_AtAnEarlierIndex_ShowsTheStateAtThatIndex()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
-        var (first, last) = await CreateCollectionsAsync(cluster, collections: 3);
+        var (firstState, lastState) = await CreateCollectionsAsync(cluster, collectionCount: 3);
         await cluster.Nodes[0].KillAsync();
-        var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);
-        var (from, to) = ($"{first.GetProperty("appliedIndex")}", $"{last.GetProperty("appliedIndex")}");
+        var directory = cluster.GetDataDirectory(cluster.Nodes[0]);
+        var (fromIndex, toIndex) = ($"{firstState.GetProperty("appliedIndex")}", $"{lastState.GetProperty("appliedIndex")}");
 
-        var earlier = await DriverProgram.RunAsync("inspect", directory, from);
-        var difference = await DriverProgram.RunAsync("diff", directory, from, to);
+        var inspectResult = await DriverProgram.RunAsync("inspect", directory, fromIndex);
+        var diffResult = await DriverProgram.RunAsync("diff", directory, fromIndex, toIndex);
 
-        JsonDocument.Parse(earlier.Output).RootElement.GetProperty("stateHash").GetString()
-            .Should().Be(first.GetProperty("stateHash").GetString());
-        difference.Output.Split('\n').Should().Contain(line => line.StartsWith("+ {\"collection\":{\"name\":\"c2\"", StringComparison.Ordinal))
+        JsonDocument.Parse(inspectResult.Output).RootElement.GetProperty("stateHash").GetString()
+            .Should().Be(firstState.GetProperty("stateHash").GetString());
+        diffResult.Output.Split('\n').Should().Contain(line => line.StartsWith("+ {\"collection\":{\"name\":\"c2\"", StringComparison.Ordinal))
             .And.NotContain(line => line.Contains("\"name\":\"c0\"", StringComparison.Ordinal), "c0 already existed at the earlier index");
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Inspect_OfACompactedOrFutureIndex_NamesTheAvailableRange()
+    public async Task Inspect_CompactedOrFutureIndex_ReportsTheAvailableRange()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h", "-snapshot-interval", "1000");
         await cluster.EnrollWorkerAsync();
-        await ProcessCluster.WriteUntilAsync(cluster.Nodes[0], 1_500);
-        var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);
+        await ProcessCluster.WriteUntilIndexAsync(cluster.Nodes[0], 1_500);
+        var directory = cluster.GetDataDirectory(cluster.Nodes[0]);
         await Eventually.TrueAsync(
             () => Task.FromResult(Directory.EnumerateFiles(Path.Combine(directory, "snapshots"), "*.snapshot").Any()),
             () => "a snapshot should be written");
         await cluster.Nodes[0].KillAsync();
 
-        var early = await DriverProgram.RunAsync("inspect", directory, "1");
-        var late = await DriverProgram.RunAsync("inspect", directory, "999999999");
+        var compactedResult = await DriverProgram.RunAsync("inspect", directory, "1");
+        var futureResult = await DriverProgram.RunAsync("inspect", directory, "999999999");
 
-        early.Code.Should().Be(3);
-        early.Error.Should().Contain("the state at index 1 is no longer available: the oldest state is at index");
-        late.Code.Should().Be(3);
-        late.Error.Should().Contain("index 999999999 does not exist yet: the last index is");
+        compactedResult.Code.Should().Be(3);
+        compactedResult.Error.Should().Contain("the state at index 1 is no longer available: the oldest state is at index");
+        futureResult.Code.Should().Be(3);
+        futureResult.Error.Should().Contain("index 999999999 does not exist yet: the last index is");
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Salvage_OfASurvivingNode_WritesACompleteBackup()
+    public async Task Salvage_DataDirectoryOfOneNode_WritesACompleteBackup()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
-        await CreateCollectionsAsync(cluster, collections: 2);
-        await cluster.StateHashesAsync();
+        await CreateCollectionsAsync(cluster, collectionCount: 2);
+        await cluster.GetStateHashesAsync();
         foreach (var node in cluster.Nodes)
         {
             await node.KillAsync();
         }
 
-        var directory = cluster.DataDirectoryOf(cluster.Nodes[2]);
+        var directory = cluster.GetDataDirectory(cluster.Nodes[2]);
         var backup = Path.Combine(directory, "..", "salvaged.jsonl");
 
-        var (unconfirmedCode, _, warning) = await DriverProgram.RunAsync("salvage", directory, backup);
-        var isWritten = File.Exists(backup);
-        var (code, _, error) = await DriverProgram.RunAsync("salvage", directory, backup, "--accept-loss");
-        var again = await DriverProgram.RunAsync("salvage", directory, backup, "--accept-loss");
-        var inspected = await DriverProgram.RunAsync("inspect", backup);
+        var (unconfirmedExitCode, _, warning) = await DriverProgram.RunAsync("salvage", directory, backup);
+        var isWrittenWithoutConfirmation = File.Exists(backup);
+        var (exitCode, _, error) = await DriverProgram.RunAsync("salvage", directory, backup, "--accept-loss");
+        var repeatedResult = await DriverProgram.RunAsync("salvage", directory, backup, "--accept-loss");
+        var inspectResult = await DriverProgram.RunAsync("inspect", backup);
 
-        (unconfirmedCode, isWritten).Should().Be((2, false));
+        (unconfirmedExitCode, isWrittenWithoutConfirmation).Should().Be((2, false));
         warning.Should().Contain("is lost for good").And.Contain("repeat the command with --accept-loss");
-        code.Should().Be(0, error);
+        exitCode.Should().Be(0, error);
         error.Should().Contain("is lost for good");
-        var report = JsonDocument.Parse(inspected.Output).RootElement;
+        var report = JsonDocument.Parse(inspectResult.Output).RootElement;
         report.GetProperty("kind").GetString().Should().Be("backup");
         report.GetProperty("collections").GetInt32().Should().Be(2);
-        again.Code.Should().Be(3, "an existing file is never overwritten");
+        repeatedResult.Code.Should().Be(3, "an existing file is never overwritten");
     }
 
     [Fact]
-    public async Task Inspect_OfUnreadableInput_SaysWhy()
+    public async Task Inspect_UnreadableInput_ReportsTheReason()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
-        var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);
-        var truncated = Path.Combine(directory, "..", "cut.jsonl");
-        await File.WriteAllTextAsync(truncated, "{\"version\":1");
+        var directory = cluster.GetDataDirectory(cluster.Nodes[0]);
+        var truncatedBackup = Path.Combine(directory, "..", "cut.jsonl");
+        await File.WriteAllTextAsync(truncatedBackup, "{\"version\":1");
 
         (await DriverProgram.RunAsync("inspect", directory)).Error.Should().Contain("is in use by process");
         (await DriverProgram.RunAsync("inspect", "/nowhere")).Error.Should().Contain("/nowhere does not exist");
-        (await DriverProgram.RunAsync("inspect", truncated)).Code.Should().Be(3);
+        (await DriverProgram.RunAsync("inspect", truncatedBackup)).Code.Should().Be(3);
         (await DriverProgram.RunAsync("inspect", directory, "-5")).Error.Should().Contain("\"-5\" is not an index");
         (await DriverProgram.RunAsync("inspect")).Code.Should().Be(2);
     }
 
-    // Returns the state after the first collection and after the last.
-    private static async Task<(JsonElement First, JsonElement Last)> CreateCollectionsAsync(ProcessCluster cluster, int collections)
+    // Returns the node's state after the first collection was created, and after the last one was created.
+    private static async Task<(JsonElement First, JsonElement Last)> CreateCollectionsAsync(ProcessCluster cluster, int collectionCount)
     {
         await cluster.EnrollWorkerAsync();
         JsonElement? first = null;
-        for (var i = 0; i < collections; i++)
+        for (var i = 0; i < collectionCount; i++)
         {
             await cluster.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = $"c{i}", Dimension = 4 });
-            first ??= await cluster.Nodes[0].StateAsync();
+            first ??= await cluster.Nodes[0].GetStateAsync();
         }
 
-        return (first!.Value, await cluster.Nodes[0].StateAsync());
+        return (first!.Value, await cluster.Nodes[0].GetStateAsync());
     }
 
-    private static Dictionary<string, DateTime> LastWriteTimes(string directory) => Directory
+    private static Dictionary<string, DateTime> GetLastWriteTimes(string directory) => Directory
         .EnumerateFiles(directory, "*", SearchOption.AllDirectories)
         .Where(file => !Path.GetFileName(file).StartsWith("lock", StringComparison.Ordinal))
         .ToDictionary(file => file, File.GetLastWriteTimeUtc);

@@ -13,34 +13,35 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     private ProcessCluster(int size, string[] extraArguments)
     {
-        var addresses = Enumerable.Range(0, size).Select(_ => NewAddresses()).ToArray();
+        var addresses = Enumerable.Range(0, size).Select(_ => AllocateAddresses()).ToArray();
         var members = addresses.Select((address, i) => $"{i + 1}:{address.Raft}").ToArray();
-        Nodes = [.. addresses.Select((address, i) => NewNode((ulong)i + 1, address, members, extraArguments))];
+        Nodes = [.. addresses.Select((address, i) => CreateNode((ulong)i + 1, address, members, extraArguments))];
     }
 
     public IReadOnlyList<DriverProcess> Nodes { get; }
 
     /// <summary>Creates a cluster and assigns its addresses, without starting any node.</summary>
-    public static ProcessCluster Plan(int size, params string[] extraArguments) => new(size, extraArguments);
+    public static ProcessCluster Create(int size, params string[] extraArguments) => new(size, extraArguments);
 
     /// <summary>
-    /// Starts a cluster and waits until every node serves, has announced its address, and the feature level is raised. Native nodes
-    /// serve so early that a test would otherwise race with the last two.
+    /// Starts a cluster and waits until every node is ready and the startup tasks are done: all nodes have announced
+    /// their addresses, and the feature level has been raised. Native nodes become ready so quickly that a test would
+    /// otherwise race with these tasks.
     /// </summary>
-    public static Task<ProcessCluster> StartAsync(int size, params string[] extraArguments) => StartAsync(Plan(size, extraArguments), settles: true);
+    public static Task<ProcessCluster> StartAsync(int size, params string[] extraArguments) => StartAsync(Create(size, extraArguments), shouldWaitForStartupTasks: true);
 
-    /// <summary>Starts a cluster and waits only until every node serves.</summary>
-    public static Task<ProcessCluster> StartUntilReadyAsync(int size) => StartAsync(Plan(size), settles: false);
+    /// <summary>Starts a cluster and waits until every node is ready, but not for the startup tasks.</summary>
+    public static Task<ProcessCluster> StartUntilReadyAsync(int size) => StartAsync(Create(size), shouldWaitForStartupTasks: false);
 
-    private static async Task<ProcessCluster> StartAsync(ProcessCluster cluster, bool settles)
+    private static async Task<ProcessCluster> StartAsync(ProcessCluster cluster, bool shouldWaitForStartupTasks)
     {
         try
         {
             cluster.StartAll();
             await cluster.WaitUntilReadyAsync();
-            if (settles)
+            if (shouldWaitForStartupTasks)
             {
-                await Eventually.TrueAsync(cluster.HasSettledAsync, () => cluster.Nodes[0].Output);
+                await Eventually.TrueAsync(cluster.AreStartupTasksDoneAsync, () => cluster.Nodes[0].Output);
             }
 
             return cluster;
@@ -63,10 +64,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public Task WaitUntilReadyAsync() => Task.WhenAll(Nodes.Select(node => node.WaitUntilReadyAsync()));
 
     /// <summary>The data directory of one node.</summary>
-    public string DataDirectoryOf(DriverProcess node) => Path.Combine(dataDirectory, $"node-{node.NodeId}");
+    public string GetDataDirectory(DriverProcess node) => Path.Combine(dataDirectory, $"node-{node.NodeId}");
 
     /// <summary>Returns the leader, as reported by any running node.</summary>
-    public async Task<DriverProcess> LeaderAsync()
+    public async Task<DriverProcess> GetLeaderAsync()
     {
         DriverProcess? leader = null;
         await Eventually.TrueAsync(
@@ -77,42 +78,43 @@ internal sealed class ProcessCluster : IAsyncDisposable
                 leader = Nodes.SingleOrDefault(node => node.Addresses.Grpc == address && node.IsRunning);
                 return leader is not null;
             },
-            () => "a running node should lead");
+            () => "a running node should be the leader");
         return leader!;
     }
 
-    /// <summary>Registers a worker and lets it send its first heartbeat, so that collections can be created.</summary>
-    public Task EnrollWorkerAsync(DriverProcess? through = null) => EnrollAsync(through ?? Nodes[0]);
+    /// <summary>Registers a worker and sends its first heartbeat, so that collections can be created.</summary>
+    public Task EnrollWorkerAsync(DriverProcess? viaNode = null) => EnrollWorkerViaAsync(viaNode ?? Nodes[0]);
 
     /// <summary>
-    /// Registers a worker and sends one heartbeat for it. Retries if a busy machine does not answer in time.
+    /// Registers a worker and sends one heartbeat for it. Retries if a busy machine does not respond in time.
     /// </summary>
-    public static Task EnrollAsync(DriverProcess through) => Eventually.TrueAsync(
+    public static Task EnrollWorkerViaAsync(DriverProcess viaNode) => Eventually.TrueAsync(
         async () =>
         {
-            var registered = await through.Client.RegisterWorkerAsync(
+            var registered = await viaNode.Client.RegisterWorkerAsync(
                 new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" },
                 deadline: DateTime.UtcNow.AddSeconds(10));
-            var heartbeat = await through.Client.HeartbeatAsync(
+            var heartbeat = await viaNode.Client.HeartbeatAsync(
                 new HeartbeatRequest { WorkerId = registered.WorkerId }, deadline: DateTime.UtcNow.AddSeconds(10));
             return heartbeat.Ok;
         },
-        () => $"a worker should be registered through node {through.NodeId}; it printed:\n{through.Output}");
+        () => $"a worker should be registered through node {viaNode.NodeId}; it printed:\n{viaNode.Output}");
 
     /// <summary>
-    /// Re-registers the first worker, with several calls in parallel, until the log holds this many entries. Heartbeats
-    /// alone would not write entries. A call with an unknown outcome is not retried, because the next call replaces it.
+    /// Re-registers the first worker, with several calls in parallel, until the log reaches the given index.
+    /// Heartbeats alone would not add log entries. A call with an unknown outcome is not retried, because the next call
+    /// has the same effect.
     /// </summary>
-    public static async Task WriteUntilAsync(DriverProcess through, long index)
+    public static async Task WriteUntilIndexAsync(DriverProcess viaNode, long index)
     {
-        const int round = 500;
-        while ((await through.StateAsync()).GetProperty("appliedIndex").GetInt64() < index)
+        const int writesPerRound = 500;
+        while ((await viaNode.GetStateAsync()).GetProperty("appliedIndex").GetInt64() < index)
         {
-            await Parallel.ForAsync(0, round, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (_, _) =>
+            await Parallel.ForAsync(0, writesPerRound, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (_, _) =>
             {
                 try
                 {
-                    await EnrollAsync(through);
+                    await EnrollWorkerViaAsync(viaNode);
                 }
                 catch (RpcException error) when (error.StatusCode == StatusCode.Unavailable)
                 {
@@ -125,24 +127,24 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>
     /// Creates a second process that has its own ports but uses a node's data directory. Does not start it.
     /// </summary>
-    public DriverProcess SecondProcessOn(DriverProcess node, params string[] extraArguments)
+    public DriverProcess CreateProcessSharingDataDirectory(DriverProcess node, params string[] extraArguments)
     {
-        var addresses = NewAddresses();
-        return NewNode(node.NodeId, addresses, [$"{node.NodeId}:{addresses.Raft}"], extraArguments);
+        var addresses = AllocateAddresses();
+        return CreateNode(node.NodeId, addresses, [$"{node.NodeId}:{addresses.Raft}"], extraArguments);
     }
 
     /// <summary>
     /// Creates a process that has a node's addresses and data directory, but different initial members.
     /// Does not start it.
     /// </summary>
-    public DriverProcess WithOtherInitialMembers(DriverProcess node, params IEnumerable<string> members) =>
-        NewNode(node.NodeId, node.Addresses, members);
+    public DriverProcess CreateNodeWithInitialMembers(DriverProcess node, params IEnumerable<string> members) =>
+        CreateNode(node.NodeId, node.Addresses, members);
 
     /// <summary>Creates a new node that is configured to join the given nodes. Does not start it.</summary>
-    public DriverProcess Newcomer(ulong nodeId, IReadOnlyList<DriverProcess> members)
+    public DriverProcess CreateJoiningNode(ulong nodeId, IReadOnlyList<DriverProcess> members)
     {
-        var addresses = NewAddresses();
-        return NewNode(
+        var addresses = AllocateAddresses();
+        return CreateNode(
             nodeId, addresses, members.Select(node => $"{node.NodeId}:{node.Addresses.Raft}").Append($"{nodeId}:{addresses.Raft}"));
     }
 
@@ -151,22 +153,23 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// </summary>
     public IReadOnlyList<DriverProcess> CreateSecondAndThirdNodes(params string[] extraArguments)
     {
-        var addresses = new[] { NewAddresses(), NewAddresses() };
-        string[] initial = [$"{Nodes[0].NodeId}:{Nodes[0].Addresses.Raft}", $"2:{addresses[0].Raft}", $"3:{addresses[1].Raft}"];
-        return [.. addresses.Select((address, i) => NewNode((ulong)i + 2, address, initial, extraArguments))];
+        var addresses = new[] { AllocateAddresses(), AllocateAddresses() };
+        string[] initialMembers = [$"{Nodes[0].NodeId}:{Nodes[0].Addresses.Raft}", $"2:{addresses[0].Raft}", $"3:{addresses[1].Raft}"];
+        return [.. addresses.Select((address, i) => CreateNode((ulong)i + 2, address, initialMembers, extraArguments))];
     }
 
     /// <summary>Waits until all nodes have applied the same index, and returns their state hashes.</summary>
-    public async Task<IReadOnlyList<string>> StateHashesAsync()
+    public async Task<IReadOnlyList<string>> GetStateHashesAsync()
     {
         string[] hashes = [];
         await Eventually.TrueAsync(
             async () =>
             {
-                var states = await Task.WhenAll(Nodes.Select(node => node.StateAsync()));
+                var states = await Task.WhenAll(Nodes.Select(node => node.GetStateAsync()));
                 hashes = [.. states.Select(state => state.GetProperty("stateHash").GetString()!)];
 
-                // A node may apply an entry while it answers, so use the state index, which matches the hash.
+                // A node may apply an entry while it builds its response. So also compare stateIndex, which is the
+                // index at which the hash was computed.
                 return states.Select(state => (state.GetProperty("appliedIndex").GetInt64(), state.GetProperty("stateIndex").GetInt64()))
                     .Distinct().Count() == 1;
             },
@@ -184,19 +187,19 @@ internal sealed class ProcessCluster : IAsyncDisposable
         Directory.Delete(dataDirectory, recursive: true);
     }
 
-    private DriverProcess NewNode(
+    private DriverProcess CreateNode(
         ulong nodeId, NodeAddresses addresses, IEnumerable<string> initialMembers, params string[] extraArguments) => new(nodeId, addresses,
     [
         "-node-id", $"{nodeId}", "-initial-members", string.Join(',', initialMembers), "-data-dir", dataDirectory,
         "-grpc-addr", addresses.Grpc, "-raft-addr", addresses.Raft, "-http-addr", addresses.Http, .. extraArguments,
     ]);
 
-    private static NodeAddresses NewAddresses() =>
+    private static NodeAddresses AllocateAddresses() =>
         new($"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}");
 
-    private async Task<bool> HasSettledAsync()
+    private async Task<bool> AreStartupTasksDoneAsync()
     {
-        var status = await Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest());
+        var status = await Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest());
         return status.Nodes.All(node => node is { GrpcAddress.Length: > 0, Problem.Length: 0 })
             && status.FeatureLevel >= status.Nodes.Min(node => node.MaxFeatureLevel);
     }

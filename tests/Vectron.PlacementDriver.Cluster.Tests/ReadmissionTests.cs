@@ -8,70 +8,70 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class ReadmissionTests
 {
     [Fact]
-    public async Task Readmit_OfAWipedNode_RestoresItsStateAndItsVote()
+    public async Task Readmit_WipedNode_RestoresTheNodesStateAndLetsItVote()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
-        var leader = await cluster.LeaderAsync();
+        var leader = await cluster.GetLeaderAsync();
         await cluster.EnrollWorkerAsync();
-        var wiped = cluster.Nodes.First(node => node != leader);
-        var other = cluster.Nodes.Single(node => node != leader && node != wiped);
-        await wiped.KillAsync();
-        Directory.Delete(cluster.DataDirectoryOf(wiped), recursive: true);
-        wiped.Start();
-        var readmitHint = new System.Text.RegularExpressions.Regex($"readmit node {wiped.NodeId} with incarnation ([0-9a-f]{{32}})");
+        var wipedNode = cluster.Nodes.First(node => node != leader);
+        var otherFollower = cluster.Nodes.Single(node => node != leader && node != wipedNode);
+        await wipedNode.KillAsync();
+        Directory.Delete(cluster.GetDataDirectory(wipedNode), recursive: true);
+        wipedNode.Start();
+        var readmitHint = new System.Text.RegularExpressions.Regex($"readmit node {wipedNode.NodeId} with incarnation ([0-9a-f]{{32}})");
         await Eventually.TrueAsync(
-            () => Task.FromResult(readmitHint.IsMatch(wiped.Output)),
-            () => $"the wiped node should say how to readmit it; it printed:\n{wiped.Output}");
-        var incarnation = readmitHint.Match(wiped.Output).Groups[1].Value;
+            () => Task.FromResult(readmitHint.IsMatch(wipedNode.Output)),
+            () => $"the wiped node should say how to readmit it; it printed:\n{wipedNode.Output}");
+        var incarnation = readmitHint.Match(wipedNode.Output).Groups[1].Value;
 
-        (await ReadmitAsync(other, wiped.NodeId, new string('0', 32))).Code.Should().Be(1, "no node has that incarnation");
-        (await ReadmitAsync(other, wiped.NodeId, "nonsense")).Code.Should().Be(2);
-        var readmitted = await ReadmitAsync(other, wiped.NodeId, incarnation);
-        readmitted.Code.Should().Be(0, readmitted.Output);
-        await wiped.WaitUntilReadyAsync();
-        var again = await ReadmitAsync(other, wiped.NodeId, incarnation);
-        again.Code.Should().Be(0, again.Output);
-        (await cluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await ReadmitAsync(otherFollower, wipedNode.NodeId, new string('0', 32))).Code.Should().Be(1, "no node has that incarnation");
+        (await ReadmitAsync(otherFollower, wipedNode.NodeId, "nonsense")).Code.Should().Be(2);
+        var firstResult = await ReadmitAsync(otherFollower, wipedNode.NodeId, incarnation);
+        firstResult.Code.Should().Be(0, firstResult.Output);
+        await wipedNode.WaitUntilReadyAsync();
+        var repeatedResult = await ReadmitAsync(otherFollower, wipedNode.NodeId, incarnation);
+        repeatedResult.Code.Should().Be(0, repeatedResult.Output);
+        (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
 
         await leader.KillAsync();
         await Eventually.TrueAsync(
             async () =>
             {
-                await cluster.EnrollWorkerAsync(wiped);
+                await cluster.EnrollWorkerAsync(wipedNode);
                 return true;
             },
-            () => "the readmitted node and one other node form a majority");
+            () => "the readmitted node and one other node should form a majority");
     }
 
     [Fact]
-    public async Task WipedNode_WhileAllOthersServe_IsReadmittedAutomatically()
+    public async Task WipedNode_WhileAllOtherNodesAreRunning_IsReadmittedAutomatically()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
-        var leader = await cluster.LeaderAsync();
+        var leader = await cluster.GetLeaderAsync();
         await cluster.EnrollWorkerAsync();
-        var wiped = cluster.Nodes.First(node => node != leader);
-        await wiped.KillAsync();
-        Directory.Delete(cluster.DataDirectoryOf(wiped), recursive: true);
+        var wipedNode = cluster.Nodes.First(node => node != leader);
+        await wipedNode.KillAsync();
+        Directory.Delete(cluster.GetDataDirectory(wipedNode), recursive: true);
 
-        wiped.Start();
+        wipedNode.Start();
 
-        await wiped.WaitUntilReadyAsync();
+        await wipedNode.WaitUntilReadyAsync();
         leader.Output.Should().Contain("restarted with an empty data directory");
-        (await cluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
         await leader.KillAsync();
         await Eventually.TrueAsync(
             async () =>
             {
-                await cluster.EnrollWorkerAsync(wiped);
+                await cluster.EnrollWorkerAsync(wipedNode);
                 return true;
             },
-            () => "the readmitted node and one other node form a majority");
+            () => "the readmitted node and one other node should form a majority");
     }
 
-    internal static async Task<(int Code, string Output)> ReadmitAsync(DriverProcess through, ulong nodeId, string incarnation)
+    internal static async Task<(int Code, string Output)> ReadmitAsync(DriverProcess viaNode, ulong nodeId, string incarnation)
     {
-        var (code, output, error) = await DriverProgram.RunAsync(
-            "readmit", "-grpc-addr", through.Addresses.Grpc, $"{nodeId}", incarnation);
-        return (code, output + error);
+        var (exitCode, output, error) = await DriverProgram.RunAsync(
+            "readmit", "-grpc-addr", viaNode.Addresses.Grpc, $"{nodeId}", incarnation);
+        return (exitCode, output + error);
     }
 }

@@ -9,35 +9,35 @@ internal sealed class SecureCluster : IAsyncDisposable
 {
     private readonly string dataDirectory = Directory.CreateTempSubdirectory("vectron-pd-").FullName;
 
-    private SecureCluster(IReadOnlyDictionary<ulong, string> names, string logLevel)
+    private SecureCluster(IReadOnlyDictionary<ulong, string> certificateNamesByNodeId, string logLevel)
     {
-        var operatorCertificate = Authority.Sign("vectron://7/operator/anna");
-        Authority.Issue("anna", "vectron://7/operator/anna");
-        Authority.Write("tokens", $"operator tom {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Token)))}\n");
-        Authority.Write("token", Token + "\n");
-        var addresses = names.Keys.ToDictionary(
+        var operatorCertificate = Authority.IssueCertificate("vectron://7/operator/anna");
+        Authority.IssueCertificateFiles("anna", "vectron://7/operator/anna");
+        Authority.WriteFile("tokens", $"operator tom {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(OperatorToken)))}\n");
+        Authority.WriteFile("token", OperatorToken + "\n");
+        var addresses = certificateNamesByNodeId.Keys.ToDictionary(
             id => id,
             _ => new NodeAddresses($"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}"));
         var members = string.Join(',', addresses.Select(node => $"{node.Key}:{node.Value.Raft}"));
         Nodes = [.. addresses.Select(node =>
         {
-            var (certificate, key) = Authority.Issue($"node-{node.Key}", names[node.Key]);
-            // Start each node in the cluster that its certificate names.
-            var cluster = new Uri(names[node.Key]).Host;
+            var (certificate, key) = Authority.IssueCertificateFiles($"node-{node.Key}", certificateNamesByNodeId[node.Key]);
+            // Take each node's cluster id from its certificate.
+            var cluster = new Uri(certificateNamesByNodeId[node.Key]).Host;
             return new DriverProcess(
                 node.Key,
                 node.Value,
                 [
                     "-node-id", $"{node.Key}", "-cluster-id", cluster, "-initial-members", members,
                     "-data-dir", Path.Combine(dataDirectory, cluster), "-grpc-addr", node.Value.Grpc, "-raft-addr", node.Value.Raft,
-                    "-http-addr", node.Value.Http, "-tls-cert", certificate, "-tls-key", key, "-tls-ca", Authority.File,
+                    "-http-addr", node.Value.Http, "-tls-cert", certificate, "-tls-key", key, "-tls-ca", Authority.CertificatePath,
                     "-auth-tokens", Path.Combine(Authority.Directory, "tokens"), "-log-level", logLevel, "-log-format", "text",
                 ],
-                secure: () => Authority.Handler(operatorCertificate));
+                createTlsHandler: () => Authority.CreateHttpHandler(operatorCertificate));
         })];
     }
 
-    public string Token { get; } = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
+    public string OperatorToken { get; } = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
 
     public TestAuthority Authority { get; } = TestAuthority.Create();
 
@@ -45,11 +45,11 @@ internal sealed class SecureCluster : IAsyncDisposable
 
     /// <summary>Starts nodes 1 to 3 of cluster 7.</summary>
     /// <param name="logLevel">The nodes' log level.</param>
-    /// <param name="third">The name in the third node's certificate.</param>
-    public static SecureCluster Start(string logLevel = "info", string third = "vectron://7/peer/3")
+    /// <param name="thirdCertificateName">The name in the third node's certificate.</param>
+    public static SecureCluster Start(string logLevel = "info", string thirdCertificateName = "vectron://7/peer/3")
     {
         var cluster = new SecureCluster(
-            new SortedDictionary<ulong, string> { [1] = "vectron://7/peer/1", [2] = "vectron://7/peer/2", [3] = third }, logLevel);
+            new SortedDictionary<ulong, string> { [1] = "vectron://7/peer/1", [2] = "vectron://7/peer/2", [3] = thirdCertificateName }, logLevel);
         foreach (var node in cluster.Nodes)
         {
             node.Start();

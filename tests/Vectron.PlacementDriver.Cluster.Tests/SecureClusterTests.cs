@@ -11,25 +11,25 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class SecureClusterTests
 {
     [Fact]
-    public async Task ThreeNodes_WithTls_ServeFailOverAndKeepSecretsOutOfTheirLogs()
+    public async Task Cluster_WithTls_SurvivesFailoverAuditsCallsAndLogsNoSecrets()
     {
         await using var cluster = SecureCluster.Start(logLevel: "debug");
         await Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilReadyAsync()));
 
         await FluentActions.Awaiting(() => cluster.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 }).ResponseAsync)
             .Should().ThrowAsync<RpcException>().Where(failure => failure.StatusCode == StatusCode.FailedPrecondition);
-        await CallWithTokensAsync(cluster);
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        // The nodes report their certificate expiry to each other. Retry, because a node that answers slowly is
-        // omitted.
+        await CallWithValidAndInvalidTokenAsync(cluster);
+        var nowUnixMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        // The nodes report their certificate expiry to each other. Retry, because the status omits a node that
+        // responds slowly.
         _ = await Eventually.ResultAsync(
-            async () => await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest()),
-            status => status.Nodes.Count(node => node.CertificateEndUnixMs > now) == 3);
-        var leader = await LeaderAsync(cluster, cluster.Nodes[0]);
+            async () => await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest()),
+            status => status.Nodes.Count(node => node.CertificateEndUnixMs > nowUnixMs) == 3);
+        var leader = await GetLeaderAsync(cluster, cluster.Nodes[0]);
         await leader.KillAsync();
         var survivor = cluster.Nodes.First(node => node != leader);
         await Eventually.TrueAsync(
-            async () => (await LeaderAsync(cluster, survivor)).IsRunning, () => "another node should lead");
+            async () => (await GetLeaderAsync(cluster, survivor)).IsRunning, () => "another node should become the leader");
 
         // The audit log records the operator's refused call, with the caller, the method and the outcome.
         AssertLogged(cluster.Nodes[0], "Audit: operator/anna from ");
@@ -40,7 +40,7 @@ public sealed class SecureClusterTests
         AssertLogged(cluster.Nodes[0], "Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
         foreach (var node in cluster.Nodes)
         {
-            foreach (var secret in Secrets(cluster))
+            foreach (var secret in GetSecrets(cluster))
             {
                 node.Output.Contains(secret, StringComparison.Ordinal).Should().BeFalse($"node {node.NodeId} must not log {secret}");
             }
@@ -48,56 +48,56 @@ public sealed class SecureClusterTests
     }
 
     [Fact]
-    public async Task Node_OfAnotherCluster_IsRefusedAndBothSidesSayWhy()
+    public async Task Node_FromAnotherCluster_IsRefusedAndBothSidesLogTheReason()
     {
-        await using var cluster = SecureCluster.Start(third: "vectron://8/peer/3");
+        await using var cluster = SecureCluster.Start(thirdCertificateName: "vectron://8/peer/3");
 
         // A node may log the refusal as the receiver or as the caller, in either order.
-        var (one, three) = (cluster.Nodes[0], cluster.Nodes[2]);
-        (DriverProcess Node, string Text)[] wanted =
+        var (node1, node3) = (cluster.Nodes[0], cluster.Nodes[2]);
+        (DriverProcess Node, string Text)[] expectedLogLines =
         [
-            (one, "in cluster 8, but this is cluster 7"),
-            (three, "in cluster 7, but this is cluster 8"),
-            (one, "A connection to -raft-addr from 127.0.0.1 was refused: the certificate 'CN=vectron test'"),
-            (one, "The server at the address of node 3 was refused: the certificate 'CN=vectron test'"),
+            (node1, "in cluster 8, but this is cluster 7"),
+            (node3, "in cluster 7, but this is cluster 8"),
+            (node1, "A connection to -raft-addr from 127.0.0.1 was refused: the certificate 'CN=vectron test'"),
+            (node1, "The server at the address of node 3 was refused: the certificate 'CN=vectron test'"),
         ];
         await Eventually.TrueAsync(
-            () => Task.FromResult(wanted.All(expectation => expectation.Node.Output.Contains(expectation.Text, StringComparison.Ordinal))),
-            () => $"both should say why; node 1 printed:\n{one.Output}\nnode 3 printed:\n{three.Output}");
+            () => Task.FromResult(expectedLogLines.All(expectation => expectation.Node.Output.Contains(expectation.Text, StringComparison.Ordinal))),
+            () => $"both nodes should log the reason for the refusal; node 1 printed:\n{node1.Output}\nnode 3 printed:\n{node3.Output}");
     }
 
     [Fact]
-    public async Task Commands_WithCertificateOrToken_ReachANode()
+    public async Task ServerCommands_WithTls_RequireAValidCertificateOrToken()
     {
         await using var cluster = SecureCluster.Start();
         await Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilReadyAsync()));
         var authority = cluster.Authority;
         var node = cluster.Nodes[0];
-        string[] trust = ["-cluster-id", "7", "-tls-ca", authority.File];
-        string[] withCertificate =
+        string[] trustArguments = ["-cluster-id", "7", "-tls-ca", authority.CertificatePath];
+        string[] certificateArguments =
         [
-            .. trust, "-tls-cert", Path.Combine(authority.Directory, "anna.pem"), "-tls-key", Path.Combine(authority.Directory, "anna.key"),
+            .. trustArguments, "-tls-cert", Path.Combine(authority.Directory, "anna.pem"), "-tls-key", Path.Combine(authority.Directory, "anna.key"),
         ];
-        string[] readmit = ["readmit", "-grpc-addr", node.Addresses.Grpc];
+        string[] readmitCommand = ["readmit", "-grpc-addr", node.Addresses.Grpc];
         string[] unknownIncarnation = ["2", new string('0', 32)];
 
-        (await RunAsync(["healthcheck", "-http-addr", node.Addresses.Http, .. withCertificate])).Should().Be((0, "ready\n"));
-        (await RunAsync([.. readmit, .. withCertificate, .. unknownIncarnation])).Output.Should().Contain("runs with incarnation");
-        (await RunAsync([.. readmit, .. trust, "-token-file", Path.Combine(authority.Directory, "token"), .. unknownIncarnation]))
+        (await RunServerCommandAsync(["healthcheck", "-http-addr", node.Addresses.Http, .. certificateArguments])).Should().Be((0, "ready\n"));
+        (await RunServerCommandAsync([.. readmitCommand, .. certificateArguments, .. unknownIncarnation])).Output.Should().Contain("runs with incarnation");
+        (await RunServerCommandAsync([.. readmitCommand, .. trustArguments, "-token-file", Path.Combine(authority.Directory, "token"), .. unknownIncarnation]))
             .Output.Should().Contain("runs with incarnation");
-        (await RunAsync([.. readmit, .. trust, .. unknownIncarnation])).Output.Should().Contain("neither a client certificate nor a bearer token");
-        (await RunAsync([.. readmit, "-cluster-id", "8", "-tls-ca", authority.File, .. unknownIncarnation])).Output.Should().Contain(
+        (await RunServerCommandAsync([.. readmitCommand, .. trustArguments, .. unknownIncarnation])).Output.Should().Contain("neither a client certificate nor a bearer token");
+        (await RunServerCommandAsync([.. readmitCommand, "-cluster-id", "8", "-tls-ca", authority.CertificatePath, .. unknownIncarnation])).Output.Should().Contain(
             "the server is not a node of this cluster");
-        (await RunAsync([.. readmit, "-token-file", "x", .. unknownIncarnation])).Code.Should().Be(2);
+        (await RunServerCommandAsync([.. readmitCommand, "-token-file", "x", .. unknownIncarnation])).Code.Should().Be(2);
     }
 
-    private static async Task CallWithTokensAsync(SecureCluster cluster)
+    private static async Task CallWithValidAndInvalidTokenAsync(SecureCluster cluster)
     {
-        foreach (var (token, expected) in new[] { (cluster.Token, StatusCode.OK), ("wrong-" + cluster.Token, StatusCode.Unauthenticated) })
+        foreach (var (token, expected) in new[] { (cluster.OperatorToken, StatusCode.OK), ("wrong-" + cluster.OperatorToken, StatusCode.Unauthenticated) })
         {
             using var channel = GrpcChannel.ForAddress($"https://{cluster.Nodes[0].Addresses.Grpc}", new GrpcChannelOptions
             {
-                HttpHandler = cluster.Authority.Handler(own: null),
+                HttpHandler = cluster.Authority.CreateHttpHandler(clientCertificate: null),
                 DisposeHttpClient = true,
             });
             var status = StatusCode.OK;
@@ -118,36 +118,36 @@ public sealed class SecureClusterTests
     private static void AssertLogged(DriverProcess node, string text) =>
         node.Output.Contains(text, StringComparison.Ordinal).Should().BeTrue($"node {node.NodeId} should log: {text}");
 
-    // Tokens and the base64 lines of the private keys.
-    private static IEnumerable<string> Secrets(SecureCluster cluster) => Directory.GetFiles(cluster.Authority.Directory, "*.key")
-        .SelectMany(File.ReadAllLines).Where(line => !line.StartsWith("--", StringComparison.Ordinal)).Append(cluster.Token);
+    // Returns the operator's token and the base64 lines of the private keys.
+    private static IEnumerable<string> GetSecrets(SecureCluster cluster) => Directory.GetFiles(cluster.Authority.Directory, "*.key")
+        .SelectMany(File.ReadAllLines).Where(line => !line.StartsWith("--", StringComparison.Ordinal)).Append(cluster.OperatorToken);
 
-    private static async Task<DriverProcess> LeaderAsync(SecureCluster cluster, DriverProcess through)
+    private static async Task<DriverProcess> GetLeaderAsync(SecureCluster cluster, DriverProcess viaNode)
     {
         DriverProcess? leader = null;
         await Eventually.TrueAsync(
             async () =>
             {
-                var answer = await through.Client.GetLeaderAsync(new GetLeaderRequest(), deadline: DateTime.UtcNow.AddSeconds(5));
-                leader = cluster.Nodes.Single(node => node.Addresses.Grpc == answer.LeaderAddress);
+                var response = await viaNode.Client.GetLeaderAsync(new GetLeaderRequest(), deadline: DateTime.UtcNow.AddSeconds(5));
+                leader = cluster.Nodes.Single(node => node.Addresses.Grpc == response.LeaderAddress);
                 return true;
             },
-            () => "some node should lead");
+            () => "a leader should be elected");
         return leader!;
     }
 
-    private static async Task<(int Code, string Output)> RunAsync(string[] arguments)
+    private static async Task<(int Code, string Output)> RunServerCommandAsync(string[] arguments)
     {
-        var start = new ProcessStartInfo(TestedPrograms.HostOf(TestedPrograms.Server), [TestedPrograms.Server, .. arguments])
+        var startInfo = new ProcessStartInfo(TestedPrograms.HostOf(TestedPrograms.Server), [TestedPrograms.Server, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        using var process = Process.Start(start)!;
+        using var process = Process.Start(startInfo)!;
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await process.WaitForExitAsync(limit.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await process.WaitForExitAsync(timeout.Token);
         return (process.ExitCode, await output + await error);
     }
 }

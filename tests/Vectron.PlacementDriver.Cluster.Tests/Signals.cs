@@ -15,7 +15,7 @@ internal static partial class Signals
     {
         if (SendSignal(processId, signal) != 0)
         {
-            throw new Win32Exception(Marshal.GetLastPInvokeError(), $"signal {signal} to process {processId}");
+            throw new Win32Exception(Marshal.GetLastPInvokeError(), $"could not send signal {signal} to process {processId}");
         }
     }
 

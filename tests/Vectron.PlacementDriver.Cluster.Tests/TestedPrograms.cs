@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>
-/// The programs that tests start as processes: those built with the tests, or those in the folder that VECTRON_BIN names.
-/// <c>.ci/native</c> writes such a folder.
+/// The paths of the programs that tests start as processes. By default, these are the programs built with the tests.
+/// Set VECTRON_BIN to use the programs in another folder, such as the output of <c>.ci/native</c>.
 /// </summary>
 internal static class TestedPrograms
 {
-    /// <summary>The folder that VECTRON_BIN names, if any.</summary>
+    /// <summary>The value of VECTRON_BIN, or null if it is not set.</summary>
     public static string? Folder { get; } =
         Environment.GetEnvironmentVariable("VECTRON_BIN") is { Length: > 0 } folder ? folder : null;
 
@@ -18,12 +18,12 @@ internal static class TestedPrograms
     public static string Cli =>
         Folder is null ? Path.Combine(AppContext.BaseDirectory, "vectron-pd.dll") : Path.Combine(Folder, "cli", "vectron-pd");
 
-    /// <summary>The command that runs assemblies.</summary>
+    /// <summary>The <c>dotnet</c> executable, which runs .NET assemblies.</summary>
     public static string Dotnet { get; } = Environment.ProcessPath is { } host && Path.GetFileName(host) == "dotnet" ? host : "dotnet";
 
     /// <summary>
-    /// Returns the command that runs a program, which is passed as the first argument, without creating a child
-    /// process.
+    /// Returns the launcher for a program: <c>dotnet</c> for an assembly, or <c>env</c> for a native executable. Both
+    /// take the program as their first argument and run it without creating a child process.
     /// </summary>
     public static string HostOf(string program) => Path.GetExtension(program) == ".dll" ? Dotnet : "env";
 }

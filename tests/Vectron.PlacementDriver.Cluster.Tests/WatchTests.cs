@@ -18,96 +18,96 @@ public sealed class WatchTests
     private const int SnapshotInterval = 100;
     private const int ChangesBetweenFaults = 10;
 
-    private static readonly TimeSpan CallTimeLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Watch_UnderKillPauseAndCompaction_NeverMissesRepeatsOrReorders()
+    public async Task Watch_DuringNodeFailuresAndLogCompaction_DeliversEveryChangeOnceAndInOrder()
     {
         await using var cluster = await ProcessCluster.StartAsync(
             3, "-snapshot-interval", $"{SnapshotInterval}", "-shards-per-collection", "2", "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
-        await using var client = ClientOf(cluster.Nodes);
-        using var end = new CancellationTokenSource();
-        var clients = cluster.Nodes.Select(node => ClientOf([node])).Append(ClientOf(cluster.Nodes)).ToArray();
-        var watchers = clients.Select(each => new CheckedWatcher(each)).ToArray();
-        var watching = watchers.Select(watcher => watcher.RunAsync(end.Token)).ToArray();
-        var acknowledged = new ConcurrentQueue<string>();
-        var writing = WriteAsync(client, acknowledged, end.Token);
+        await using var client = CreateClient(cluster.Nodes);
+        using var stopSource = new CancellationTokenSource();
+        var watcherClients = cluster.Nodes.Select(node => CreateClient([node])).Append(CreateClient(cluster.Nodes)).ToArray();
+        var watchers = watcherClients.Select(watcherClient => new VerifyingWatcher(watcherClient)).ToArray();
+        var watchTasks = watchers.Select(watcher => watcher.RunAsync(stopSource.Token)).ToArray();
+        var acknowledgedCollections = new ConcurrentQueue<string>();
+        var writeTask = WriteUntilCancelledAsync(client, acknowledgedCollections, stopSource.Token);
 
         await WaitForChangesAsync();
-        var first = await cluster.LeaderAsync();
-        var follower = cluster.Nodes.First(node => node != first);
-        follower.Signal(Signals.Stop);
-        await WaitForIncreaseAsync(() => acknowledged.Count, SnapshotInterval, "writes should continue while a node is paused");
-        follower.Signal(Signals.Continue);
-        var leader = await cluster.LeaderAsync();
+        var initialLeader = await cluster.GetLeaderAsync();
+        var follower = cluster.Nodes.First(node => node != initialLeader);
+        follower.SendSignal(Signals.Stop);
+        await WaitForIncreaseAsync(() => acknowledgedCollections.Count, SnapshotInterval, "writes should continue while a node is paused");
+        follower.SendSignal(Signals.Continue);
+        var leader = await cluster.GetLeaderAsync();
         await leader.KillAsync();
-        await WaitForIncreaseAsync(() => acknowledged.Count, SnapshotInterval, "writes should go on under a new leader");
+        await WaitForIncreaseAsync(() => acknowledgedCollections.Count, SnapshotInterval, "writes should continue under a new leader");
         leader.Start();
         await cluster.WaitUntilReadyAsync();
         await WaitForChangesAsync();
-        await end.CancelAsync();
+        await stopSource.CancelAsync();
 
-        await writing;
-        await Task.WhenAll(watching);
-        CompareByRevision(watchers);
+        await writeTask;
+        await Task.WhenAll(watchTasks);
+        AssertSameStateAtEachRevision(watchers);
 
         // A client of any node must see every acknowledged write.
-        using var timeout = new CancellationTokenSource(CallTimeLimit);
+        using var timeout = new CancellationTokenSource(CallTimeout);
         var finalPicture = await client.GetPictureAsync(new WatchRequest(), null, timeout.Token);
-        finalPicture.Collections.Keys.Should().Contain(acknowledged);
-        foreach (var each in clients)
+        finalPicture.Collections.Keys.Should().Contain(acknowledgedCollections);
+        foreach (var watcherClient in watcherClients)
         {
-            (await each.GetPictureAsync(new WatchRequest(), null, timeout.Token)).Collections.Keys
-                .Should().Contain(acknowledged, "a picture must include every write that was acknowledged before the request");
-            await each.DisposeAsync();
+            (await watcherClient.GetPictureAsync(new WatchRequest(), null, timeout.Token)).Collections.Keys
+                .Should().Contain(acknowledgedCollections, "the returned cluster state must include every write that was acknowledged before the request");
+            await watcherClient.DisposeAsync();
         }
 
         Task WaitForChangesAsync() => Task.WhenAll(
-            watchers.Select(watcher => WaitForIncreaseAsync(() => watcher.Changes, ChangesBetweenFaults, "every watcher should get changes")));
+            watchers.Select(watcher => WaitForIncreaseAsync(() => watcher.ChangeCount, ChangesBetweenFaults, "every watcher should get changes")));
 
         // The writer and the watchers finish early only if they fail, so report that failure immediately.
-        async Task WaitForIncreaseAsync(Func<int> count, int increase, string because)
+        async Task WaitForIncreaseAsync(Func<int> getCount, int increase, string because)
         {
-            var goal = count() + increase;
-            await await Task.WhenAny([Eventually.TrueAsync(() => Task.FromResult(count() >= goal), () => because), writing, .. watching]);
+            var targetCount = getCount() + increase;
+            await await Task.WhenAny([Eventually.TrueAsync(() => Task.FromResult(getCount() >= targetCount), () => because), writeTask, .. watchTasks]);
         }
     }
 
     [Fact]
-    public async Task RouteCache_MatchesTheDriversAnswers()
+    public async Task RouteCache_Find_ReturnsTheSameRouteAsGetWorker()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-shards-per-collection", "8");
         await cluster.EnrollWorkerAsync();
-        await using var client = ClientOf(cluster.Nodes);
+        await using var client = CreateClient(cluster.Nodes);
         await client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4, Distance = "dot" });
         await using var routes = new RouteCache(client);
         await routes.WaitUntilReadyAsync();
 
         for (var i = 0; i < 200; i++)
         {
-            var answer = await client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = $"v{i}" });
+            var response = await client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = $"v{i}" });
             var shard = routes.Find("docs", $"v{i}");
 
             shard.Should().NotBeNull();
             (shard!.Id, shard.Epoch, shard.ServingAddress).Should().Be(
-                (answer.Value.ShardId, answer.Value.ShardEpoch, answer.Value.GrpcAddress));
+                (response.Value.ShardId, response.Value.ShardEpoch, response.Value.GrpcAddress));
         }
 
         routes.Staleness.Should().BeLessThan(TimeSpan.FromSeconds(30));
         routes.Find("nothing", "v").Should().BeNull();
     }
 
-    private static PlacementDriverClient ClientOf(IEnumerable<DriverProcess> nodes) => new(new PlacementDriverClientOptions
+    private static PlacementDriverClient CreateClient(IEnumerable<DriverProcess> nodes) => new(new PlacementDriverClientOptions
     {
         Addresses = [.. nodes.Select(node => node.Addresses.Grpc)],
         CallTimeout = TimeSpan.FromSeconds(20),
         AttemptTimeout = TimeSpan.FromSeconds(1),
     });
 
-    private static async Task WriteAsync(PlacementDriverClient client, ConcurrentQueue<string> acknowledged, CancellationToken end)
+    private static async Task WriteUntilCancelledAsync(PlacementDriverClient client, ConcurrentQueue<string> acknowledgedCollections, CancellationToken cancellationToken)
     {
-        for (var number = 0; !end.IsCancellationRequested; number++)
+        for (var number = 0; !cancellationToken.IsCancellationRequested; number++)
         {
             var name = $"c{number:D4}";
             await client.CreateCollectionAsync(
@@ -118,51 +118,51 @@ public sealed class WatchTests
             }
             else
             {
-                acknowledged.Enqueue(name);
+                acknowledgedCollections.Enqueue(name);
             }
         }
     }
 
-    private static void CompareByRevision(IEnumerable<CheckedWatcher> watchers)
+    private static void AssertSameStateAtEachRevision(IEnumerable<VerifyingWatcher> watchers)
     {
         var states = new Dictionary<long, string>();
-        var compared = 0;
-        foreach (var (revision, state) in watchers.SelectMany(watcher => watcher.States))
+        var comparisonCount = 0;
+        foreach (var (revision, state) in watchers.SelectMany(watcher => watcher.StatesByRevision))
         {
             if (!states.TryAdd(revision, state))
             {
                 states[revision].Should().Be(state, "all watchers must see the same state at revision {0}", revision);
-                compared++;
+                comparisonCount++;
             }
         }
 
-        compared.Should().BeGreaterThan(20);
+        comparisonCount.Should().BeGreaterThan(20);
     }
 
-    private sealed class CheckedWatcher(PlacementDriverClient client)
+    private sealed class VerifyingWatcher(PlacementDriverClient client)
     {
-        private readonly HashSet<string> created = new(StringComparer.Ordinal);
+        private readonly HashSet<string> createdCollections = new(StringComparer.Ordinal);
 
-        public ConcurrentDictionary<long, string> States { get; } = [];
+        public ConcurrentDictionary<long, string> StatesByRevision { get; } = [];
 
-        public int Changes { get; private set; }
+        public int ChangeCount { get; private set; }
 
-        public async Task RunAsync(CancellationToken end)
+        public async Task RunAsync(CancellationToken cancellationToken)
         {
             try
             {
                 var revision = -1L;
-                await foreach (var update in client.WatchPicturesAsync(new WatchRequest { ProgressIntervalMs = 200 }, end))
+                await foreach (var update in client.WatchPicturesAsync(new WatchRequest { ProgressIntervalMs = 200 }, cancellationToken))
                 {
                     update.Picture.Revision.Should().BeGreaterThanOrEqualTo(revision, "revisions never decrease");
                     revision = update.Picture.Revision;
                     if (update.Step == WatchStep.Changes)
                     {
-                        Changes++;
-                        update.Changes.Collections.All(collection => created.Add(collection.Name)).Should().BeTrue("each change is delivered once");
+                        ChangeCount++;
+                        update.Changes.Collections.All(collection => createdCollections.Add(collection.Name)).Should().BeTrue("each change is delivered once");
                     }
 
-                    States[revision] = Text(update.Picture);
+                    StatesByRevision[revision] = FormatPicture(update.Picture);
                 }
             }
             catch (OperationCanceledException)
@@ -171,7 +171,7 @@ public sealed class WatchTests
             }
         }
 
-        private static string Text(ClusterPicture picture) => string.Join('\n', picture.Collections.Keys
+        private static string FormatPicture(ClusterPicture picture) => string.Join('\n', picture.Collections.Keys
             .Concat(picture.Shards.Values.Select(shard => shard.ToByteString().ToBase64())));
     }
 }

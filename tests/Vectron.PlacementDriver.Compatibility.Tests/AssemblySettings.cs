@@ -1,2 +1,2 @@
-// Some tests run clusters of real processes, so run one at a time.
+// Some tests run clusters of real processes, so run the tests one at a time.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]

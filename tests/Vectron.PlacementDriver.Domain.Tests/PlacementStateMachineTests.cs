@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Tests;
 
 public sealed class PlacementStateMachineTests
 {
-    private static readonly string Digest = new('a', 64);
+    private static readonly string RequestDigest = new('a', 64);
     private readonly TestCluster cluster = TestCluster.WithWorkers(3);
 
     [Fact]
@@ -13,7 +13,7 @@ public sealed class PlacementStateMachineTests
     {
         var before = cluster.Current;
 
-        var outcomes = cluster.Do(
+        var outcomes = cluster.Apply(
         [
             new Proposal(Guid.Empty, new CreateCollection("a", 1, Distance.Dot)),
             new Proposal(Guid.Empty, new CreateCollection("a", 1, Distance.Dot)),
@@ -32,7 +32,7 @@ public sealed class PlacementStateMachineTests
         var latestUnixMs = cluster.Current.ClockUnixMs;
         cluster.UnixMs = 5;
 
-        cluster.Beat(1);
+        cluster.SendHeartbeat(1);
 
         cluster.Current.ClockUnixMs.Should().Be(latestUnixMs);
         cluster.Worker(1).LastHeartbeatUnixMs.Should().Be(latestUnixMs);
@@ -51,13 +51,13 @@ public sealed class PlacementStateMachineTests
     }
 
     [Fact]
-    public void Apply_RepeatedKey_GetsTheFirstOutcomeAndDoesNothing()
+    public void Apply_RepeatedIdempotencyKey_ReturnsTheFirstOutcomeAndChangesNothing()
     {
-        var key = new IdempotencyKey("k", Digest);
-        var first = cluster.Do(TestCluster.Registration(9), key);
+        var key = new IdempotencyKey("k", RequestDigest);
+        var first = cluster.Apply(TestCluster.Registration(9), key);
         var revision = cluster.Current.Revision;
 
-        cluster.Do(TestCluster.Registration(9), key).Should().Be(first);
+        cluster.Apply(TestCluster.Registration(9), key).Should().Be(first);
 
         cluster.Current.Revision.Should().Be(revision);
     }
@@ -65,11 +65,11 @@ public sealed class PlacementStateMachineTests
     [Fact]
     public void Apply_RepeatedKeyOfARefusedWrite_IsRefusedAgain()
     {
-        var key = new IdempotencyKey("k", Digest);
-        var first = cluster.Do(new DeleteCollection("a"), key);
-        cluster.Create("a");
+        var key = new IdempotencyKey("k", RequestDigest);
+        var first = cluster.Apply(new DeleteCollection("a"), key);
+        cluster.CreateCollection("a");
 
-        cluster.Do(new DeleteCollection("a"), key).Should().Be(first);
+        cluster.Apply(new DeleteCollection("a"), key).Should().Be(first);
 
         cluster.Current.Collections.Should().ContainKey("a", "a retry gets the original outcome, even if the write would succeed now");
     }
@@ -77,22 +77,22 @@ public sealed class PlacementStateMachineTests
     [Fact]
     public void Apply_KeyReusedForAnotherRequest_IsRefusedAndKeepsTheFirstOutcome()
     {
-        cluster.Do(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey("k", Digest));
+        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey("k", RequestDigest));
 
-        var other = cluster.Do(new CreateCollection("b", 1, Distance.Dot), new IdempotencyKey("k", new string('b', 64)));
+        var other = cluster.Apply(new CreateCollection("b", 1, Distance.Dot), new IdempotencyKey("k", new string('b', 64)));
 
         other.Reason.Should().Be(RejectionReason.InvalidArgument);
         other.Message.Should().Contain("'k'");
-        cluster.Do(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey("k", Digest)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey("k", RequestDigest)).IsAccepted.Should().BeTrue();
     }
 
     [Fact]
     public void Apply_RepeatedKeyWithinOneBatch_IsAppliedOnce()
     {
-        var key = new IdempotencyKey("k", Digest);
+        var key = new IdempotencyKey("k", RequestDigest);
         var create = new CreateCollection("a", 1, Distance.Dot);
 
-        var outcomes = cluster.Do([new Proposal(Guid.NewGuid(), create, key), new Proposal(Guid.NewGuid(), create, key)]);
+        var outcomes = cluster.Apply([new Proposal(Guid.NewGuid(), create, key), new Proposal(Guid.NewGuid(), create, key)]);
 
         outcomes.Should().OnlyContain(outcome => outcome.IsAccepted);
     }
@@ -102,32 +102,32 @@ public sealed class PlacementStateMachineTests
     {
         var create = new Proposal(Guid.NewGuid(), new CreateCollection("a", 1, Distance.Dot));
 
-        cluster.Do([create, create])[1].Reason.Should().Be(RejectionReason.AlreadyExists);
+        cluster.Apply([create, create])[1].Reason.Should().Be(RejectionReason.AlreadyExists);
     }
 
     [Fact]
-    public void Apply_KeyOlderThanTheLimit_IsForgotten()
+    public void Apply_KeyOlderThanTheRetentionTime_IsForgotten()
     {
-        var key = new IdempotencyKey("k", Digest);
-        cluster.Do(new CreateCollection("a", 1, Distance.Dot), key);
+        var key = new IdempotencyKey("k", RequestDigest);
+        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), key);
         cluster.UnixMs += 599_999;
-        cluster.Do(new CreateCollection("a", 1, Distance.Dot), key).IsAccepted.Should().BeTrue();
+        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), key).IsAccepted.Should().BeTrue();
 
         cluster.UnixMs += 1;
 
-        cluster.Do(new CreateCollection("a", 1, Distance.Dot), key).Reason.Should().Be(RejectionReason.AlreadyExists);
+        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), key).Reason.Should().Be(RejectionReason.AlreadyExists);
     }
 
     [Fact]
-    public void Apply_MoreKeysThanAreKept_ForgetsTheOldest()
+    public void Apply_MoreKeysThanTheRetentionLimit_ForgetsTheOldestKey()
     {
-        cluster.Do(UpdateSettings.To(new ClusterSettings { IdempotencyKeptKeys = 2 }));
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { IdempotencyKeptKeys = 2 }));
         foreach (var name in new[] { "a", "b", "c" })
         {
-            cluster.Do(new CreateCollection(name, 1, Distance.Dot), new IdempotencyKey(name, Digest));
+            cluster.Apply(new CreateCollection(name, 1, Distance.Dot), new IdempotencyKey(name, RequestDigest));
         }
 
-        cluster.Current.Idempotency.InOrder.Should().Equal("b", "c");
+        cluster.Current.Idempotency.KeysOldestFirst.Should().Equal("b", "c");
         cluster.Current.Idempotency.ByKey.Keys.Should().Equal("b", "c");
     }
 
@@ -137,19 +137,19 @@ public sealed class PlacementStateMachineTests
     [InlineData("ключ")]
     public void Apply_InvalidKey_IsRefused(string key)
     {
-        cluster.Do(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey(key, Digest)).Reason
+        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey(key, RequestDigest)).Reason
             .Should().Be(RejectionReason.InvalidArgument);
 
         cluster.Current.Collections.Should().BeEmpty();
-        cluster.Current.Idempotency.InOrder.Should().BeEmpty();
+        cluster.Current.Idempotency.KeysOldestFirst.Should().BeEmpty();
     }
 
     [Fact]
-    public void Apply_KeyLongerThanItsBound_IsRefused()
+    public void Validate_KeyLongerThanTheMaximum_ReturnsAnError()
     {
-        IdempotencyKey Key(int length) => new(new string('k', length), Digest);
+        IdempotencyKey CreateKey(int length) => new(new string('k', length), RequestDigest);
 
-        Key(IdempotencyKey.MaxLength).Validate().Should().BeNull();
-        Key(IdempotencyKey.MaxLength + 1).Validate().Should().NotBeNull();
+        CreateKey(IdempotencyKey.MaxLength).Validate().Should().BeNull();
+        CreateKey(IdempotencyKey.MaxLength + 1).Validate().Should().NotBeNull();
     }
 }

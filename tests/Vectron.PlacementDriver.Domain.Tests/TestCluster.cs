@@ -18,14 +18,14 @@ namespace Vectron.PlacementDriver.Domain.Tests;
 /// <summary>A state machine under test, with shorthand methods for common commands.</summary>
 internal sealed class TestCluster
 {
-    private long index;
+    private long lastLogIndex;
 
     /// <summary>Creates an empty cluster.</summary>
     /// <param name="featureLevel">Defaults to the newest level, which a real cluster reaches soon after its first start.</param>
     public TestCluster(int featureLevel = FeatureLevels.Newest) => Machine.Restore(PlacementSnapshot.Empty with
     {
         FeatureLevel = featureLevel,
-        // New replicas count as complete. Tests of incomplete replicas turn this off.
+        // By default, every replica counts as complete. Tests of incomplete replicas turn this setting off.
         Settings = ClusterSettings.Default with { TrustReplicas = featureLevel >= FeatureLevels.CompleteCopies ? 1 : null },
     });
 
@@ -33,59 +33,59 @@ internal sealed class TestCluster
 
     public PlacementSnapshot Current => Machine.Current;
 
-    /// <summary>The leader's clock at the next command.</summary>
+    /// <summary>The time on the leader's clock, which becomes the timestamp of the next log entry.</summary>
     public long UnixMs { get; set; } = 1_000_000;
 
     /// <summary>Called after each log entry, with the state from before that entry.</summary>
-    public Action<PlacementSnapshot>? Applied { get; set; }
+    public Action<PlacementSnapshot>? OnApplied { get; set; }
 
     /// <summary>A cluster with workers 1 to <paramref name="count"/>, healthy and ready.</summary>
     public static TestCluster WithWorkers(int count, ClusterSettings? settings = null, int featureLevel = FeatureLevels.Newest)
     {
         var cluster = new TestCluster(featureLevel);
-        cluster.Do(UpdateSettings.To(settings ?? ClusterSettings.Default));
+        cluster.Apply(UpdateSettings.ForAll(settings ?? ClusterSettings.Default));
         for (var number = 1; number <= count; number++)
         {
             cluster.Register(number).Should().Be(CommandOutcome.Accepted((ulong)number));
-            cluster.Beat((ulong)number).IsAccepted.Should().BeTrue();
+            cluster.SendHeartbeat((ulong)number).IsAccepted.Should().BeTrue();
         }
 
         return cluster;
     }
 
-    /// <summary>A cluster with one collection "docs" of one shard, id 1, on all of its workers.</summary>
-    public static TestCluster WithOneShard(int workers = 3, int featureLevel = FeatureLevels.Newest)
+    /// <summary>A cluster with one collection, "docs", whose only shard has id 1 and a replica on every worker.</summary>
+    public static TestCluster WithOneShard(int workerCount = 3, int featureLevel = FeatureLevels.Newest)
     {
         var cluster = WithWorkers(
-            workers, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = workers }, featureLevel);
-        cluster.Create("docs").IsAccepted.Should().BeTrue();
+            workerCount, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = workerCount }, featureLevel);
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
         return cluster;
     }
 
     public static RegisterWorker Registration(int number, string zone = "", params string[] capabilities) => new(
-        Address(number, 9190),
-        Address(number, 9191),
+        FormatAddress(number, 9190),
+        FormatAddress(number, 9191),
         [.. capabilities],
         new WorkerResources(0, 0, 0),
         new WorkerLocation("", zone, ""),
         "");
 
-    public CommandOutcome Do(Command command, IdempotencyKey? key = null) =>
-        Do([new Proposal(Guid.Empty, command, key)]).Single();
+    public CommandOutcome Apply(Command command, IdempotencyKey? key = null) =>
+        Apply([new Proposal(Guid.Empty, command, key)]).Single();
 
-    public ImmutableArray<CommandOutcome> Do(ImmutableArray<Proposal> proposals)
+    public ImmutableArray<CommandOutcome> Apply(ImmutableArray<Proposal> proposals)
     {
         var before = Current;
-        var outcomes = Machine.Apply(new CommandBatch(UnixMs, proposals), ++index);
-        Applied?.Invoke(before);
+        var outcomes = Machine.Apply(new CommandBatch(UnixMs, proposals), ++lastLogIndex);
+        OnApplied?.Invoke(before);
         return outcomes;
     }
 
     public CommandOutcome Register(int number, string zone = "", params string[] capabilities) =>
-        Do(Registration(number, zone, capabilities));
+        Apply(Registration(number, zone, capabilities));
 
-    public CommandOutcome Beat(ulong worker, params (ulong Shard, ulong Leader)[] leaders) =>
-        Do(Heartbeat(worker) with { Leaders = [.. leaders.Select(view => new ShardLeaderReport(view.Shard, view.Leader))] });
+    public CommandOutcome SendHeartbeat(ulong worker, params (ulong Shard, ulong Leader)[] leaders) =>
+        Apply(Heartbeat(worker) with { Leaders = [.. leaders.Select(report => new ShardLeaderReport(report.Shard, report.Leader))] });
 
     /// <summary>
     /// Sends a heartbeat from each worker. Each heartbeat reports the worker's shards as running, with the first
@@ -96,7 +96,7 @@ internal sealed class TestCluster
         foreach (var id in Current.Workers.Keys)
         {
             var hostedShards = Worker(id).Shards.Select(Shard).ToArray();
-            Do(Heartbeat(id) with
+            Apply(Heartbeat(id) with
             {
                 RunningShards = [.. hostedShards.Select(shard => shard.Id)],
                 Leaders = [.. hostedShards.Select(shard => new ShardLeaderReport(shard.Id, shard.Replicas[0]))],
@@ -104,27 +104,27 @@ internal sealed class TestCluster
         }
     }
 
-    public CommandOutcome Create(string name) => Do(new CreateCollection(name, 4, Distance.Cosine));
+    public CommandOutcome CreateCollection(string name) => Apply(new CreateCollection(name, 4, Distance.Cosine));
 
     /// <summary>Writes a shard directly into the state, instead of replaying the history that would produce it.</summary>
-    public void Put(Shard shard) => Machine.Restore(Current with { Shards = Current.Shards.SetItem(shard.Id, shard) });
+    public void SetShard(Shard shard) => Machine.Restore(Current with { Shards = Current.Shards.SetItem(shard.Id, shard) });
 
-    public CommandOutcome Delete(string name) => Do(new DeleteCollection(name));
+    public CommandOutcome DeleteCollection(string name) => Apply(new DeleteCollection(name));
 
     /// <summary>Advances the clock and marks these workers unhealthy, as the leader would after missed heartbeats.</summary>
-    public void Silence(params ulong[] workers)
+    public void MarkUnhealthy(params ulong[] workers)
     {
-        var findings = workers.Select(id => new SilentWorker(id, Worker(id).LastHeartbeatUnixMs));
+        var silentWorkers = workers.Select(id => new SilentWorker(id, Worker(id).LastHeartbeatUnixMs));
         UnixMs += Current.Settings.UnhealthyAfterMs;
-        Do(new MarkWorkersUnhealthy([.. findings])).IsAccepted.Should().BeTrue();
+        Apply(new MarkWorkersUnhealthy([.. silentWorkers])).IsAccepted.Should().BeTrue();
     }
 
-    /// <summary>Advances the clock until these workers count as down, and marks them.</summary>
+    /// <summary>Advances the clock past the timeout and marks these workers as down.</summary>
     public void MarkDown(params ulong[] workers)
     {
-        Silence(workers);
+        MarkUnhealthy(workers);
         UnixMs += Current.Settings.DownAfterMs;
-        Do(new MarkWorkersDown([.. workers.Select(id => new SilentWorker(id, Worker(id).LastHeartbeatUnixMs))]));
+        Apply(new MarkWorkersDown([.. workers.Select(id => new SilentWorker(id, Worker(id).LastHeartbeatUnixMs))]));
         workers.Should().OnlyContain(id => Worker(id).IsDown);
     }
 
@@ -134,15 +134,15 @@ internal sealed class TestCluster
 
     public Shard Shard(ulong id) => Current.Shards[id];
 
-    public string ListJson(ulong worker)
+    public string GetAssignmentsJson(ulong worker)
     {
         var output = new ArrayBufferWriter<byte>();
         AssignmentList.Write(Current, Worker(worker), output);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 
-    public JsonElement List(ulong worker) => JsonDocument.Parse(ListJson(worker)).RootElement;
+    public JsonElement GetAssignments(ulong worker) => JsonDocument.Parse(GetAssignmentsJson(worker)).RootElement;
 
-    private static string Address(int number, int port) =>
+    private static string FormatAddress(int number, int port) =>
         string.Create(CultureInfo.InvariantCulture, $"worker-{number}:{port}");
 }

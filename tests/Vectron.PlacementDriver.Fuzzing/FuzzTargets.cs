@@ -23,7 +23,7 @@ namespace Vectron.PlacementDriver.Fuzzing;
 /// <summary>The fuzz targets for all input from clients, peers, configuration files and the disk.</summary>
 public static class FuzzTargets
 {
-    private static readonly IMessage[] Requests =
+    private static readonly IMessage[] SampleRequests =
     [
         new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2", Capabilities = { "search_only" }, CpuCores = 4, Zone = "z" },
         new HeartbeatRequest
@@ -39,56 +39,56 @@ public static class FuzzTargets
         new RerankerHeartbeatRequest { RerankerId = "1" },
     ];
 
-    private static readonly IMessage[] PeerMessages =
+    private static readonly IMessage[] SamplePeerMessages =
     [
         new VoteRequest { Term = 3, LastIndex = 5, LastTerm = 2 },
         new AppendEntriesRequest
         {
             Term = 3, PrevIndex = 5, PrevTerm = 2, CommitIndex = 4, Sequence = 9,
-            Entries = { new LogEntry { Term = 3, Data = ByteString.CopyFromUtf8("a=1") }, new LogEntry { Term = 3, IsConfiguration = true, Data = ByteString.CopyFrom(Members()) } },
+            Entries = { new LogEntry { Term = 3, Data = ByteString.CopyFromUtf8("a=1") }, new LogEntry { Term = 3, IsConfiguration = true, Data = ByteString.CopyFrom(EncodeSampleMemberList()) } },
         },
         new SnapshotHeader { Term = 3, SnapshotIndex = 5, SnapshotTerm = 2, Length = 100, ConfigurationVersion = 1 },
-        new VoteRequest { Term = 3, LastIndex = 5, LastTerm = 2, ConfigurationVersion = 4, Configuration = ByteString.CopyFrom(Members()) },
+        new VoteRequest { Term = 3, LastIndex = 5, LastTerm = 2, ConfigurationVersion = 4, Configuration = ByteString.CopyFrom(EncodeSampleMemberList()) },
     ];
 
     /// <summary>All fuzz targets.</summary>
     public static ImmutableArray<FuzzTarget> All { get; } =
     [
-        new("entry", () => StateTargets.Golden("batch-v1-*"), StateTargets.ReadEntry),
-        new("proposals", () => StateTargets.Golden("proposals-v1*"), StateTargets.ReadProposals),
-        new("outcomes", () => StateTargets.Golden("outcomes-v1*"), StateTargets.ReadOutcomes),
-        new("snapshot", () => StateTargets.Golden("snapshot-v1*"), StateTargets.ReadSnapshot),
-        new("backup", () => StateTargets.Golden("snapshot-v1*"), StateTargets.RestoreBackup),
-        new("members", () => [WithoutHeaderLine(Members())], ReadMembers),
-        new("snapshot-header", () => [SnapshotFileHeader.For(7, 2, 100, new string('a', 64)).Encode()], ReadSnapshotHeader),
-        new("log-seal", () => [Seal()], ReadSeal),
+        new("entry", () => StateTargets.ReadGoldenFiles("batch-v1-*"), StateTargets.ReadEntry),
+        new("proposals", () => StateTargets.ReadGoldenFiles("proposals-v1*"), StateTargets.ReadProposals),
+        new("outcomes", () => StateTargets.ReadGoldenFiles("outcomes-v1*"), StateTargets.ReadOutcomes),
+        new("snapshot", () => StateTargets.ReadGoldenFiles("snapshot-v1*"), StateTargets.ReadSnapshot),
+        new("backup", () => StateTargets.ReadGoldenFiles("snapshot-v1*"), StateTargets.RestoreBackup),
+        new("members", () => [RemoveHeaderLine(EncodeSampleMemberList())], ReadMembers),
+        new("snapshot-header", () => [SnapshotFileHeader.Create(7, 2, 100, new string('a', 64)).Encode()], ReadSnapshotHeader),
+        new("log-seal", () => [EncodeSampleSeal()], ReadSeal),
         new("settings", () => [Encoding.UTF8.GetBytes("""{"PlacementDriver":{"NodeId":"2","InitialMembers":"1:a:1,2:b:2,3:[::1]:3","UnhealthyAfter":"1h30m","GrpcAddr":"localhost:6001","MaxQueue":5}}""")], ReadSettings),
-        new("tokens", () => [Encoding.UTF8.GetBytes($"# who\nworker w1 {new string('a', 64)}\noperator op {new string('0', 64)}\n")], ReadTokens),
-        new("requests", () => WithTypeByte(Requests), ReadRequest),
-        new("peer-messages", () => WithTypeByte(PeerMessages), ReadPeerMessage),
+        new("tokens", () => [Encoding.UTF8.GetBytes($"# comment\nworker w1 {new string('a', 64)}\noperator op {new string('0', 64)}\n")], ReadTokens),
+        new("requests", () => EncodeWithTypePrefix(SampleRequests), ReadRequest),
+        new("peer-messages", () => EncodeWithTypePrefix(SamplePeerMessages), ReadPeerMessage),
     ];
 
     // The first byte selects the message type.
-    private static byte[][] WithTypeByte(IMessage[] messages) => [.. messages.Select((message, i) => (byte[])[(byte)i, .. message.ToByteArray()])];
+    private static byte[][] EncodeWithTypePrefix(IMessage[] messages) => [.. messages.Select((message, i) => (byte[])[(byte)i, .. message.ToByteArray()])];
 
-    private static byte[] Members()
+    private static byte[] EncodeSampleMemberList()
     {
-        DotNext.IO.IDataTransferObject list = new MemberConfiguration(
+        DotNext.IO.IDataTransferObject memberList = new MemberConfiguration(
             [new PeerIdentity(1, Guid.Empty, PeerAddress.Parse("localhost:7001")), new PeerIdentity(2, new Guid(1, 2, 3, [4, 5, 6, 7, 8, 9, 10, 11]), PeerAddress.Parse("[::1]:7"))]);
-        _ = list.TryGetMemory(out var bytes);
+        _ = memberList.TryGetMemory(out var bytes);
         return bytes.ToArray();
     }
 
-    private static byte[] WithoutHeaderLine(byte[] file) => file[(Array.IndexOf(file, (byte)'\n') + 1)..];
+    private static byte[] RemoveHeaderLine(byte[] file) => file[(Array.IndexOf(file, (byte)'\n') + 1)..];
 
-    private static byte[] Seal()
+    private static byte[] EncodeSampleSeal()
     {
         var bytes = new byte[LogSealRecord.Size];
         (LogSealRecord.Empty with { Sequence = 3, LastIndex = 9, CommitIndex = 8, Term = 2 }).Encode(bytes);
         return bytes;
     }
 
-    // Fixes the checksum, so that the fuzzer reaches the parser. A record must survive a round trip unchanged.
+    // Recomputes the checksum, so that the input reaches the parser. A record must survive a round trip unchanged.
     private static void ReadSeal(byte[] bytes)
     {
         Array.Resize(ref bytes, LogSealRecord.Size);
@@ -108,16 +108,16 @@ public static class FuzzTargets
         }
     }
 
-    // Fixes the checksum, so that the fuzzer reaches the parser.
-    private static void ReadMembers(byte[] body) => IgnoreRefusal<DataDirectoryException>(() =>
+    // Adds a header with a valid checksum, so that the input reaches the parser.
+    private static void ReadMembers(byte[] body) => IgnoreExpectedException<DataDirectoryException>(() =>
     {
-        var heading = $"vectron-members 1 {Convert.ToHexStringLower(SHA256.HashData(body))}\n";
-        var list = MemberConfiguration.Decode([.. Encoding.ASCII.GetBytes(heading), .. body], "the list");
-        _ = MemberConfiguration.Decode(list.Bytes.Span, "the list");
+        var headerLine = $"vectron-members 1 {Convert.ToHexStringLower(SHA256.HashData(body))}\n";
+        var memberList = MemberConfiguration.Decode([.. Encoding.ASCII.GetBytes(headerLine), .. body], "the member list");
+        _ = MemberConfiguration.Decode(memberList.Bytes.Span, "the member list");
     });
 
     private static void ReadSnapshotHeader(byte[] bytes) =>
-        IgnoreRefusal<DataDirectoryException>(() => _ = SnapshotFileHeader.Decode(bytes, "the snapshot"));
+        IgnoreExpectedException<DataDirectoryException>(() => _ = SnapshotFileHeader.Decode(bytes, "the snapshot"));
 
     private static void ReadSettings(byte[] json)
     {
@@ -127,9 +127,9 @@ public static class FuzzTargets
             using var stream = new MemoryStream(json);
             section = new ConfigurationBuilder().AddJsonStream(stream).Build().GetSection(NodeSettings.Section);
         }
-        catch (Exception notJson) when (notJson is System.Text.Json.JsonException or FormatException or InvalidOperationException)
+        catch (Exception e) when (e is System.Text.Json.JsonException or FormatException or InvalidOperationException)
         {
-            return; // For a real file, the configuration library wraps these in one error with the file's name.
+            return; // Invalid JSON. For a real file, the configuration library reports this with the file name.
         }
 
         var errors = new SettingErrors();
@@ -138,7 +138,7 @@ public static class FuzzTargets
     }
 
     private static void ReadTokens(byte[] text) =>
-        IgnoreRefusal<CredentialException>(() => _ = TokenList.Parse("tokens", Encoding.UTF8.GetString(text)));
+        IgnoreExpectedException<CredentialException>(() => _ = TokenList.Parse("tokens", Encoding.UTF8.GetString(text)));
 
     private static void ReadRequest(byte[] bytes)
     {
@@ -148,7 +148,7 @@ public static class FuzzTargets
         }
 
         Command? command = null;
-        IgnoreInvalidMessage(() => command = (bytes[0] % Requests.Length) switch
+        IgnoreInvalidMessage(() => command = (bytes[0] % SampleRequests.Length) switch
         {
             0 => WorkerRequests.ToCommand(RegisterWorkerRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1)),
             1 => WorkerRequests.ToCommand(HeartbeatRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1)),
@@ -159,7 +159,7 @@ public static class FuzzTargets
         });
         if (command is not null)
         {
-            StateTargets.CarryOut(command);
+            StateTargets.RoundTripAndApply(command);
         }
     }
 
@@ -169,16 +169,16 @@ public static class FuzzTargets
         {
             IgnoreInvalidMessage(() =>
             {
-                switch (bytes[0] % PeerMessages.Length)
+                switch (bytes[0] % SamplePeerMessages.Length)
                 {
                     case 0 or 3:
-                        PeerRequestCheck.Require(VoteRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1));
+                        PeerRequestValidator.Validate(VoteRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1));
                         break;
                     case 1:
-                        PeerRequestCheck.Require(AppendEntriesRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1));
+                        PeerRequestValidator.Validate(AppendEntriesRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1));
                         break;
                     default:
-                        PeerRequestCheck.Require(SnapshotHeader.Parser.ParseFrom(bytes, 1, bytes.Length - 1), 1 << 20);
+                        PeerRequestValidator.Validate(SnapshotHeader.Parser.ParseFrom(bytes, 1, bytes.Length - 1), 1 << 20);
                         break;
                 }
             });
@@ -191,20 +191,20 @@ public static class FuzzTargets
         {
             read();
         }
-        catch (Exception refused) when (refused is InvalidProtocolBufferException or RpcException { StatusCode: StatusCode.InvalidArgument })
+        catch (Exception e) when (e is InvalidProtocolBufferException or RpcException { StatusCode: StatusCode.InvalidArgument })
         {
             // The transport refuses unparsable messages, and validation refuses invalid ones.
         }
     }
 
-    private static void IgnoreRefusal<TRefusal>(Action read)
-        where TRefusal : Exception
+    private static void IgnoreExpectedException<TException>(Action read)
+        where TException : Exception
     {
         try
         {
             read();
         }
-        catch (TRefusal)
+        catch (TException)
         {
             // This is the expected way to refuse bad input.
         }

@@ -1,8 +1,11 @@
 using SharpFuzz;
 using Vectron.PlacementDriver.Fuzzing;
 
-// "fuzz NAME" runs a target under afl-fuzz, with instrumented libraries. "seeds NAME FOLDER" writes its valid inputs.
-// "run NAME FILE..." runs it on these inputs to reproduce a failure. "list" prints the targets' names.
+// Commands:
+//   list               Prints the names of the fuzz targets.
+//   fuzz NAME          Runs a target under afl-fuzz. The libraries must be instrumented.
+//   seeds NAME FOLDER  Writes a target's seed inputs to the folder.
+//   run NAME FILE...   Runs a target on the given files to reproduce a failure.
 switch (args)
 {
     case ["list"]:
@@ -13,12 +16,12 @@ switch (args)
         {
             using var input = new MemoryStream();
             stream.CopyTo(input);
-            Find(name).Run(input.ToArray());
+            GetTarget(name).Run(input.ToArray());
         });
         return 0;
     case ["seeds", var name, var folder]:
         _ = Directory.CreateDirectory(folder);
-        foreach (var (seed, i) in Find(name).Seeds().Select((seed, i) => (seed, i)))
+        foreach (var (seed, i) in GetTarget(name).GetSeeds().Select((seed, i) => (seed, i)))
         {
             File.WriteAllBytes(Path.Combine(folder, $"seed-{i:D2}"), seed);
         }
@@ -28,7 +31,7 @@ switch (args)
         foreach (var file in files)
         {
             Console.WriteLine(file);
-            Find(name).Run(File.ReadAllBytes(file));
+            GetTarget(name).Run(File.ReadAllBytes(file));
         }
 
         return 0;
@@ -37,5 +40,5 @@ switch (args)
         return 2;
 }
 
-static FuzzTarget Find(string name) => FuzzTargets.All.SingleOrDefault(target => target.Name == name)
+static FuzzTarget GetTarget(string name) => FuzzTargets.All.SingleOrDefault(target => target.Name == name)
     ?? throw new ArgumentException($"there is no target {name}; use one of: {string.Join(", ", FuzzTargets.All.Select(target => target.Name))}");

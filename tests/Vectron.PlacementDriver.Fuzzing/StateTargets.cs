@@ -13,16 +13,18 @@ namespace Vectron.PlacementDriver.Fuzzing;
 /// <summary>Fuzz targets for the state machine's inputs and outputs.</summary>
 internal static class StateTargets
 {
-    private static readonly PlacementSnapshot GoldenState = SnapshotCodec.Read(new MemoryStream(Golden("snapshot-v1*")[0]));
+    private static readonly PlacementSnapshot GoldenState = SnapshotCodec.Read(new MemoryStream(ReadGoldenFiles("snapshot-v1*")[0]));
 
     /// <summary>Reads the golden files that match a pattern.</summary>
-    public static IReadOnlyList<byte[]> Golden(string pattern) =>
+    public static IReadOnlyList<byte[]> ReadGoldenFiles(string pattern) =>
         [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Golden"), pattern).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)];
 
-    /// <summary>Any readable log entry must be applicable, and the resulting state must survive a round trip.</summary>
+    /// <summary>
+    /// Parses a log entry and applies it. Applying must not throw, and the resulting state must survive a round trip.
+    /// </summary>
     public static void ReadEntry(byte[] bytes)
     {
-        if (Read(() => CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes))) is { } batch)
+        if (ReadOrNull(() => CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes))) is { } batch)
         {
             Apply(GoldenState, batch);
         }
@@ -31,7 +33,7 @@ internal static class StateTargets
     /// <summary>Parses the proposals that a follower forwards.</summary>
     public static void ReadProposals(byte[] bytes)
     {
-        if (Read<object>(() => CommandBatchCodec.ReadProposals(new ReadOnlySequence<byte>(bytes))) is { } proposals)
+        if (ReadOrNull<object>(() => CommandBatchCodec.ReadProposals(new ReadOnlySequence<byte>(bytes))) is { } proposals)
         {
             CommandBatchCodec.WriteProposals((System.Collections.Immutable.ImmutableArray<Proposal>)proposals, FeatureLevels.First, new ArrayBufferWriter<byte>());
         }
@@ -40,48 +42,49 @@ internal static class StateTargets
     /// <summary>Parses the outcomes that the leader returns.</summary>
     public static void ReadOutcomes(byte[] bytes)
     {
-        if (Read<object>(() => CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(bytes))) is { } outcomes)
+        if (ReadOrNull<object>(() => CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(bytes))) is { } outcomes)
         {
             CommandBatchCodec.WriteOutcomes((System.Collections.Immutable.ImmutableArray<CommandOutcome>)outcomes, FeatureLevels.First, new ArrayBufferWriter<byte>());
         }
     }
 
     /// <summary>
-    /// Parses a snapshot twice: unchanged, and with its checksum fixed so that the fuzzer gets past the checksum.
+    /// Parses a snapshot twice: unchanged, and with a recomputed checksum so that the input passes the checksum test.
     /// </summary>
     public static void ReadSnapshot(byte[] bytes)
     {
-        _ = Read(() => SnapshotCodec.Read(new MemoryStream(bytes)));
-        if (Read(() => SnapshotCodec.Read(new MemoryStream(FixChecksum(bytes)))) is { } state)
+        _ = ReadOrNull(() => SnapshotCodec.Read(new MemoryStream(bytes)));
+        if (ReadOrNull(() => SnapshotCodec.Read(new MemoryStream(RecomputeChecksum(bytes)))) is { } state)
         {
-            RequireRoundTrip(state);
+            AssertRoundTrips(state);
         }
     }
 
     /// <summary>
-    /// Restores a backup into a new cluster, with its checksum fixed. An accepted state must survive a round trip.
+    /// Recomputes a backup's checksum and restores the backup into a new cluster. If the restore succeeds, the state
+    /// must survive a round trip.
     /// </summary>
     public static void RestoreBackup(byte[] bytes)
     {
-        using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true))
+        using var compressed = new MemoryStream();
+        using (var gzip = new GZipStream(compressed, CompressionLevel.Fastest, leaveOpen: true))
         {
-            gzip.Write(FixChecksum(bytes));
+            gzip.Write(RecomputeChecksum(bytes));
         }
 
-        var data = packed.ToArray();
+        var data = compressed.ToArray();
         var machine = new PlacementStateMachine();
         _ = Apply(machine, new InitializeCluster(new ClusterIdentity(1, new string('1', 32)), new ClusterSettings()));
-        var restore = Apply(machine, new BeginRestore("fuzz"));
-        _ = Apply(machine, new AddRestorePart(restore.Id, 0, [.. data]));
-        if (Apply(machine, new FinishRestore(restore.Id, 1, Convert.ToHexStringLower(SHA256.HashData(data)))).IsAccepted)
+        var beginOutcome = Apply(machine, new BeginRestore("fuzz"));
+        _ = Apply(machine, new AddRestorePart(beginOutcome.Id, 0, [.. data]));
+        if (Apply(machine, new FinishRestore(beginOutcome.Id, 1, Convert.ToHexStringLower(SHA256.HashData(data)))).IsAccepted)
         {
-            RequireRoundTrip(machine.Current);
+            AssertRoundTrips(machine.Current);
         }
     }
 
     /// <summary>Serializes, parses and applies a command that was built from a request.</summary>
-    public static void CarryOut(Command command)
+    public static void RoundTripAndApply(Command command)
     {
         var entry = new ArrayBufferWriter<byte>();
         CommandBatchCodec.Write(new CommandBatch(GoldenState.ClockUnixMs + 1, [new Proposal(Guid.Empty, command)]), FeatureLevels.First, entry);
@@ -97,30 +100,30 @@ internal static class StateTargets
         machine.Restore(state);
         if (machine.Apply(batch, state.AppliedIndex + 1).Any(outcome => outcome.IsAccepted))
         {
-            RequireRoundTrip(machine.Current);
+            AssertRoundTrips(machine.Current);
         }
     }
 
-    private static void RequireRoundTrip(PlacementSnapshot state)
+    private static void AssertRoundTrips(PlacementSnapshot state)
     {
-        using var written = new MemoryStream();
-        SnapshotCodec.Write(state, written);
-        written.Position = 0;
-        if (SnapshotCodec.Hash(SnapshotCodec.Read(written)) != SnapshotCodec.Hash(state))
+        using var stream = new MemoryStream();
+        SnapshotCodec.Write(state, stream);
+        stream.Position = 0;
+        if (SnapshotCodec.ComputeHash(SnapshotCodec.Read(stream)) != SnapshotCodec.ComputeHash(state))
         {
             throw new InvalidOperationException("the state changed in a round trip");
         }
     }
 
-    private static byte[] FixChecksum(byte[] bytes)
+    private static byte[] RecomputeChecksum(byte[] bytes)
     {
-        var end = bytes.AsSpan().LastIndexOf("{\"end\""u8);
-        var before = bytes.AsSpan(0, end < 0 ? bytes.Length : end);
-        var line = $"{{\"end\":{{\"lines\":{before.Count((byte)'\n')},\"sha256\":\"{Convert.ToHexStringLower(SHA256.HashData(before))}\"}}}}\n";
-        return [.. before, .. Encoding.ASCII.GetBytes(line)];
+        var trailerOffset = bytes.AsSpan().LastIndexOf("{\"end\""u8);
+        var body = bytes.AsSpan(0, trailerOffset < 0 ? bytes.Length : trailerOffset);
+        var trailer = $"{{\"end\":{{\"lines\":{body.Count((byte)'\n')},\"sha256\":\"{Convert.ToHexStringLower(SHA256.HashData(body))}\"}}}}\n";
+        return [.. body, .. Encoding.ASCII.GetBytes(trailer)];
     }
 
-    private static T? Read<T>(Func<T> read)
+    private static T? ReadOrNull<T>(Func<T> read)
         where T : class
     {
         try

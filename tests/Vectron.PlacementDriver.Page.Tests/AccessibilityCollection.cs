@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>
-/// The accessibility tests take as long as all other page tests together, so they run in parallel in their own browser.
+/// The accessibility tests take as long as all other page tests together. They get their own browser, so that they can
+/// run in parallel with the other tests.
 /// </summary>
 [CollectionDefinition(Name)]
 public sealed class AccessibilityCollection : ICollectionFixture<Browser>

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Page.Tests;
 /// Checks every view with the accessibility checker axe, in light and dark mode, at desktop and phone sizes.
 /// </summary>
 [Collection(AccessibilityCollection.Name)]
-public sealed class AccessibilityTests(StillScenes scenes) : IClassFixture<StillScenes>
+public sealed class AccessibilityTests(SharedPageFixtures fixtures) : IClassFixture<SharedPageFixtures>
 {
     // Report full details only for violations. For a passing rule, axe then lists just one element.
-    private static readonly AxeRunOptions OnlyViolations = new() { ResultTypes = [ResultType.Violations] };
+    private static readonly AxeRunOptions ViolationsOnlyOptions = new() { ResultTypes = [ResultType.Violations] };
 
     public static TheoryData<string> Views =>
         ["overview", "shards", "shards/5", "moves", "moves/5", "workers", "workers/2", "collections", "collections/collection-001", "nodes", "activity"];
@@ -36,20 +36,20 @@ public sealed class AccessibilityTests(StillScenes scenes) : IClassFixture<Still
 
     private async Task CheckAccessibilityAsync(string view, ColorScheme scheme, int width)
     {
-        Browser.Require();
-        var scene = await scenes.OfAsync(width, scheme: scheme);
-        scene.SetHealthy(1, healthy: false);
-        scene.SetHealthy(2, healthy: false);
-        await scene.GoAsync(view);
-        await Assertions.Expect(scene.Page.Locator(".health")).ToHaveAttributeAsync("data-state", "critical");
+        Browser.SkipIfNotInstalled();
+        var fixture = await fixtures.GetOrCreateAsync(width, scheme: scheme);
+        fixture.SetWorkerHealth(1, isHealthy: false);
+        fixture.SetWorkerHealth(2, isHealthy: false);
+        await fixture.NavigateAsync(view);
+        await Assertions.Expect(fixture.Page.Locator(".health")).ToHaveAttributeAsync("data-state", "critical");
         if (view.Contains('/', StringComparison.Ordinal))
         {
-            await Assertions.Expect(scene.Page.GetByRole(AriaRole.Dialog)).ToBeVisibleAsync();
+            await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog)).ToBeVisibleAsync();
         }
 
-        var found = await scene.Page.RunAxe(OnlyViolations);
+        var result = await fixture.Page.RunAxe(ViolationsOnlyOptions);
 
-        found.Violations.Select(Describe).Should().BeEmpty();
-        found.Passes.Should().NotBeEmpty();
+        result.Violations.Select(Describe).Should().BeEmpty();
+        result.Passes.Should().NotBeEmpty();
     }
 }

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Page.Tests;
 /// </summary>
 public sealed class Browser : IAsyncLifetime
 {
-    public const string Collection = "browser";
+    public const string CollectionName = "browser";
 
-    // The CHROMIUM variable takes precedence over the usual install locations.
-    private static readonly string? Program = new[]
+    // The CHROMIUM environment variable takes precedence over the usual install locations.
+    private static readonly string? ExecutablePath = new[]
     {
         Environment.GetEnvironmentVariable("CHROMIUM"),
         "/usr/bin/chromium",
@@ -31,7 +31,7 @@ public sealed class Browser : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        if (Program is null)
+        if (ExecutablePath is null)
         {
             return;
         }
@@ -39,15 +39,15 @@ public sealed class Browser : IAsyncLifetime
         // Generous timeout for slow machines.
         Assertions.SetDefaultExpectTimeout(20_000);
         playwright = await Playwright.CreateAsync();
-        browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = Program, Args = Arguments });
+        browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = ExecutablePath, Args = Arguments });
     }
 
     /// <summary>Skips the test if no browser is installed.</summary>
-    public static void Require() =>
-        Skip.If(Program is null, "Chromium is not installed: install Debian's chromium package, or set CHROMIUM to its path");
+    public static void SkipIfNotInstalled() =>
+        Skip.If(ExecutablePath is null, "Chromium is not installed: install Debian's chromium package, or set CHROMIUM to its path");
 
     /// <summary>Opens a new, isolated browser context.</summary>
-    public Task<IBrowserContext> OpenAsync(int width, int height, ColorScheme scheme) =>
+    public Task<IBrowserContext> NewContextAsync(int width, int height, ColorScheme scheme) =>
         browser!.NewContextAsync(new BrowserNewContextOptions
         {
             ViewportSize = new ViewportSize { Width = width, Height = height },

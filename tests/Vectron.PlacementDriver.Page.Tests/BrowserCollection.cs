@@ -1,5 +1,5 @@
 namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>The tests that share one browser. They run sequentially.</summary>
-[CollectionDefinition(Browser.Collection)]
+[CollectionDefinition(Browser.CollectionName)]
 public sealed class BrowserCollection : ICollectionFixture<Browser>;

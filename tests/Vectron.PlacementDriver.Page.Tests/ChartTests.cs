@@ -3,8 +3,8 @@ using Microsoft.Playwright;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>Tests the charts on the overview.</summary>
-[Collection(Browser.Collection)]
+/// <summary>Tests the charts on the overview page.</summary>
+[Collection(Browser.CollectionName)]
 public sealed class ChartTests(Browser browser)
 {
     private readonly FakeTimeProvider time = new(DateTimeOffset.UtcNow);
@@ -12,37 +12,37 @@ public sealed class ChartTests(Browser browser)
     [SkippableFact]
     public async Task Charts_OnOpening_ShowTheLastThreeMinutes()
     {
-        Browser.Require();
-        await using var scene = await PageScene.OpenAsync(browser, time: time);
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, time: time);
         for (var second = 0; second < 200; second++)
         {
-            AdvanceRevision(scene, changes: 5, seconds: 1);
+            AdvanceRevision(fixture, changeCount: 5, seconds: 1);
         }
 
-        await scene.GoAsync("overview");
+        await fixture.NavigateAsync("overview");
 
-        await Assertions.Expect(scene.Page.GetByRole(AriaRole.Img, new() { Name = "Queries on all workers: now 72 per second" })).ToBeVisibleAsync();
-        (await RatesAsync(scene)).Should().HaveCount(180).And.OnlyContain(rate => rate >= 5);
+        await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Img, new() { Name = "Queries on all workers: now 72 per second" })).ToBeVisibleAsync();
+        (await GetChartRatesAsync(fixture)).Should().HaveCount(180).And.OnlyContain(rate => rate >= 5);
 
-        // Both charts fill the area under their line. Check the pixels at a quarter of the width, about two minutes
-        // ago.
-        await scene.Page.WaitForFunctionAsync(
+        // Both charts fill the area under their line. Check that the pixels at a quarter of the width are painted. That
+        // position shows the data from about two minutes ago.
+        await fixture.Page.WaitForFunctionAsync(
             "() => [...document.querySelectorAll('.chart canvas')].filter(canvas => { const { width, height } = canvas;" +
             " const { data } = canvas.getContext('2d').getImageData(width / 4, height / 3, 20, 20);" +
             " return data.every((value, i) => i % 4 !== 3 || value > 0); }).length === 2");
     }
 
     [SkippableFact]
-    public async Task Chart_TicksArriveTogether_ShowsNoSpike()
+    public async Task Chart_SeveralTimerTicksAtOnce_ShowsNoSpike()
     {
-        Browser.Require();
-        await using var scene = await PageScene.OpenAsync(browser, time: time);
-        AdvanceRevision(scene, changes: 1_000_000, seconds: 1);
-        AdvanceRevision(scene, changes: 300, seconds: 3);
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, time: time);
+        AdvanceRevision(fixture, changeCount: 1_000_000, seconds: 1);
+        AdvanceRevision(fixture, changeCount: 300, seconds: 3);
 
-        await scene.GoAsync("overview");
+        await fixture.NavigateAsync("overview");
 
-        var rates = await RatesAsync(scene);
+        var rates = await GetChartRatesAsync(fixture);
         rates.Should().HaveCount(2);
         rates[0].Should().Be(0, "the first sample has no earlier sample to compare with");
         rates[1].Should().BeApproximately(100, 5);
@@ -51,29 +51,29 @@ public sealed class ChartTests(Browser browser)
     [SkippableFact]
     public async Task Overview_NavigatingAway_CausesNoScriptError()
     {
-        Browser.Require();
-        await using var scene = await PageScene.OpenAsync(browser);
-        await scene.GoAsync("overview");
-        var charts = scene.Page.Locator(".chart canvas");
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        await fixture.NavigateAsync("overview");
+        var charts = fixture.Page.Locator(".chart canvas");
         await Assertions.Expect(charts).ToHaveCountAsync(2);
 
-        await scene.Page.Locator(".tabs a", new() { HasText = "Workers" }).ClickAsync();
+        await fixture.Page.Locator(".tabs a", new() { HasText = "Workers" }).ClickAsync();
         await Assertions.Expect(charts).ToHaveCountAsync(0);
 
         // Wait two frames, because resize observers run at the end of a frame.
-        await scene.Page.EvaluateAsync("() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
-        await scene.Page.GoBackAsync();
+        await fixture.Page.EvaluateAsync("() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+        await fixture.Page.GoBackAsync();
         await Assertions.Expect(charts).ToHaveCountAsync(2);
-        scene.BrowserErrors.Should().BeEmpty();
+        fixture.BrowserErrors.Should().BeEmpty();
     }
 
-    private static Task<double[]> RatesAsync(PageScene scene) =>
-        scene.Page.EvaluateAsync<double[]>("async () => (await import('./store.js')).store.samples.map(sample => sample.rate)");
+    private static Task<double[]> GetChartRatesAsync(PageFixture fixture) =>
+        fixture.Page.EvaluateAsync<double[]>("async () => (await import('./store.js')).store.samples.map(sample => sample.rate)");
 
-    private void AdvanceRevision(PageScene scene, int changes, int seconds)
+    private void AdvanceRevision(PageFixture fixture, int changeCount, int seconds)
     {
-        var now = scene.Replication.Current;
-        scene.Replication.Restore(now with { Revision = now.Revision + changes });
+        var state = fixture.Replication.Current;
+        fixture.Replication.Restore(state with { Revision = state.Revision + changeCount });
         time.Advance(TimeSpan.FromSeconds(seconds));
     }
 }

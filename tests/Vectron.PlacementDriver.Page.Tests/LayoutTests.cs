@@ -5,61 +5,61 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>The layout neither cuts off text nor leaves empty space.</summary>
-[Collection(Browser.Collection)]
-public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFixture<StillScenes>
+[Collection(Browser.CollectionName)]
+public sealed class LayoutTests(Browser browser, SharedPageFixtures fixtures) : IClassFixture<SharedPageFixtures>
 {
     [SkippableFact]
     public async Task Moves_LongestWaitReason_IsNotCutOff()
     {
-        Browser.Require();
-        await using var scene = await PageScene.OpenAsync(browser, width: 1200, height: 860);
-        await scene.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
-        var operations = new OperationsService.OperationsServiceClient(scene.Server.Channel);
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, width: 1200, height: 860);
+        await fixture.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
+        var operations = new OperationsService.OperationsServiceClient(fixture.Server.Channel);
         var plan = await operations.PlanMovesAsync(new PlanMovesRequest());
         await operations.ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });
-        await scene.GoAsync("moves");
-        await Assertions.Expect(scene.Page.Locator(".row").First).ToBeVisibleAsync();
+        await fixture.NavigateAsync("moves");
+        await Assertions.Expect(fixture.Page.Locator(".row").First).ToBeVisibleAsync();
 
         // Insert the longest wait reason that a move can have, with the largest possible ids.
-        var sentence = scene.Page.Locator(".row [title]").Last;
-        await sentence.EvaluateAsync("e => e.textContent = 'the leader, worker 30000, has yet to report worker 29999 as a member at epoch 1048577'");
+        var waitReason = fixture.Page.Locator(".row [title]").Last;
+        await waitReason.EvaluateAsync("e => e.textContent = 'the leader, worker 30000, has yet to report worker 29999 as a member at epoch 1048577'");
 
-        (await IsCutOffAsync(sentence)).Should().BeFalse();
+        (await IsCutOffAsync(waitReason)).Should().BeFalse();
     }
 
     [SkippableFact]
     public async Task Map_ShardWithFourReplicas_ShowsAllOfThem()
     {
-        Browser.Require();
-        await using var scene = await PageScene.OpenAsync(browser, workers: 12, width: 1200, height: 860);
-        var now = scene.Replication.Current;
-        scene.Replication.Restore(now with
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 12, width: 1200, height: 860);
+        var state = fixture.Replication.Current;
+        fixture.Replication.Restore(state with
         {
-            Revision = now.Revision + 1,
-            Shards = now.Shards.SetItem(1, now.Shards[1] with { Replicas = [9, 10, 11, 12], LeaderId = 9 }),
+            Revision = state.Revision + 1,
+            Shards = state.Shards.SetItem(1, state.Shards[1] with { Replicas = [9, 10, 11, 12], LeaderId = 9 }),
         });
 
-        // The map is narrowest when the drawer is open.
-        await scene.GoAsync("shards/2");
-        await Assertions.Expect(scene.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("As of revision");
+        // The shard map is narrowest when the details panel is open.
+        await fixture.NavigateAsync("shards/2");
+        await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("As of revision");
 
-        await Assertions.Expect(scene.Page.Locator("#shard-1 small")).ToHaveTextAsync("10 11 12");
-        (await IsCutOffAsync(scene.Page.Locator("#shard-1"))).Should().BeFalse();
+        await Assertions.Expect(fixture.Page.Locator("#shard-1 small")).ToHaveTextAsync("10 11 12");
+        (await IsCutOffAsync(fixture.Page.Locator("#shard-1"))).Should().BeFalse();
     }
 
     [SkippableTheory]
     [MemberData(nameof(PageTests.Views), MemberType = typeof(PageTests))]
     public async Task View_InputPlaceholders_AreNotCutOff(string view)
     {
-        Browser.Require();
-        var scene = await scenes.OfAsync(width: 1400);
-        await scene.GoAsync(view);
+        Browser.SkipIfNotInstalled();
+        var fixture = await fixtures.GetOrCreateAsync(width: 1400);
+        await fixture.NavigateAsync(view);
 
         // Allow 16 px for the search field's clear button.
-        var cutOffPlaceholders = await scene.Page.EvaluateAsync<string[]>(
+        var cutOffPlaceholders = await fixture.Page.EvaluateAsync<string[]>(
             "() => [...document.querySelectorAll('input[placeholder]')].filter(input => { const style = getComputedStyle(input);" +
-            " const pen = document.createElement('canvas').getContext('2d'); pen.font = style.font;" +
-            " return pen.measureText(input.placeholder).width + 16 > input.clientWidth - parseFloat(style.paddingLeft) - parseFloat(style.paddingRight); })" +
+            " const context = document.createElement('canvas').getContext('2d'); context.font = style.font;" +
+            " return context.measureText(input.placeholder).width + 16 > input.clientWidth - parseFloat(style.paddingLeft) - parseFloat(style.paddingRight); })" +
             ".map(input => input.placeholder)");
 
         cutOffPlaceholders.Should().BeEmpty();
@@ -68,12 +68,12 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
     [SkippableFact]
     public async Task Overview_WithFewNodes_LeavesNoEmptyColumn()
     {
-        Browser.Require();
-        await using var scene = await PageScene.OpenAsync(browser);
-        await scene.GoAsync("overview");
-        await Assertions.Expect(scene.Page.Locator(".node")).ToHaveCountAsync(1);
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        await fixture.NavigateAsync("overview");
+        await Assertions.Expect(fixture.Page.Locator(".node")).ToHaveCountAsync(1);
 
-        var unusedWidth = await scene.Page.Locator(".nodes").EvaluateAsync<double>(
+        var unusedWidth = await fixture.Page.Locator(".nodes").EvaluateAsync<double>(
             "nodes => nodes.getBoundingClientRect().right - nodes.lastElementChild.getBoundingClientRect().right");
 
         unusedWidth.Should().BeLessThan(1);
@@ -84,10 +84,10 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
     [InlineData(390)]
     public async Task Tabs_OnAPhone_AreAllOnTheScreen(int width)
     {
-        Browser.Require();
-        var scene = await scenes.OfAsync(width, height: 844);
-        await scene.GoAsync("overview");
-        var tabs = scene.Page.Locator(".tabs a");
+        Browser.SkipIfNotInstalled();
+        var fixture = await fixtures.GetOrCreateAsync(width, height: 844);
+        await fixture.NavigateAsync("overview");
+        var tabs = fixture.Page.Locator(".tabs a");
 
         await Assertions.Expect(tabs).ToHaveCountAsync(PageTests.Views.Count);
         foreach (var tab in await tabs.AllAsync())
@@ -98,7 +98,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
 
     // Whether the text overflows its element.
     private static Task<bool> IsCutOffAsync(ILocator element) => element.EvaluateAsync<bool>(
-        "shows => { const box = shows.getBoundingClientRect(); const parts = [...shows.querySelectorAll('b, small')];" +
-        " return (parts.length ? parts : [shows]).some(part => { const text = document.createRange(); text.selectNodeContents(part); const of = text.getBoundingClientRect();" +
-        " return of.left < box.left - 1 || of.right > box.right + 1 || of.bottom > box.bottom + 1; }); }");
+        "element => { const box = element.getBoundingClientRect(); const parts = [...element.querySelectorAll('b, small')];" +
+        " return (parts.length ? parts : [element]).some(part => { const text = document.createRange(); text.selectNodeContents(part); const rect = text.getBoundingClientRect();" +
+        " return rect.left < box.left - 1 || rect.right > box.right + 1 || rect.bottom > box.bottom + 1; }); }");
 }

@@ -8,7 +8,7 @@ public sealed class PeerAddressTests
     [InlineData("pd-1.example.com:1", "pd-1.example.com:1")]
     [InlineData("10.0.0.1:65535", "10.0.0.1:65535")]
     [InlineData("[::1]:7001", "[::1]:7001")]
-    public void TryParse_OfAValidAddress_ReturnsTheCanonicalForm(string text, string expected)
+    public void TryParse_ValidAddress_ReturnsTheCanonicalForm(string text, string expected)
     {
         PeerAddress.TryParse(text, out var address).Should().BeTrue();
 
@@ -26,5 +26,5 @@ public sealed class PeerAddressTests
     [InlineData("localhost:+1")]
     [InlineData("local host:7001")]
     [InlineData("::1:7001")]
-    public void TryParse_OfAnInvalidAddress_ReturnsFalse(string? text) => PeerAddress.TryParse(text, out _).Should().BeFalse();
+    public void TryParse_InvalidAddress_ReturnsFalse(string? text) => PeerAddress.TryParse(text, out _).Should().BeFalse();
 }

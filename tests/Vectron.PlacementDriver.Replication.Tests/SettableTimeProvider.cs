@@ -9,8 +9,8 @@ public sealed class SettableTimeProvider(DateTimeOffset start) : FakeTimeProvide
 {
     private TimeSpan wallClockOffset;
 
-    /// <summary>Sets the wall clock ahead, or back.</summary>
-    public void SetWall(TimeSpan by) => wallClockOffset += by;
+    /// <summary>Moves the wall clock forward, or backward if the offset is negative.</summary>
+    public void ShiftWallClock(TimeSpan offset) => wallClockOffset += offset;
 
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + wallClockOffset;

@@ -8,13 +8,13 @@ public sealed class KeyHashTests
     [InlineData("", 14695981039346656037)]
     [InlineData("a", 12638187200555641996)]
     [InlineData("hello", 11831194018420276491)]
-    public void Of_KnownText_GivesPublishedHash(string text, ulong hash) => KeyHash.Of(text).Should().Be(hash);
+    public void Of_KnownText_ReturnsTheReferenceHash(string text, ulong expectedHash) => KeyHash.Of(text).Should().Be(expectedHash);
 
     [Theory]
     [InlineData("é")]
     [InlineData("ключ")]
     [InlineData("😀")]
-    public void Of_Text_HashesItsUtf8Bytes(string text) =>
+    public void Of_NonAsciiText_HashesItsUtf8Bytes(string text) =>
         KeyHash.Of(text).Should().Be(KeyHash.Of(Encoding.UTF8.GetBytes(text)));
 
     // These lengths cover the switch from a stack buffer to a pooled buffer.

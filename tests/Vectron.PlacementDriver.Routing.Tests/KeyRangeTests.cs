@@ -2,11 +2,11 @@ namespace Vectron.PlacementDriver.Routing.Tests;
 
 public sealed class KeyRangeTests
 {
-    public static TheoryData<int> Counts =>
+    public static TheoryData<int> RangeCounts =>
         new([.. Enumerable.Range(1, 100), 127, 251, 509, 1_021, 2_039, 4_093, 4_096, 65_537]);
 
     [Theory]
-    [MemberData(nameof(Counts))]
+    [MemberData(nameof(RangeCounts))]
     public void SplitWhole_AnyCount_CoversEveryKeyOnceInEqualParts(int count)
     {
         var ranges = KeyRange.SplitWhole(count);
@@ -20,13 +20,13 @@ public sealed class KeyRangeTests
     }
 
     [Fact]
-    public void SplitWhole_Sixteen_GivesTheKnownRanges() =>
+    public void SplitWhole_IntoSixteenRanges_ReturnsTheExpectedBounds() =>
         KeyRange.SplitWhole(16)[1].Should().Be(new KeyRange(1152921504606846976, 2305843009213693951));
 
     [Theory]
     [InlineData(0)]
     [InlineData(-1)]
-    public void SplitWhole_NoRange_Throws(int count) =>
+    public void SplitWhole_NonPositiveCount_Throws(int count) =>
         FluentActions.Invoking(() => KeyRange.SplitWhole(count)).Should().Throw<ArgumentOutOfRangeException>();
 
     [Theory]

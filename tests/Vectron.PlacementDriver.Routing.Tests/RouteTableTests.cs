@@ -5,19 +5,19 @@ namespace Vectron.PlacementDriver.Routing.Tests;
 public sealed class RouteTableTests
 {
     [Fact]
-    public void Find_AnyHash_GivesTheShardWhoseRangeContainsIt() =>
+    public void Find_AnyHash_ReturnsTheShardWhoseRangeContainsTheHash() =>
         Gen.Select(Gen.Int[1, 300], Gen.ULong).Sample((count, hash) =>
         {
             var ranges = KeyRange.SplitWhole(count);
             var routes = ranges.Select((range, i) => (ShardId: (ulong)(i + 7), Range: range)).ToArray();
 
-            var found = RouteTable.Create(routes.Reverse()).Find(hash);
+            var foundShardId = RouteTable.Create(routes.Reverse()).Find(hash);
 
-            return routes.Single(route => route.ShardId == found).Range.Contains(hash);
+            return routes.Single(route => route.ShardId == foundShardId).Range.Contains(hash);
         });
 
     [Fact]
-    public void Find_BoundsOfRanges_GivesTheirShards()
+    public void Find_FirstOrLastHashOfARange_ReturnsTheShardOfThatRange()
     {
         var routes = KeyRange.SplitWhole(97).Select((range, i) => ((ulong)i + 1, range)).ToArray();
         var table = RouteTable.Create(routes);

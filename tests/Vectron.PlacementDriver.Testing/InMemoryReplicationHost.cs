@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Testing;
 /// </summary>
 public sealed class InMemoryReplicationHost : IReplicationHost
 {
-    private readonly PlacementStateMachine machine = new();
+    private readonly PlacementStateMachine stateMachine = new();
     private readonly ClusterClock clock;
     private readonly Lock sync = new();
     private RaftNodeStatus status;
@@ -22,8 +22,8 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     private readonly List<Action<PlacementSnapshot, StateChanges?>> observers = [];
     private Action<Command>? proposalObserver;
     private volatile PlacementSnapshot current;
-    private TaskCompletionSource? pause;
-    private int waitingReads;
+    private TaskCompletionSource? resumeSignal;
+    private int pendingReadCount;
     private int completedReads;
 
     /// <summary>Creates an empty cluster.</summary>
@@ -34,8 +34,8 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     /// </param>
     public InMemoryReplicationHost(TimeProvider time, ulong nodeId = 1, int featureLevel = FeatureLevels.Newest)
     {
-        machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = featureLevel });
-        current = machine.Current;
+        stateMachine.Restore(PlacementSnapshot.Empty with { FeatureLevel = featureLevel });
+        current = stateMachine.Current;
         clock = new ClusterClock(time, () => current.ClockUnixMs);
         status = new RaftNodeStatus(nodeId, RaftRole.Leader, 1, nodeId, 0, 0, 0, "");
     }
@@ -60,21 +60,23 @@ public sealed class InMemoryReplicationHost : IReplicationHost
 
     public long NowUnixMs => clock.NowUnixMs;
 
-    public HeartbeatBuffer Beats { get; private set; } = new();
+    public HeartbeatBuffer BufferedHeartbeats { get; private set; } = new();
 
     /// <summary>The highest feature level that the node claims to support.</summary>
     public int MaxFeatureLevel { get; set; } = FeatureLevels.Newest;
 
     /// <summary>The idempotency key of the last proposal.</summary>
-    public IdempotencyKey? LastKey { get; private set; }
+    public IdempotencyKey? LastIdempotencyKey { get; private set; }
 
-    /// <summary>The number of pending reads. Proposals are not counted, because the node also makes its own.</summary>
-    public int WaitingReads => Volatile.Read(ref waitingReads);
+    /// <summary>
+    /// The number of pending reads. Proposals are not counted, because the node also proposes commands by itself.
+    /// </summary>
+    public int PendingReadCount => Volatile.Read(ref pendingReadCount);
 
     /// <summary>The number of reads that have succeeded.</summary>
     public int CompletedReads => Volatile.Read(ref completedReads);
 
-    /// <summary>Changes the node's reported status.</summary>
+    /// <summary>Changes the Raft status that the node reports, such as its role or term.</summary>
     public void Become(Func<RaftNodeStatus, RaftNodeStatus> change)
     {
         lock (sync)
@@ -83,7 +85,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
             status = change(status);
 
             // The leader of a new term has not received any heartbeats yet.
-            Beats = status.Term == term ? Beats : new HeartbeatBuffer();
+            BufferedHeartbeats = status.Term == term ? BufferedHeartbeats : new HeartbeatBuffer();
         }
     }
 
@@ -91,34 +93,34 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     public void FailWith(ReplicationException? exception) => failure = exception;
 
     /// <summary>Makes proposals and reads wait until <see cref="Resume"/>.</summary>
-    public void Pause() => pause = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+    public void Pause() => resumeSignal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Unblocks proposals and reads.</summary>
     public void Resume()
     {
-        var waiting = pause;
-        pause = null;
-        waiting?.TrySetResult();
+        var signal = resumeSignal;
+        resumeSignal = null;
+        signal?.TrySetResult();
     }
 
     public async Task<CommittedCommand> ProposeAsync(
         Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
     {
-        LastKey = key;
+        LastIdempotencyKey = key;
         await ApplyFaultsAsync(cancellationToken).ConfigureAwait(false);
         return Apply(command, key);
     }
 
     public async ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
     {
-        Interlocked.Increment(ref waitingReads);
+        Interlocked.Increment(ref pendingReadCount);
         try
         {
             await ApplyFaultsAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            Interlocked.Decrement(ref waitingReads);
+            Interlocked.Decrement(ref pendingReadCount);
         }
 
         Interlocked.Increment(ref completedReads);
@@ -150,7 +152,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     {
         lock (sync)
         {
-            machine.Restore(snapshot);
+            stateMachine.Restore(snapshot);
             observers.ForEach(observer => observer(snapshot, null));
             current = snapshot;
         }
@@ -161,15 +163,15 @@ public sealed class InMemoryReplicationHost : IReplicationHost
         lock (sync)
         {
             proposalObserver?.Invoke(command);
-            if (Beats.Evaluate(current, command, key, clock.NowUnixMs) is { } worker)
+            if (BufferedHeartbeats.Evaluate(current, command, key, clock.NowUnixMs) is { } worker)
             {
-                Beats.Record(worker);
+                BufferedHeartbeats.Record(worker);
                 return new CommittedCommand(CommandOutcome.Accepted(worker.Id), current);
             }
 
-            if (Beats.FindHeartbeatsToWriteFirst(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } needed)
+            if (BufferedHeartbeats.BuildPrerequisiteCommand(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } pendingHeartbeats)
             {
-                ApplyEntry(needed, key: null);
+                ApplyEntry(pendingHeartbeats, key: null);
             }
 
             return ApplyEntry(command, key);
@@ -183,11 +185,11 @@ public sealed class InMemoryReplicationHost : IReplicationHost
             var batch = new CommandBatch(
                 clock.NowUnixMs, [new Proposal(Guid.NewGuid(), command, key)]);
             var index = status.LastIndex + 1;
-            var before = machine.Current;
-            var outcome = machine.Apply(RoundTrip(batch, machine.Current.FeatureLevel), index)[0];
-            observers.ForEach(observer => observer(machine.Current, machine.LastChanges));
-            current = machine.Current;
-            Applied?.Invoke(before, machine.Current);
+            var before = stateMachine.Current;
+            var outcome = stateMachine.Apply(RoundTrip(batch, stateMachine.Current.FeatureLevel), index)[0];
+            observers.ForEach(observer => observer(stateMachine.Current, stateMachine.LastChanges));
+            current = stateMachine.Current;
+            Applied?.Invoke(before, stateMachine.Current);
             status = status with { LastIndex = index, CommitIndex = index, AppliedIndex = index };
             return new CommittedCommand(outcome, current);
         }
@@ -196,9 +198,9 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     private async Task ApplyFaultsAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (pause is { } waiting)
+        if (resumeSignal is { } signal)
         {
-            await waiting.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await signal.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
         if (failure is { } exception)

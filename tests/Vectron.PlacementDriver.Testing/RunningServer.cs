@@ -12,13 +12,13 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Testing;
 
 /// <summary>
-/// Runs the real server in this process, on system-assigned ports, with the given replica. The server advertises
-/// <see cref="AdvertisedGrpc"/>, which is not a real address.
+/// Runs the real server in this process, on system-assigned ports, with the given replication host. The server
+/// advertises <see cref="AdvertisedGrpcAddress"/>, which is not a real address.
 /// </summary>
 public sealed class RunningServer : IAsyncDisposable
 {
     /// <summary>The address that GetLeader returns.</summary>
-    public const string AdvertisedGrpc = "node-1.test:6001";
+    public const string AdvertisedGrpcAddress = "node-1.test:6001";
 
     private readonly WebApplication app;
 
@@ -51,20 +51,22 @@ public sealed class RunningServer : IAsyncDisposable
     public PlacementService.PlacementServiceClient Placement { get; }
 
     /// <summary>Starts a server.</summary>
-    /// <param name="replication">The replica that holds the server's state.</param>
+    /// <param name="replication">The replication host that holds the server's state.</param>
     /// <param name="time">The server's clock.</param>
-    /// <param name="mapPeers">Maps the endpoints for other nodes. There are none by default.</param>
+    /// <param name="mapPeerEndpoints">Maps the endpoints for other nodes. There are none by default.</param>
     public static Task<RunningServer> StartAsync(
-        IReplicationHost replication, TimeProvider time, Action<IEndpointRouteBuilder>? mapPeers = null) =>
-        StartAsync(replication, time, mapPeers, options => options);
+        IReplicationHost replication, TimeProvider time, Action<IEndpointRouteBuilder>? mapPeerEndpoints = null) =>
+        StartAsync(replication, time, mapPeerEndpoints, options => options);
 
-    /// <summary>Starts a server with adjusted options. <paramref name="replace"/> can override its services.</summary>
+    /// <summary>
+    /// Starts a server with custom options. <paramref name="configureServices"/> can override its services.
+    /// </summary>
     internal static async Task<RunningServer> StartAsync(
         IReplicationHost replication,
         TimeProvider time,
-        Action<IEndpointRouteBuilder>? mapPeers,
-        Func<PlacementDriverOptions, PlacementDriverOptions> adjust,
-        Action<IServiceCollection>? replace = null)
+        Action<IEndpointRouteBuilder>? mapPeerEndpoints,
+        Func<PlacementDriverOptions, PlacementDriverOptions> configureOptions,
+        Action<IServiceCollection>? configureServices = null)
     {
         var anyPort = new HostPort("127.0.0.1", 0);
         var options = new PlacementDriverOptions
@@ -81,17 +83,17 @@ public sealed class RunningServer : IAsyncDisposable
             LogThreshold = LogThreshold.Error,
         };
         var app = PlacementDriverApp.Build(
-            adjust(options),
+            configureOptions(options),
             builder =>
             {
                 builder.Services
                     .AddSingleton(replication)
                     .AddSingleton(time)
                     .AddSingleton(new NodeIncarnation(new string('a', 32)))
-                    .AddSingleton<IHostLifetime, QuietLifetime>();
-                replace?.Invoke(builder.Services);
+                    .AddSingleton<IHostLifetime, NoOpHostLifetime>();
+                configureServices?.Invoke(builder.Services);
             },
-            mapPeers ?? (_ => { }));
+            mapPeerEndpoints ?? (_ => { }));
         await app.StartAsync().ConfigureAwait(false);
         return new RunningServer(app);
     }

@@ -18,17 +18,17 @@ public sealed class TestAuthority : IAsyncDisposable
     {
         certificate = SelfSign(key, new X500DistinguishedName($"CN=authority {Guid.NewGuid():N}"), notAfter);
         Directory = System.IO.Directory.CreateTempSubdirectory("vectron-tls-").FullName;
-        File = Write("ca.pem", certificate.ExportCertificatePem());
+        CertificatePath = WriteFile("ca.pem", certificate.ExportCertificatePem());
     }
 
     /// <summary>The folder that holds the files.</summary>
     public string Directory { get; }
 
     /// <summary>The path of the authority's own certificate.</summary>
-    public string File { get; }
+    public string CertificatePath { get; }
 
     /// <summary>The authority's own certificate, as PEM.</summary>
-    public string Pem => certificate.ExportCertificatePem();
+    public string CertificatePem => certificate.ExportCertificatePem();
 
     /// <summary>Creates an authority.</summary>
     /// <param name="notAfter">The expiry time; 30 days from now by default.</param>
@@ -42,26 +42,26 @@ public sealed class TestAuthority : IAsyncDisposable
     }
 
     /// <summary>Signs a certificate for localhost.</summary>
-    /// <param name="uri">The URI name that identifies the holder to the driver; null for none.</param>
+    /// <param name="uri">The URI subject alternative name that identifies the holder to the driver, or null.</param>
     /// <param name="notAfter">The expiry time; ten days from now by default.</param>
     /// <param name="usages">The extended key usages; client and server authentication by default.</param>
-    /// <param name="alsoUri">A second URI name.</param>
-    /// <param name="host">Its host name.</param>
-    /// <param name="curve">The curve of its key; P-256 by default.</param>
-    public X509Certificate2 Sign(
-        string? uri, DateTimeOffset? notAfter = null, Oid[]? usages = null, string? alsoUri = null, string host = "localhost", ECCurve? curve = null)
+    /// <param name="secondUri">A second URI subject alternative name.</param>
+    /// <param name="host">The certificate's host name.</param>
+    /// <param name="curve">The elliptic curve of the certificate's key; P-256 by default.</param>
+    public X509Certificate2 IssueCertificate(
+        string? uri, DateTimeOffset? notAfter = null, Oid[]? usages = null, string? secondUri = null, string host = "localhost", ECCurve? curve = null)
     {
-        using var leaf = ECDsa.Create(curve ?? ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=vectron test", leaf, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName(host);
-        names.AddIpAddress(IPAddress.Loopback);
-        foreach (var name in new[] { uri, alsoUri }.OfType<string>())
+        using var leafKey = ECDsa.Create(curve ?? ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=vectron test", leafKey, HashAlgorithmName.SHA256);
+        var alternativeNames = new SubjectAlternativeNameBuilder();
+        alternativeNames.AddDnsName(host);
+        alternativeNames.AddIpAddress(IPAddress.Loopback);
+        foreach (var name in new[] { uri, secondUri }.OfType<string>())
         {
-            names.AddUri(new Uri(name));
+            alternativeNames.AddUri(new Uri(name));
         }
 
-        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(alternativeNames.Build());
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. usages ?? ClientAndServerUsages], false));
         var serial = RandomNumberGenerator.GetBytes(16);
@@ -69,19 +69,19 @@ public sealed class TestAuthority : IAsyncDisposable
         // Sign with the key instead of the CA certificate. The other overload refuses an expiry later than the CA's.
         using var signed = request.Create(
             certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(key), DateTimeOffset.UtcNow.AddDays(-20), notAfter ?? DateTimeOffset.UtcNow.AddDays(10), serial);
-        return signed.CopyWithPrivateKey(leaf);
+        return signed.CopyWithPrivateKey(leafKey);
     }
 
     /// <summary>Signs a certificate and writes it and its key to <c>NAME.pem</c> and <c>NAME.key</c>.</summary>
-    public (string Certificate, string Key) Issue(string name, string? uri, DateTimeOffset? notAfter = null)
+    public (string Certificate, string Key) IssueCertificateFiles(string name, string? uri, DateTimeOffset? notAfter = null)
     {
-        using var signed = Sign(uri, notAfter);
-        var key = Write(name + ".key", signed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
-        return (Write(name + ".pem", signed.ExportCertificatePem()), key);
+        using var signed = IssueCertificate(uri, notAfter);
+        var key = WriteFile(name + ".key", signed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        return (WriteFile(name + ".pem", signed.ExportCertificatePem()), key);
     }
 
     /// <summary>Writes a file, replacing it atomically.</summary>
-    public string Write(string name, string text)
+    public string WriteFile(string name, string text)
     {
         var path = Path.Combine(Directory, name);
         System.IO.File.WriteAllText(path + ".new", text);
@@ -90,22 +90,22 @@ public sealed class TestAuthority : IAsyncDisposable
     }
 
     /// <summary>Creates an HTTP client handler that trusts this authority.</summary>
-    /// <param name="own">The client certificate to present; null for none.</param>
-    /// <param name="seen">Called with the server's certificate of each connection.</param>
-    public SocketsHttpHandler Handler(X509Certificate2? own, Action<X509Certificate2>? seen = null) => new()
+    /// <param name="clientCertificate">The client certificate to present; null for none.</param>
+    /// <param name="onServerCertificate">Called with the server's certificate of each connection.</param>
+    public SocketsHttpHandler CreateHttpHandler(X509Certificate2? clientCertificate, Action<X509Certificate2>? onServerCertificate = null) => new()
     {
         EnableMultipleHttp2Connections = true,
         SslOptions =
         {
-            ClientCertificates = own is null ? null : [own],
-            RemoteCertificateValidationCallback = (_, presented, _, _) =>
+            ClientCertificates = clientCertificate is null ? null : [clientCertificate],
+            RemoteCertificateValidationCallback = (_, serverCertificate, _, _) =>
             {
-                seen?.Invoke((X509Certificate2)presented!);
+                onServerCertificate?.Invoke((X509Certificate2)serverCertificate!);
                 using var chain = new X509Chain();
                 chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
                 chain.ChainPolicy.CustomTrustStore.Add(certificate);
                 chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-                return chain.Build((X509Certificate2)presented!);
+                return chain.Build((X509Certificate2)serverCertificate!);
             },
         },
     };

@@ -63,8 +63,8 @@ internal static class CommandTree
             root.Options.Add(option);
         }
 
-        Numbers.Use(root);
-        Confirmation.AddYesToAllChanges(root);
+        NumberParsers.Register(root);
+        Confirmation.AddYesOptionToChangeCommands(root);
 
         return root;
     }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>completion SHELL</c>: prints a shell completion script.</summary>
 internal static class CompletionCommand
 {
-    private const string Bash = """
+    private const string BashScript = """
         # Load it with: source <(vectron-pd completion bash)
         _vectron_pd() {
           local line="${COMP_LINE:0:COMP_POINT}" word="${COMP_WORDS[COMP_CWORD]}" hide='[-/]*'
@@ -15,7 +15,7 @@ internal static class CompletionCommand
         complete -F _vectron_pd vectron-pd
         """;
 
-    private const string Zsh = """
+    private const string ZshScript = """
         # Load it with: source <(vectron-pd completion zsh)
         _vectron_pd() {
           local line="${BUFFER[1,CURSOR]}"
@@ -24,7 +24,7 @@ internal static class CompletionCommand
         compdef _vectron_pd vectron-pd
         """;
 
-    private const string Fish = """
+    private const string FishScript = """
         # Load it with: vectron-pd completion fish | source
         complete -c vectron-pd -f -a '(set -l line (commandline -cp); vectron-pd "[suggest:"(string length -- $line)"]" "$line" 2>/dev/null)'
         """;
@@ -37,9 +37,9 @@ internal static class CompletionCommand
         var command = new Command("completion", "Prints a script that completes commands in your shell") { shell };
         command.SetAction(parsed => Console.Out.WriteLine(parsed.GetValue(shell) switch
         {
-            "zsh" => Zsh,
-            "fish" => Fish,
-            _ => Bash,
+            "zsh" => ZshScript,
+            "fish" => FishScript,
+            _ => BashScript,
         }));
         return command;
     }

@@ -14,16 +14,16 @@ internal static class Confirmation
     /// Adds a hidden <c>--yes</c> option to every command that changes the cluster, so that scripts need not know which
     /// commands ask for confirmation.
     /// </summary>
-    public static void AddYesToAllChanges(Command command)
+    public static void AddYesOptionToChangeCommands(Command command)
     {
-        if (command.Options.Contains(Change.DryRun) && !command.Options.Contains(Yes))
+        if (command.Options.Contains(ChangeCommand.DryRun) && !command.Options.Contains(Yes))
         {
             command.Options.Add(new Option<bool>(Yes.Name, [.. Yes.Aliases]) { Hidden = true });
         }
 
         foreach (var subcommand in command.Subcommands)
         {
-            AddYesToAllChanges(subcommand);
+            AddYesOptionToChangeCommands(subcommand);
         }
     }
 
@@ -54,11 +54,11 @@ internal static class Confirmation
     /// </summary>
     /// <param name="session">The session. Its command must have the option <see cref="Yes"/>.</param>
     /// <param name="risk">What can go wrong.</param>
-    /// <param name="asks">False to print the warning without asking.</param>
+    /// <param name="shouldPrompt">False to print the warning without asking.</param>
     /// <exception cref="NotConfirmedException">The operator did not agree.</exception>
-    public static void Warn(Session session, string risk, bool asks)
+    public static void Warn(Session session, string risk, bool shouldPrompt)
     {
-        if (asks && Terminal.IsInteractive && !session.Get(Yes))
+        if (shouldPrompt && Terminal.IsInteractive && !session.Get(Yes))
         {
             Require(session, risk);
         }
@@ -71,7 +71,7 @@ internal static class Confirmation
     /// <summary>Prompts the operator. Only y or yes counts as agreement; the end of input (Ctrl-D) does not.</summary>
     internal static bool Prompt(string description, TextReader input, TextWriter output)
     {
-        output.Write($"{VisibleText.OfLines(description)} Go on? [y/n] (n): ");
+        output.Write($"{VisibleText.EscapeMultiline(description)} Continue? [y/n] (n): ");
         var answer = input.ReadLine();
         if (answer is null)
         {

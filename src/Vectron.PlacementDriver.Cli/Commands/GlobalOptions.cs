@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>The options that every command understands.</summary>
+/// <summary>The options that every command accepts.</summary>
 internal static class GlobalOptions
 {
     /// <summary>The environment variable that provides the default for <c>--address</c>.</summary>
@@ -17,9 +17,9 @@ internal static class GlobalOptions
     private const string KeyVariable = "VECTRON_PD_TLS_KEY";
     private const string TokenFileVariable = "VECTRON_PD_TOKEN_FILE";
     private const string DefaultAddress = "localhost:6001";
-    private const string Json = "json";
+    private const string JsonFormat = "json";
 
-    /// <summary>The driver's nodes.</summary>
+    /// <summary>The addresses of the driver's nodes.</summary>
     public static Option<string> Address { get; } = new("--address", "-a")
     {
         Description = $"Addresses of the driver's nodes, host:port, separated by commas; one is enough "
@@ -29,20 +29,20 @@ internal static class GlobalOptions
     };
 
     /// <summary>The certificate authorities to trust. Setting this option turns TLS on.</summary>
-    public static Option<string> Ca { get; } = FileOption(
+    public static Option<string> Ca { get; } = CreateFileOption(
         "--ca", "CA certificates for the driver, PEM; turns TLS on", CaVariable);
 
     /// <summary>The operator's certificate.</summary>
-    public static Option<string> Cert { get; } = FileOption("--cert", "The operator's certificate, PEM", CertVariable);
+    public static Option<string> Cert { get; } = CreateFileOption("--cert", "The operator's certificate, PEM", CertVariable);
 
     /// <summary>The private key of <see cref="Cert"/>.</summary>
-    public static Option<string> Key { get; } = FileOption("--key", "The certificate's private key, PEM", KeyVariable);
+    public static Option<string> Key { get; } = CreateFileOption("--key", "The certificate's private key, PEM", KeyVariable);
 
     /// <summary>A file with a bearer token, in place of <see cref="Cert"/>.</summary>
-    public static Option<string> TokenFile { get; } = FileOption(
+    public static Option<string> TokenFile { get; } = CreateFileOption(
         "--token-file", "File with a bearer token, in place of a certificate", TokenFileVariable);
 
-    /// <summary>The output format, for people or for scripts.</summary>
+    /// <summary>The output format: table or json.</summary>
     public static Option<string> Output { get; } = new("--output", "-o")
     {
         Description = "Output format: table for people, json for scripts",
@@ -63,7 +63,7 @@ internal static class GlobalOptions
     public static ImmutableArray<Option> All { get; } = ConfigureOptions();
 
     /// <summary>The driver's addresses, from the command line, the environment or the default.</summary>
-    public static ImmutableArray<string> AddressesOf(ParseResult parsed)
+    public static ImmutableArray<string> GetAddresses(ParseResult parsed)
     {
         var text = parsed.GetValue(Address) ?? Environment.GetEnvironmentVariable(AddressVariable);
         return [.. (string.IsNullOrWhiteSpace(text) ? DefaultAddress : text)
@@ -73,11 +73,11 @@ internal static class GlobalOptions
     /// <summary>The TLS and identity settings; null for plain text.</summary>
     /// <exception cref="UsageException">A certificate or token is given without --ca, or only one of --cert and --key
     /// is given.</exception>
-    public static ClientSecurity? SecurityOf(ParseResult parsed)
+    public static ClientSecurity? GetSecurity(ParseResult parsed)
     {
-        var (certificate, key) = (FileOf(parsed, Cert, CertVariable), FileOf(parsed, Key, KeyVariable));
-        var token = FileOf(parsed, TokenFile, TokenFileVariable);
-        if (FileOf(parsed, Ca, CaVariable) is { } ca)
+        var (certificate, key) = (GetFilePath(parsed, Cert, CertVariable), GetFilePath(parsed, Key, KeyVariable));
+        var token = GetFilePath(parsed, TokenFile, TokenFileVariable);
+        if (GetFilePath(parsed, Ca, CaVariable) is { } ca)
         {
             if ((certificate is null) != (key is null))
             {
@@ -99,22 +99,22 @@ internal static class GlobalOptions
     }
 
     /// <summary>Whether to write JSON, for scripts.</summary>
-    public static bool IsJson(ParseResult parsed) => parsed.GetValue(Output) == Json;
+    public static bool IsJsonOutput(ParseResult parsed) => parsed.GetValue(Output) == JsonFormat;
 
-    private static Option<string> FileOption(string name, string description, string variable) => new(name)
+    private static Option<string> CreateFileOption(string name, string description, string variable) => new(name)
     {
         Description = $"{description} (default: {variable})",
         HelpName = "file",
         Recursive = true,
     };
 
-    private static string? FileOf(ParseResult parsed, Option<string> option, string variable) =>
+    private static string? GetFilePath(ParseResult parsed, Option<string> option, string variable) =>
         (parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(variable)) is { Length: > 0 } path ? path : null;
 
     private static ImmutableArray<Option> ConfigureOptions()
     {
-        Output.AcceptOnlyFromAmong("table", Json);
-        Timeout.Validators.Add(result => Durations.Check("--timeout", result));
+        Output.AcceptOnlyFromAmong("table", JsonFormat);
+        Timeout.Validators.Add(result => Durations.Validate("--timeout", result));
         return [Address, Ca, Cert, Key, TokenFile, Output, Timeout];
     }
 }

@@ -1,4 +1,4 @@
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>The operator did not agree.</summary>
+/// <summary>Thrown when the operator does not confirm a change.</summary>
 internal sealed class NotConfirmedException(string message) : Exception(message);

@@ -1,4 +1,4 @@
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>A command-line value is invalid in a way that the parser cannot detect.</summary>
+/// <summary>Thrown when a command-line value is invalid in a way that the parser cannot detect.</summary>
 internal sealed class UsageException(string message) : Exception(message);

@@ -12,19 +12,19 @@ internal static class CertificateChecks
         "replace the node's certificate and key now, and the CA certificate if that is expiring: the node loads the new files within a second, without a restart";
 
     // The nodes use the same threshold for their own log warning.
-    private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(7);
-    private static readonly TimeSpan ErrorPeriod = TimeSpan.FromDays(1);
+    private static readonly TimeSpan WarningThreshold = TimeSpan.FromDays(7);
+    private static readonly TimeSpan ErrorThreshold = TimeSpan.FromDays(1);
 
     /// <summary>
     /// Checks when a node's certificate chain expires. The expiry time is 0 if the node has no certificate.
     /// </summary>
-    public static DoctorFinding? CheckNode(string name, long expiryUnixMs, long nowUnixMs) => expiryUnixMs == 0 ? null : CheckExpiry(
+    public static DoctorFinding? CheckNodeCertificate(string name, long expiryUnixMs, long nowUnixMs) => expiryUnixMs == 0 ? null : CheckExpiry(
         $"the certificate of {name}", expiryUnixMs, nowUnixMs, "without a valid certificate, clients and other nodes reject this node", NodeRemedy);
 
     /// <summary>
     /// Checks the operator's own certificate. The file name is null if the operator uses no certificate.
     /// </summary>
-    public static IEnumerable<DoctorFinding> CheckCaller(string? certificateFile, long nowUnixMs) =>
+    public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs) =>
         certificateFile is not null && TryReadExpiry(certificateFile) is { } expiry
         && CheckExpiry($"your certificate {certificateFile}", expiry, nowUnixMs, "without a valid certificate, every node rejects your calls", "request a new certificate") is { } finding
             ? [finding]
@@ -33,8 +33,8 @@ internal static class CertificateChecks
     private static DoctorFinding? CheckExpiry(string subject, long expiryUnixMs, long nowUnixMs, string consequence, string remedy)
     {
         var timeLeft = TimeSpan.FromMilliseconds(expiryUnixMs - nowUnixMs);
-        return timeLeft >= WarningPeriod ? null : new DoctorFinding(
-            timeLeft < ErrorPeriod ? DoctorSeverity.Error : DoctorSeverity.Warning,
+        return timeLeft >= WarningThreshold ? null : new DoctorFinding(
+            timeLeft < ErrorThreshold ? DoctorSeverity.Error : DoctorSeverity.Warning,
             "certificate",
             string.Create(CultureInfo.InvariantCulture, $"{subject} {(timeLeft > TimeSpan.Zero ? "expires" : "expired")} {DateTimeOffset.FromUnixTimeMilliseconds(expiryUnixMs):u}; {consequence}"),
             remedy);

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>A problem or risk that an operator should fix.</summary>
 /// <param name="Severity">Whether the finding is a warning or an error.</param>
-/// <param name="Check">A short name of the check, for scripts.</param>
+/// <param name="Check">The short name of the check that produced the finding, for use in scripts.</param>
 /// <param name="What">The description of the problem.</param>
 /// <param name="Remedy">How to fix the problem.</param>
 internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, string What, string Remedy)
@@ -22,8 +22,8 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     /// <summary>Writes the finding as human-readable text.</summary>
     public void Render(IAnsiConsole console)
     {
-        var mark = Severity == DoctorSeverity.Error ? "[red]error[/]  " : "[yellow]warning[/]";
-        console.MarkupLine($"{mark} {Markup.Escape(What)}");
+        var severityLabel = Severity == DoctorSeverity.Error ? "[red]error[/]  " : "[yellow]warning[/]";
+        console.MarkupLine($"{severityLabel} {Markup.Escape(What)}");
         foreach (var line in new[] { Outlook, Remedy }.Where(line => line.Length > 0))
         {
             console.MarkupLineInterpolated($"        {line}");

@@ -9,19 +9,19 @@ internal static class NodeChecks
     // If a node with a larger clock offset became leader, it would miscalculate worker timeouts and the 20 s route
     // leases.
     private const long MaxClockOffsetMs = 2_000;
-    private const double MinFreeShare = 0.10;
+    private const double MinFreeFraction = 0.10;
     private const long MinFreeBytes = 1L << 30;
-    private const long MaxLag = 10_000;
+    private const long MaxLagEntries = 10_000;
 
     /// <summary>Checks the nodes.</summary>
     public static IEnumerable<DoctorFinding> Run(GetClusterStatusResponse status)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
-        return Count(members).Concat(CheckLeader(status)).Concat(members.SelectMany(node => CheckSingleNode(node, status.ClockUnixMs))).Concat(CheckLag(members))
+        return CheckNodeCount(members).Concat(CheckLeader(status)).Concat(members.SelectMany(node => CheckNode(node, status.ClockUnixMs))).Concat(CheckLag(members))
             .Concat(CheckAddresses(status.Nodes)).Concat(CheckVersions(members)).Concat(CheckFeatureLevel(status.FeatureLevel, status.NewestFeatureLevel, members));
     }
 
-    private static IEnumerable<DoctorFinding> Count(NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> CheckNodeCount(NodeStatus[] members)
     {
         if (members.Length % 2 == 0)
         {
@@ -60,12 +60,12 @@ internal static class NodeChecks
         }
     }
 
-    private static IEnumerable<DoctorFinding> CheckSingleNode(NodeStatus node, long nowUnixMs)
+    private static IEnumerable<DoctorFinding> CheckNode(NodeStatus node, long nowUnixMs)
     {
         var name = $"node {node.NodeId} at {node.RaftAddress}";
         if (node.Problem.Length > 0)
         {
-            yield return KindOf(node) switch
+            yield return GetProblemKind(node) switch
             {
                 NodeProblem.OtherDirectory => new DoctorFinding(
                     DoctorSeverity.Error, "node-directory", $"{name}: {node.Problem}", "mount the old data directory again, or readmit the node as the message describes"),
@@ -91,12 +91,12 @@ internal static class NodeChecks
                 "synchronize the machines' clocks, for example with chrony");
         }
 
-        if (node.DiskTotalBytes > 0 && node.DiskFreeBytes < Math.Max(MinFreeBytes, node.DiskTotalBytes * MinFreeShare))
+        if (node.DiskTotalBytes > 0 && node.DiskFreeBytes < Math.Max(MinFreeBytes, node.DiskTotalBytes * MinFreeFraction))
         {
             yield return new DoctorFinding(
                 node.DiskFreeBytes < MinFreeBytes ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "disk",
-                $"the disk of {name} has {Output.Sheet.Bytes(node.DiskFreeBytes)} of {Output.Sheet.Bytes(node.DiskTotalBytes)} free; the node will stop if the disk fills up",
+                $"the disk of {name} has {Output.Display.FormatBytes(node.DiskFreeBytes)} of {Output.Display.FormatBytes(node.DiskTotalBytes)} free; the node will stop if the disk fills up",
                 "free up space, or move the node's data directory to a larger disk");
         }
 
@@ -114,14 +114,14 @@ internal static class NodeChecks
             yield return new DoctorFinding(DoctorSeverity.Error, "noticed", notice, $"see the log of {name}");
         }
 
-        if (CertificateChecks.CheckNode(name, node.CertificateEndUnixMs, nowUnixMs) is { } expiryFinding)
+        if (CertificateChecks.CheckNodeCertificate(name, node.CertificateEndUnixMs, nowUnixMs) is { } expiryFinding)
         {
             yield return expiryFinding;
         }
     }
 
-    // A node of the first release reports another node's problem only as text.
-    private static NodeProblem KindOf(NodeStatus node) =>
+    // A node that runs the first release does not set ProblemKind, so the kind is inferred from the message.
+    private static NodeProblem GetProblemKind(NodeStatus node) =>
         node.ProblemKind != NodeProblem.Unspecified ? node.ProblemKind
         : node.Problem.Contains("data directory", StringComparison.Ordinal) ? NodeProblem.OtherDirectory
         : node.Problem.Contains("certificate", StringComparison.Ordinal) ? NodeProblem.Certificate
@@ -129,18 +129,18 @@ internal static class NodeChecks
 
     private static IEnumerable<DoctorFinding> CheckLag(NodeStatus[] members)
     {
-        var committed = members.Select(node => node.CommitIndex).DefaultIfEmpty().Max();
-        return members.Where(node => node.Problem.Length == 0 && committed - node.AppliedIndex > MaxLag).Select(node => new DoctorFinding(
+        var commitIndex = members.Select(node => node.CommitIndex).DefaultIfEmpty().Max();
+        return members.Where(node => node.Problem.Length == 0 && commitIndex - node.AppliedIndex > MaxLagEntries).Select(node => new DoctorFinding(
             DoctorSeverity.Warning,
             "lag",
-            $"node {node.NodeId} is {committed - node.AppliedIndex} log entries behind",
+            $"node {node.NodeId} is {commitIndex - node.AppliedIndex} log entries behind",
             "check whether its disk or its network is slow"));
     }
 
     private static IEnumerable<DoctorFinding> CheckAddresses(IReadOnlyCollection<NodeStatus> nodes)
     {
-        var hostCount = nodes.Select(node => AddressName.HostOf(node.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
-        foreach (var node in nodes.Where(node => hostCount > 1 && AddressName.IsLoopback(node.GrpcAddress)))
+        var hostCount = nodes.Select(node => AddressText.GetNormalizedHost(node.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
+        foreach (var node in nodes.Where(node => hostCount > 1 && AddressText.IsLoopback(node.GrpcAddress)))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
@@ -149,7 +149,7 @@ internal static class NodeChecks
                 "set -advertise-grpc-addr to a name that clients can resolve");
         }
 
-        foreach (var (duplicates, address) in AddressName.FindShared(nodes.Where(node => node.GrpcAddress.Length > 0), node => node.GrpcAddress))
+        foreach (var (duplicates, address) in AddressText.FindDuplicates(nodes.Where(node => node.GrpcAddress.Length > 0), node => node.GrpcAddress))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
@@ -160,7 +160,7 @@ internal static class NodeChecks
     }
 
     // A single node that was not upgraded keeps the whole cluster from using new features.
-    private static IEnumerable<DoctorFinding> CheckFeatureLevel(uint level, uint newest, NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> CheckFeatureLevel(uint level, uint newestLevel, NodeStatus[] members)
     {
         var limitingNodeIds = members.Where(node => node.MaxFeatureLevel <= level).Select(node => node.NodeId).ToArray();
         if (limitingNodeIds.Length > 0 && members.Any(node => node.MaxFeatureLevel > level))
@@ -168,15 +168,15 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}: node {string.Join(" and ", limitingNodeIds)} supports no higher level, or does not answer",
+                $"the cluster stays at feature level {level}: node {string.Join(" and ", limitingNodeIds)} does not support a higher level, or does not answer",
                 "upgrade it, or start it without -max-feature-level; until then every node can be downgraded");
         }
-        else if (newest > level && limitingNodeIds.Length == members.Length && level > 0)
+        else if (newestLevel > level && limitingNodeIds.Length == members.Length && level > 0)
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}, although this version supports level {newest}: every node is limited to the current level",
+                $"the cluster stays at feature level {level}, although this version supports level {newestLevel}: every node is limited to the current level",
                 "once you no longer need to downgrade, restart all nodes without -max-feature-level (VECTRON_PD_MAX_FEATURE_LEVEL)");
         }
     }

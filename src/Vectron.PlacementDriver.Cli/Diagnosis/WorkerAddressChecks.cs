@@ -8,9 +8,9 @@ internal static class WorkerAddressChecks
     /// <summary>Checks the addresses.</summary>
     public static IEnumerable<DoctorFinding> Run(ClusterPicture picture)
     {
-        var hostCount = picture.Workers.Values.Select(worker => AddressName.HostOf(worker.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
+        var hostCount = picture.Workers.Values.Select(worker => AddressText.GetNormalizedHost(worker.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
         foreach (var worker in picture.Workers.Values.Where(worker =>
-            hostCount > 1 && (AddressName.IsLoopback(worker.GrpcAddress) || AddressName.IsLoopback(worker.RaftAddress))))
+            hostCount > 1 && (AddressText.IsLoopback(worker.GrpcAddress) || AddressText.IsLoopback(worker.RaftAddress))))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
@@ -19,9 +19,10 @@ internal static class WorkerAddressChecks
                 "configure the worker to announce a name that gateways and other workers can resolve");
         }
 
-        // A worker with a new disk gets a new id at its old address.
+        // Ignore retired workers. A worker with a new disk registers at its old address under a new id, so it shares
+        // that address with its retired entry.
         var activeWorkers = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
-        foreach (var (duplicates, address) in AddressName.FindShared(activeWorkers, worker => worker.GrpcAddress).Concat(AddressName.FindShared(activeWorkers, worker => worker.RaftAddress)))
+        foreach (var (duplicates, address) in AddressText.FindDuplicates(activeWorkers, worker => worker.GrpcAddress).Concat(AddressText.FindDuplicates(activeWorkers, worker => worker.RaftAddress)))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,

@@ -19,37 +19,37 @@ internal static class CommandOutput
     /// Discards all results if the caller closed standard output (<c>&gt;&amp;-</c>). The runtime then reuses file
     /// descriptor 1 for a read-only file, so every write would fail.
     /// </summary>
-    public static void Prepare()
+    public static void DiscardOutputIfClosed()
     {
-        const string output = "/proc/self/fdinfo/1";
-        const int accessMode = 3;
-        if (OperatingSystem.IsLinux() && (!File.Exists(output) || File.ReadLines(output)
-            .Any(line => line.StartsWith("flags:", StringComparison.Ordinal) && (Convert.ToInt32(line[6..].Trim(), 8) & accessMode) == 0)))
+        const string standardOutputInfoPath = "/proc/self/fdinfo/1";
+        const int accessModeMask = 3;
+        if (OperatingSystem.IsLinux() && (!File.Exists(standardOutputInfoPath) || File.ReadLines(standardOutputInfoPath)
+            .Any(line => line.StartsWith("flags:", StringComparison.Ordinal) && (Convert.ToInt32(line[6..].Trim(), 8) & accessModeMask) == 0)))
         {
             Console.SetOut(TextWriter.Null);
         }
     }
 
     /// <summary>Shows a report.</summary>
-    public static void Show(Report report, bool json) => Show(report, json, Console.Out, Terminal.Results);
+    public static void Show(Report report, bool asJson) => Show(report, asJson, Console.Out, Terminal.StandardOutput);
 
     /// <summary>Shows a report on standard error. Use this when standard output carries other data.</summary>
-    public static void ShowOnStandardError(Report report, bool json) => Show(report, json, Console.Error, Terminal.Errors);
+    public static void ShowOnStandardError(Report report, bool asJson) => Show(report, asJson, Console.Error, Terminal.StandardError);
 
     /// <summary>
     /// Writes an error message. Control characters are escaped, because a terminal would interpret them and could hide
     /// part of the message.
     /// </summary>
-    public static void WriteError(string message) => Note($"vectron-pd: {message}");
+    public static void WriteError(string message) => WriteNote($"vectron-pd: {message}");
 
     /// <summary>Writes additional information to standard error.</summary>
-    public static void Note(string message) => Console.Error.WriteLine(VisibleText.OfLines(message));
+    public static void WriteNote(string message) => Console.Error.WriteLine(VisibleText.EscapeMultiline(message));
 
-    private static void Show(Report report, bool json, TextWriter writer, IAnsiConsole console)
+    private static void Show(Report report, bool asJson, TextWriter writer, IAnsiConsole console)
     {
-        if (json)
+        if (asJson)
         {
-            writer.WriteLine(VisibleText.OfLines(JsonSerializer.Serialize(report, JsonOptions.GetTypeInfo(report.GetType()))));
+            writer.WriteLine(VisibleText.EscapeMultiline(JsonSerializer.Serialize(report, JsonOptions.GetTypeInfo(report.GetType()))));
         }
         else
         {

@@ -14,7 +14,7 @@ internal sealed class EnumNameConverter : JsonConverter<Enum>
 
     /// <inheritdoc/>
     public override Enum Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        throw new NotSupportedException("Reports are only written.");
+        throw new NotSupportedException("Deserializing reports is not supported.");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, Enum value, JsonSerializerOptions options) =>

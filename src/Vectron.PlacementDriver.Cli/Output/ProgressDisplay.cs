@@ -7,15 +7,15 @@ namespace Vectron.PlacementDriver.Cli.Output;
 /// <summary>Shows how much work is left: as a bar on a terminal, otherwise as lines on standard error.</summary>
 internal static class ProgressDisplay
 {
-    /// <summary>Runs work that reports how much is left.</summary>
+    /// <summary>Runs an operation and displays its progress.</summary>
     /// <param name="label">The label of the items that are counted.</param>
-    /// <param name="work">The work. It receives a callback for reporting the number of remaining items. The callback is
-    /// not thread-safe.</param>
+    /// <param name="work">The operation. It receives a callback for reporting the number of remaining items. The
+    /// callback is not thread-safe.</param>
     public static Task<T> RunAsync<T>(string label, Func<Action<int>, Task<T>> work) => Terminal.IsInteractive
-        ? Terminal.Errors.Progress()
+        ? Terminal.StandardError.Progress()
             .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())
             .StartAsync(context => work(CreateBar(context, label)))
-        : work(remaining => CommandOutput.Note(string.Create(CultureInfo.InvariantCulture, $"{label}: {remaining} left")));
+        : work(remaining => CommandOutput.WriteNote(string.Create(CultureInfo.InvariantCulture, $"{label}: {remaining} left")));
 
     private static Action<int> CreateBar(ProgressContext context, string label)
     {

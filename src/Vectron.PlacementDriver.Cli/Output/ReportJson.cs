@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Cli.Reports;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 
-/// <summary>Source-generated JSON for the reports. Every <see cref="Report"/> needs a line here.</summary>
+/// <summary>The source-generated serializer context. Every <see cref="Report"/> type must be listed here.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(CollectionsReport))]
@@ -21,8 +21,8 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSerializable(typeof(SchedulingReport))]
 [JsonSerializable(typeof(ScrubReport))]
 [JsonSerializable(typeof(SentencesReport))]
-[JsonSerializable(typeof(SentencesReport.CanStopAnswer))]
-[JsonSerializable(typeof(SentencesReport.ExplainAnswer))]
+[JsonSerializable(typeof(SentencesReport.CanStopResult))]
+[JsonSerializable(typeof(SentencesReport.ExplainResult))]
 [JsonSerializable(typeof(SettingsChangeReport))]
 [JsonSerializable(typeof(SettingsHistoryReport))]
 [JsonSerializable(typeof(SettingsReport))]

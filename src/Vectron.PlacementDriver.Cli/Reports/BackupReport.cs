@@ -4,15 +4,15 @@ using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>A backup that was checked completely and is intact.</summary>
+/// <summary>The summary of a backup that passed the integrity check.</summary>
 internal sealed record BackupReport(BackupSummary Backup) : Report
 {
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        console.MarkupLineInterpolated($"{Backup.File}: intact, {Sheet.Bytes(Backup.Bytes)}");
+        console.MarkupLineInterpolated($"{Backup.File}: intact, {Display.FormatBytes(Backup.Bytes)}");
         console.MarkupLineInterpolated($"cluster   {Backup.ClusterNumber} ({Backup.ClusterUid})");
-        console.MarkupLineInterpolated($"revision  {Backup.Revision} at log index {Backup.Index}, {Sheet.Time(Backup.ClockUnixMs)}");
+        console.MarkupLineInterpolated($"revision  {Backup.Revision} at log index {Backup.Index}, {Display.FormatTime(Backup.ClockUnixMs)}");
         console.MarkupLineInterpolated($"holds     {Backup.Workers} workers, {Backup.Collections} collections, {Backup.Shards} shards");
         console.MarkupLineInterpolated($"sha256    {Backup.Sha256}");
     }

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Client.Watching;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The collections.</summary>
+/// <summary>The output of <c>collections</c>: one row per collection.</summary>
 internal sealed record CollectionsReport(long Revision, ImmutableArray<CollectionsReport.CollectionRow> Collections) : Report
 {
     /// <summary>Creates the report from a cluster state with the health of its shards.</summary>
@@ -27,19 +27,19 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created", "");
+        var table = Display.CreateTable("collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created", "");
         foreach (var collection in Collections)
         {
-            table.Add(
-                collection.Name, Sheet.Of(collection.Dimension), collection.Distance, Sheet.Of(collection.ReplicationFactor),
-                Sheet.Of(collection.Shards), Sheet.Of(collection.LedShards), Sheet.Of(collection.UnderReplicatedShards),
-                Sheet.Time(collection.CreatedUnixMs), collection.DeleteProtected ? "protected" : "");
+            table.AddTextRow(
+                collection.Name, Display.Format(collection.Dimension), collection.Distance, Display.Format(collection.ReplicationFactor),
+                Display.Format(collection.Shards), Display.Format(collection.LedShards), Display.Format(collection.UnderReplicatedShards),
+                Display.FormatTime(collection.CreatedUnixMs), collection.DeleteProtected ? "protected" : "");
         }
 
-        Sheet.Write(console, table);
+        Display.WriteTable(console, table);
     }
 
-    /// <summary>One collection.</summary>
+    /// <summary>One collection. <c>LedShards</c> is the number of its shards that have a leader.</summary>
     internal sealed record CollectionRow(
         string Name,
         int Dimension,

@@ -5,10 +5,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What a change would do.</summary>
+/// <summary>The output of <c>--dry-run</c>: what a change would do.</summary>
 /// <param name="DryRun">Always true.</param>
 /// <param name="Revision">The revision at which the change was simulated; 0 if there was nothing to simulate.</param>
-/// <param name="Sentences">What would happen.</param>
+/// <param name="Sentences">The lines of text that describe what would happen.</param>
 /// <param name="Workers">How many workers would change.</param>
 /// <param name="Collections">How many collections would change.</param>
 /// <param name="Shards">How many shards would change.</param>
@@ -25,21 +25,21 @@ internal sealed record DryRunReport(
     ImmutableArray<string> Plan,
     ImmutableArray<string> Dangers) : Report
 {
-    /// <summary>Warnings about shards whose health the change would reduce.</summary>
+    /// <summary>Warnings about shards that the change would make less healthy.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <summary>Creates the report from the responses to one or more dry runs.</summary>
-    public static DryRunReport Of(IReadOnlyCollection<DryRunResponse> answers, ImmutableArray<string> dangers) => new(
+    public static DryRunReport Of(IReadOnlyCollection<DryRunResponse> responses, ImmutableArray<string> dangers) => new(
         DryRun: true,
-        answers.Select(answer => answer.Revision).DefaultIfEmpty().Max(),
-        [.. answers.SelectMany(answer => answer.Sentences)],
-        answers.Sum(answer => answer.Workers),
-        answers.Sum(answer => answer.Collections),
-        answers.Sum(answer => answer.Shards),
-        [.. answers.SelectMany(answer => answer.Plan)],
-        [.. answers.SelectMany(answer => answer.Notes.Where(note => !answer.Plan.Contains(note + "."))), .. dangers])
+        responses.Select(response => response.Revision).DefaultIfEmpty().Max(),
+        [.. responses.SelectMany(response => response.Sentences)],
+        responses.Sum(response => response.Workers),
+        responses.Sum(response => response.Collections),
+        responses.Sum(response => response.Shards),
+        [.. responses.SelectMany(response => response.Plan)],
+        [.. responses.SelectMany(response => response.Notes.Where(note => !response.Plan.Contains(note + "."))), .. dangers])
     {
-        Warnings = [.. answers.SelectMany(answer => answer.Warnings)],
+        Warnings = [.. responses.SelectMany(response => response.Warnings)],
     };
 
     /// <inheritdoc/>

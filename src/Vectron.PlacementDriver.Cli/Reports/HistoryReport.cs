@@ -5,25 +5,27 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What happened recently, and why.</summary>
+/// <summary>The output of <c>history</c>: recent events and their reasons.</summary>
+/// <param name="Entries">The events.</param>
+/// <param name="More">Whether older entries were left out because of the limit.</param>
 internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> Entries, bool More) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    public static HistoryReport Of(GetHistoryResponse answer) => new(
-        [.. answer.Entries.Select(entry => new HistoryRow(
+    public static HistoryReport Of(GetHistoryResponse response) => new(
+        [.. response.Entries.Select(entry => new HistoryRow(
             entry.Revision, entry.UnixMs, entry.Subject, entry.WorkerId, entry.ShardId, entry.Collection, entry.Text))],
-        answer.More);
+        response.More);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("revision#", "when", "what");
+        var table = Display.CreateTable("revision#", "when", "what");
         foreach (var entry in Entries)
         {
-            table.Add(Sheet.Of(entry.Revision), Sheet.Time(entry.UnixMs), entry.Text);
+            table.AddTextRow(Display.Format(entry.Revision), Display.FormatTime(entry.UnixMs), entry.Text);
         }
 
-        Sheet.Write(console, table);
+        Display.WriteTable(console, table);
         if (More)
         {
             console.WriteLine("There are older entries: raise --limit.");

@@ -8,11 +8,11 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>
-/// The workers and collections that are imported from another driver, and any obstacles to the import.
+/// The workers and collections that are imported from another driver, and any problems that prevent the import.
 /// </summary>
 internal sealed record ImportReport : Report
 {
-    private const int MaxShown = 20;
+    private const int MaxShownObstacles = 20;
 
     /// <summary>The addresses of the old driver.</summary>
     public required string Source { get; init; }
@@ -24,10 +24,10 @@ internal sealed record ImportReport : Report
     public long Revision { get; init; }
 
     /// <summary>The workers.</summary>
-    public required ImmutableArray<FormerWorker> Workers { get; init; }
+    public required ImmutableArray<ImportWorkerRow> Workers { get; init; }
 
     /// <summary>The collections.</summary>
-    public required ImmutableArray<FormerCollection> Collections { get; init; }
+    public required ImmutableArray<ImportCollectionRow> Collections { get; init; }
 
     /// <summary>The number of rerankers.</summary>
     public required int Rerankers { get; init; }
@@ -45,27 +45,27 @@ internal sealed record ImportReport : Report
     [JsonIgnore]
     public override ExitCode ExitCode => Obstacles.IsEmpty ? ExitCode.Done : DryRun ? ExitCode.No : ExitCode.Refused;
 
-    /// <summary>Describes what a driver reports, before anything is imported.</summary>
-    public static ImportReport Of(FormerCluster cluster, string source, bool dryRun, ImmutableArray<string> obstacles, ImmutableArray<string> notes)
+    /// <summary>Creates the report from the old driver's state, before anything is imported.</summary>
+    public static ImportReport Of(OldClusterState cluster, string source, bool dryRun, ImmutableArray<string> obstacles, ImmutableArray<string> notes)
     {
         var shards = cluster.Collections.SelectMany(collection => collection.Shards).ToArray();
-        var replicas = shards.SelectMany(shard => shard.Replicas).CountBy(id => id).ToDictionary();
-        var leads = shards.CountBy(shard => shard.LeaderId).ToDictionary();
+        var replicaCountByWorker = shards.SelectMany(shard => shard.Replicas).CountBy(id => id).ToDictionary();
+        var leaderCountByWorker = shards.CountBy(shard => shard.LeaderId).ToDictionary();
         return new ImportReport
         {
             Source = source,
             DryRun = dryRun,
             Done = false,
-            Workers = [.. cluster.Workers.OrderBy(worker => ImportParts.IdOf(worker.WorkerId)).Select(worker => new FormerWorker(
+            Workers = [.. cluster.Workers.OrderBy(worker => ImportRequestBuilder.ParseId(worker.WorkerId)).Select(worker => new ImportWorkerRow(
                 worker.WorkerId,
                 worker.GrpcAddress,
                 worker.RaftAddress,
-                FormerCluster.IsSearchOnly(worker) ? "search_only" : "write",
+                OldClusterState.IsSearchOnly(worker) ? "search_only" : "write",
                 worker.State.ToString().ToLowerInvariant(),
                 worker.Healthy,
-                replicas.GetValueOrDefault(ImportParts.IdOf(worker.WorkerId) ?? 0),
-                leads.GetValueOrDefault(ImportParts.IdOf(worker.WorkerId) ?? 0)))],
-            Collections = [.. cluster.Collections.Select(Describe)],
+                replicaCountByWorker.GetValueOrDefault(ImportRequestBuilder.ParseId(worker.WorkerId) ?? 0),
+                leaderCountByWorker.GetValueOrDefault(ImportRequestBuilder.ParseId(worker.WorkerId) ?? 0)))],
+            Collections = [.. cluster.Collections.Select(CreateCollectionRow)],
             Rerankers = cluster.Rerankers.Length,
             Obstacles = obstacles,
             Notes = notes,
@@ -81,53 +81,53 @@ internal sealed record ImportReport : Report
             console.MarkupLineInterpolated($"[yellow]note[/]    {note}");
         }
 
-        foreach (var obstacle in Obstacles.Take(MaxShown))
+        foreach (var obstacle in Obstacles.Take(MaxShownObstacles))
         {
             console.MarkupLineInterpolated($"[red]refused[/] {obstacle}");
         }
 
-        if (Obstacles.Length > MaxShown)
+        if (Obstacles.Length > MaxShownObstacles)
         {
-            console.MarkupLineInterpolated($"[red]refused[/] {Obstacles.Length - MaxShown} more reasons are not shown; use --output json to see all");
+            console.MarkupLineInterpolated($"[red]refused[/] {Obstacles.Length - MaxShownObstacles} more reasons are not shown; use --output json to see all");
         }
 
-        console.WriteLine(Conclusion());
+        console.WriteLine(GetConclusion());
     }
 
     private void RenderTables(IAnsiConsole console)
     {
-        var workers = Sheet.Create("worker#", "clients", "raft", "role", "state", "health", "replicas#", "leads#");
+        var workers = Display.CreateTable("worker#", "clients", "raft", "role", "state", "health", "replicas#", "leads#");
         foreach (var worker in Workers)
         {
-            workers.Add(
+            workers.AddTextRow(
                 worker.WorkerId,
                 worker.GrpcAddress,
                 worker.RaftAddress,
                 worker.Role,
                 worker.State,
                 worker.Healthy ? "healthy" : "unhealthy",
-                Sheet.Of(worker.Replicas),
-                Sheet.Of(worker.Leads));
+                Display.Format(worker.Replicas),
+                Display.Format(worker.Leads));
         }
 
-        var collections = Sheet.Create("collection", "dimension#", "distance", "shards#", "shard ids", "replicas", "epochs");
+        var collections = Display.CreateTable("collection", "dimension#", "distance", "shards#", "shard ids", "replicas", "epochs");
         foreach (var collection in Collections)
         {
-            collections.Add(
+            collections.AddTextRow(
                 collection.Name,
-                Sheet.Of(collection.Dimension),
+                Display.Format(collection.Dimension),
                 collection.Distance,
-                Sheet.Of(collection.Shards),
+                Display.Format(collection.Shards),
                 collection.ShardIds,
                 collection.Replicas,
                 collection.Epochs);
         }
 
-        Sheet.Write(console, workers);
-        Sheet.Write(console, collections);
+        Display.WriteTable(console, workers);
+        Display.WriteTable(console, collections);
     }
 
-    private string Conclusion() => (Obstacles.IsEmpty, Done) switch
+    private string GetConclusion() => (Obstacles.IsEmpty, Done) switch
     {
         (false, _) => $"nothing was imported from {Source}",
         (_, false) => $"all of this could be imported from {Source} now",
@@ -138,7 +138,7 @@ internal sealed record ImportReport : Report
             """,
     };
 
-    private static FormerCollection Describe(GetCollectionStatusResponse collection) => new(
+    private static ImportCollectionRow CreateCollectionRow(GetCollectionStatusResponse collection) => new(
         collection.Name,
         collection.Dimension,
         collection.Distance,
@@ -150,17 +150,17 @@ internal sealed record ImportReport : Report
     private static string FormatRange(IEnumerable<ulong> values)
     {
         var all = values.DefaultIfEmpty().ToArray();
-        return all.Min() == all.Max() ? Sheet.Of(all[0]) : $"{Sheet.Of(all.Min())} to {Sheet.Of(all.Max())}";
+        return all.Min() == all.Max() ? Display.Format(all[0]) : $"{Display.Format(all.Min())} to {Display.Format(all.Max())}";
     }
 
-    /// <summary>One worker.</summary>
-    internal sealed record FormerWorker(
+    /// <summary>One worker of the old driver. <c>Leads</c> is the number of shards that the worker leads.</summary>
+    internal sealed record ImportWorkerRow(
         string WorkerId, string GrpcAddress, string RaftAddress, string Role, string State, bool Healthy, int Replicas, int Leads);
 
     /// <summary>
     /// One collection. The shard ids, replica counts and epochs are given as ranges from the lowest to the highest
     /// value.
     /// </summary>
-    internal sealed record FormerCollection(
+    internal sealed record ImportCollectionRow(
         string Name, int Dimension, string Distance, int Shards, string ShardIds, string Replicas, string Epochs);
 }

@@ -5,13 +5,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The driver's own nodes.</summary>
+/// <summary>Lists the nodes of the placement driver.</summary>
 internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersReport.NodeRow> Nodes) : Report
 {
     /// <summary>Creates the report from a response.</summary>
     public static MembersReport Of(GetClusterStatusResponse status)
     {
-        var committed = status.Nodes.Select(node => node.CommitIndex).DefaultIfEmpty().Max();
+        var commitIndex = status.Nodes.Select(node => node.CommitIndex).DefaultIfEmpty().Max();
         return new MembersReport(status.LeaderNodeId, [.. status.Nodes.Select(node => new NodeRow(
             node.NodeId,
             node.GrpcAddress,
@@ -22,7 +22,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
             node.Role,
             node.Term,
             node.AppliedIndex,
-            node.Problem.Length > 0 ? null : Math.Max(0, committed - node.AppliedIndex),
+            node.Problem.Length > 0 ? null : Math.Max(0, commitIndex - node.AppliedIndex),
             node.SnapshotIndex,
             node.ClockOffsetMs,
             node.DiskFreeBytes,
@@ -35,28 +35,47 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version", "level#", "");
+        var table = Display.CreateTable("node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version", "level#", "");
         foreach (var node in Nodes)
         {
             if (node.Lag is not { } lag)
             {
-                table.Add(Sheet.Of(node.NodeId), node.GrpcAddress, node.RaftAddress, "-", "-", "-", "-", "-", "-", node.Version, "-", node.Problem);
+                table.AddTextRow(Display.Format(node.NodeId), node.GrpcAddress, node.RaftAddress, "-", "-", "-", "-", "-", "-", node.Version, "-", node.Problem);
                 continue;
             }
 
-            table.Add(
-                Sheet.Of(node.NodeId), node.GrpcAddress, node.RaftAddress, node.Role, Sheet.Of(node.Term), Sheet.Of(node.Index),
-                Sheet.Of(lag), $"{node.ClockOffsetMs} ms", Sheet.Bytes(node.DiskFreeBytes), node.Version,
-                node.MaxFeatureLevel is { } level ? Sheet.Of(level) : "-", node.Problem);
+            table.AddTextRow(
+                Display.Format(node.NodeId), node.GrpcAddress, node.RaftAddress, node.Role, Display.Format(node.Term), Display.Format(node.Index),
+                Display.Format(lag), $"{node.ClockOffsetMs} ms", Display.FormatBytes(node.DiskFreeBytes), node.Version,
+                node.MaxFeatureLevel is { } level ? Display.Format(level) : "-", node.Problem);
         }
 
-        Sheet.Write(console, table);
+        Display.WriteTable(console, table);
     }
 
-    /// <summary>
-    /// One node. The feature level is null if the node does not answer, or if the node that sent the status is too
-    /// old to report feature levels.
-    /// </summary>
+    /// <summary>The status of one driver node.</summary>
+    /// <param name="NodeId">The node's id.</param>
+    /// <param name="GrpcAddress">The address that clients call.</param>
+    /// <param name="RaftAddress">The address that the other nodes call.</param>
+    /// <param name="Incarnation">The random id of the node's data directory.</param>
+    /// <param name="Member">Whether the node counts as a member of the cluster.</param>
+    /// <param name="Problem">Why the node is not responding or not serving; empty if it is serving.</param>
+    /// <param name="Role">The node's Raft role.</param>
+    /// <param name="Term">The node's Raft term.</param>
+    /// <param name="Index">The index of the last log entry that the node applied.</param>
+    /// <param name="Lag">
+    /// The number of committed entries that the node has not applied yet; null if the node did not respond.
+    /// </param>
+    /// <param name="SnapshotIndex">The log index of the node's latest snapshot.</param>
+    /// <param name="ClockOffsetMs">How far the node's clock is ahead of the node that sent the status.</param>
+    /// <param name="DiskFreeBytes">The free space on the node's disk.</param>
+    /// <param name="DiskTotalBytes">The size of the node's disk.</param>
+    /// <param name="CertificateEnd">When the node's certificate expires; null if it has none.</param>
+    /// <param name="Version">The node's software version.</param>
+    /// <param name="MaxFeatureLevel">
+    /// The highest feature level that the node supports. Null if the node did not respond, or if the node that sent the
+    /// status is too old to report feature levels.
+    /// </param>
     internal sealed record NodeRow(
         ulong NodeId,
         string GrpcAddress,

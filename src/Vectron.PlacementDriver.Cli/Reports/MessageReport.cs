@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What happened, in one sentence.</summary>
+/// <summary>A report that consists of a single message.</summary>
 internal sealed record MessageReport(string Message) : Report
 {
     /// <inheritdoc/>

@@ -5,7 +5,15 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The progress of the moves.</summary>
+/// <summary>The progress of the replica moves.</summary>
+/// <param name="Revision">The revision of the cluster state that the report describes.</param>
+/// <param name="OnTheirWay">The number of moves in progress.</param>
+/// <param name="Wanted">The number of moves that are needed but have not started.</param>
+/// <param name="CompletedLately">The number of moves completed in the last 10 minutes.</param>
+/// <param name="BytesLeft">The estimated number of bytes left to copy; 0 if unknown.</param>
+/// <param name="MsLeft">The estimated time remaining, in milliseconds; -1 if unknown.</param>
+/// <param name="Sentences">The human-readable summary.</param>
+/// <param name="Moves">Up to 1,000 moves in progress, ordered by shard id.</param>
 internal sealed record MovesReport(
     long Revision,
     int OnTheirWay,
@@ -17,15 +25,15 @@ internal sealed record MovesReport(
     ImmutableArray<MovesReport.MoveRow> Moves) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    public static MovesReport Of(GetProgressResponse answer) => new(
-        answer.Revision,
-        answer.OnTheirWay,
-        answer.Wanted,
-        answer.CompletedLately,
-        answer.BytesLeft,
-        answer.MsLeft,
-        [.. answer.Sentences],
-        [.. answer.Moves.Select(move => new MoveRow(
+    public static MovesReport Of(GetProgressResponse response) => new(
+        response.Revision,
+        response.OnTheirWay,
+        response.Wanted,
+        response.CompletedLately,
+        response.BytesLeft,
+        response.MsLeft,
+        [.. response.Sentences],
+        [.. response.Moves.Select(move => new MoveRow(
             move.ShardId,
             move.Collection,
             move.Kind,
@@ -42,29 +50,29 @@ internal sealed record MovesReport(
     {
         if (!Moves.IsEmpty)
         {
-            var table = Sheet.Create("shard#", "kind", "from#", "to#", "phase", "since", "waits for");
+            var table = Display.CreateTable("shard#", "kind", "from#", "to#", "phase", "since", "waits for");
             foreach (var move in Moves)
             {
-                table.Add(
-                    Sheet.Of(move.ShardId),
+                table.AddTextRow(
+                    Display.Format(move.ShardId),
                     move.Kind,
-                    move.SourceWorkerId == 0 ? "-" : Sheet.Of(move.SourceWorkerId),
-                    move.TargetWorkerId == 0 ? "-" : Sheet.Of(move.TargetWorkerId),
+                    move.SourceWorkerId == 0 ? "-" : Display.Format(move.SourceWorkerId),
+                    move.TargetWorkerId == 0 ? "-" : Display.Format(move.TargetWorkerId),
                     move.Phase,
-                    Sheet.Time(move.StartedUnixMs),
+                    Display.FormatTime(move.StartedUnixMs),
                     move.WaitsFor);
             }
 
-            Sheet.Write(console, table);
+            Display.WriteTable(console, table);
         }
 
-        foreach (var sentence in Sentences)
+        foreach (var line in Sentences)
         {
-            console.WriteLine(sentence);
+            console.WriteLine(line);
         }
     }
 
-    /// <summary>One move.</summary>
+    /// <summary>One move in progress.</summary>
     internal sealed record MoveRow(
         ulong ShardId,
         string Collection,

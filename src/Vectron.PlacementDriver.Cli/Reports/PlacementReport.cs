@@ -8,43 +8,43 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>The rules by which a collection's replicas are placed.</summary>
 /// <param name="Collection">The collection's name.</param>
-/// <param name="Note">Describes the change; empty if the rules are only shown.</param>
-/// <param name="ReplicationFactor">Replicas of each shard.</param>
+/// <param name="ChangeSummary">Describes the change; empty if the rules are only shown.</param>
+/// <param name="ReplicationFactor">The number of replicas of each shard.</param>
 /// <param name="RequiredCapabilities">Capabilities that a worker must announce.</param>
-/// <param name="UseZones">Allowed zones; empty allows all.</param>
+/// <param name="UseZones">The allowed zones; if empty, all zones are allowed.</param>
 /// <param name="AvoidZones">Forbidden zones.</param>
 internal sealed record PlacementReport(
     string Collection,
-    [property: JsonIgnore] string Note,
+    [property: JsonIgnore] string ChangeSummary,
     int ReplicationFactor,
     ImmutableArray<string> RequiredCapabilities,
     ImmutableArray<string> UseZones,
     ImmutableArray<string> AvoidZones) : Report
 {
-    /// <summary>Warnings about shards whose health the new rules reduce.</summary>
+    /// <summary>Warnings about shards that become less healthy under the new rules.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <summary>Creates the report from a collection's rules.</summary>
-    public static PlacementReport Of(string collection, string note, PlacementRules rules) => new(
-        collection, note, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
+    public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(
+        collection, changeSummary, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        if (Note.Length > 0)
+        if (ChangeSummary.Length > 0)
         {
-            console.WriteLine($"{Collection}: {Note}");
+            console.WriteLine($"{Collection}: {ChangeSummary}");
         }
 
         console.WriteLine($"replication factor     {ReplicationFactor}");
-        console.WriteLine($"required capabilities  {Join(RequiredCapabilities, "none")}");
-        console.WriteLine($"allowed zones          {Join(UseZones, "any")}");
-        console.WriteLine($"forbidden zones        {Join(AvoidZones, "none")}");
+        console.WriteLine($"required capabilities  {FormatList(RequiredCapabilities, "none")}");
+        console.WriteLine($"allowed zones          {FormatList(UseZones, "any")}");
+        console.WriteLine($"forbidden zones        {FormatList(AvoidZones, "none")}");
         foreach (var warning in Warnings)
         {
             console.WriteLine($"warning: {warning}");
         }
     }
 
-    private static string Join(ImmutableArray<string> values, string emptyText) => values.IsEmpty ? emptyText : string.Join(", ", values);
+    private static string FormatList(ImmutableArray<string> values, string emptyText) => values.IsEmpty ? emptyText : string.Join(", ", values);
 }

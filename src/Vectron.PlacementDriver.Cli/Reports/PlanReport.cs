@@ -5,17 +5,22 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The moves that the driver plans.</summary>
+/// <summary>The replica moves that the driver plans to make.</summary>
+/// <param name="Revision">The revision of the cluster state that the plan is based on.</param>
+/// <param name="Hash">Identifies the plan for <c>plan apply</c>; empty if the plan cannot be applied.</param>
+/// <param name="Total">The total number of planned moves.</param>
+/// <param name="Sentences">The human-readable summary.</param>
+/// <param name="Moves">Up to 1,000 planned moves, most urgent first.</param>
 internal sealed record PlanReport(
     long Revision, string Hash, int Total, ImmutableArray<string> Sentences, ImmutableArray<PlanReport.PlannedMove> Moves) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    public static PlanReport Of(PlanMovesResponse answer) => new(
-        answer.Revision,
-        answer.Hash,
-        answer.Total,
-        [.. answer.Sentences],
-        [.. answer.Moves.Select(move => new PlannedMove(
+    public static PlanReport Of(PlanMovesResponse response) => new(
+        response.Revision,
+        response.Hash,
+        response.Total,
+        [.. response.Sentences],
+        [.. response.Moves.Select(move => new PlannedMove(
             move.ShardId, move.Kind, move.SourceWorkerId, move.TargetWorkerId, move.ShardEpoch, move.Reason))]);
 
     /// <inheritdoc/>
@@ -23,23 +28,23 @@ internal sealed record PlanReport(
     {
         if (!Moves.IsEmpty)
         {
-            var table = Sheet.Create("shard#", "kind", "from#", "to#", "why");
+            var table = Display.CreateTable("shard#", "kind", "from#", "to#", "why");
             foreach (var move in Moves)
             {
-                table.Add(
-                    Sheet.Of(move.ShardId),
+                table.AddTextRow(
+                    Display.Format(move.ShardId),
                     move.Kind,
-                    move.SourceWorkerId == 0 ? "-" : Sheet.Of(move.SourceWorkerId),
-                    move.TargetWorkerId == 0 ? "-" : Sheet.Of(move.TargetWorkerId),
+                    move.SourceWorkerId == 0 ? "-" : Display.Format(move.SourceWorkerId),
+                    move.TargetWorkerId == 0 ? "-" : Display.Format(move.TargetWorkerId),
                     move.Reason);
             }
 
-            Sheet.Write(console, table);
+            Display.WriteTable(console, table);
         }
 
-        foreach (var sentence in Sentences)
+        foreach (var line in Sentences)
         {
-            console.WriteLine(sentence);
+            console.WriteLine(line);
         }
 
         if (Hash.Length > 0 && !Moves.IsEmpty)
@@ -48,7 +53,7 @@ internal sealed record PlanReport(
         }
     }
 
-    /// <summary>One move.</summary>
+    /// <summary>One planned move.</summary>
     internal sealed record PlannedMove(
         ulong ShardId, string Kind, ulong SourceWorkerId, ulong TargetWorkerId, ulong ShardEpoch, string Reason);
 }

@@ -5,17 +5,17 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>A backup that was, or would be, restored.</summary>
-/// <param name="Backup">The content of the backup file.</param>
+/// <summary>The result of restoring a backup, or of a dry run of the restore.</summary>
+/// <param name="Backup">A summary of the backup file.</param>
 /// <param name="ClusterNumber">The number of the target cluster.</param>
-/// <param name="ClusterUid">That cluster's random id.</param>
+/// <param name="ClusterUid">The random id of the target cluster.</param>
 /// <param name="Restored">The restored state; null after a dry run.</param>
-internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, string ClusterUid, RestoreReport.State? Restored) : Report
+internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, string ClusterUid, RestoreReport.RestoredState? Restored) : Report
 {
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        console.WriteLine($"backup    of cluster {Backup.ClusterNumber} ({Backup.ClusterUid}), revision {Backup.Revision}, {Sheet.Time(Backup.ClockUnixMs)}");
+        console.WriteLine($"backup    of cluster {Backup.ClusterNumber} ({Backup.ClusterUid}), revision {Backup.Revision}, {Display.FormatTime(Backup.ClockUnixMs)}");
         console.WriteLine($"holds     {Backup.Workers} workers, {Backup.Collections} collections, {Backup.Shards} shards");
         console.WriteLine($"into      cluster {ClusterNumber} ({ClusterUid}), which keeps its id and its nodes");
         if (Restored is not { } restored)
@@ -25,16 +25,16 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
         }
 
         console.WriteLine($"now       revision {restored.Revision}, next worker {restored.NextWorkerId}, next shard {restored.NextShardId}, assignments epoch {restored.AssignmentsEpoch}");
-        console.WriteLine("The cluster is frozen: workers get empty lists, which they ignore, and nothing is placed, moved or removed.");
+        console.WriteLine("The cluster is frozen: workers get empty assignment lists, which they ignore, and nothing is placed, moved or removed.");
         console.WriteLine("Point workers and gateways at the cluster. When the 'scheduling' command shows no more obstacles, run: freeze leave");
     }
 
-    /// <summary>A restored state.</summary>
-    internal sealed record State(
+    /// <summary>A summary of the cluster state after the restore.</summary>
+    internal sealed record RestoredState(
         long Revision, int Workers, int Collections, int Shards, ulong NextWorkerId, ulong NextShardId, ulong AssignmentsEpoch)
     {
         /// <summary>Creates the state from a response.</summary>
-        public static State Of(FinishRestoreResponse answer) => new(
-            answer.Revision, answer.Workers, answer.Collections, answer.Shards, answer.NextWorkerId, answer.NextShardId, answer.AssignmentsEpoch);
+        public static RestoredState Of(FinishRestoreResponse response) => new(
+            response.Revision, response.Workers, response.Collections, response.Shards, response.NextWorkerId, response.NextShardId, response.AssignmentsEpoch);
     }
 }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>Which worker serves a vector.</summary>
+/// <summary>Shows which shard and worker serve a vector.</summary>
 internal sealed record RouteReport(string Collection, string Vector, ulong ShardId, ulong ShardEpoch, string GrpcAddress) : Report
 {
     /// <inheritdoc/>

@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What is paused, and whether the cluster is frozen.</summary>
+/// <summary>Shows which kinds of scheduling are paused, and whether the cluster is frozen.</summary>
 /// <param name="Pauses">The kinds of scheduling that are paused.</param>
-/// <param name="Frozen">Why the cluster is frozen; empty if it is not frozen.</param>
+/// <param name="Frozen">The reason why the cluster is frozen; empty if it is not frozen.</param>
 /// <param name="DivergingShardIds">The shards whose leaders report members that differ from the frozen state.</param>
 /// <param name="UnheardShards">The number of shards whose leaders have not reported their members since the freeze.</param>
-/// <param name="Obstacles">Why the freeze cannot be ended without force; empty if it can.</param>
+/// <param name="Obstacles">The problems that prevent ending the freeze without force; empty if there are none.</param>
 internal sealed record SchedulingReport(
     ImmutableArray<SchedulingReport.Pause> Pauses,
     string Frozen,
@@ -19,12 +19,12 @@ internal sealed record SchedulingReport(
     ImmutableArray<string> Obstacles) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    public static SchedulingReport Of(GetSchedulingResponse answer) => new(
-        [.. answer.Pauses.Select(pause => new Pause(pause.Kind, pause.SinceUnixMs, pause.Reason))],
-        answer.Freeze?.Reason ?? "",
-        [.. answer.Freeze?.DivergingShardIds ?? []],
-        answer.Freeze?.UnheardShards ?? 0,
-        [.. answer.Freeze?.Obstacles ?? []]);
+    public static SchedulingReport Of(GetSchedulingResponse response) => new(
+        [.. response.Pauses.Select(pause => new Pause(pause.Kind, pause.SinceUnixMs, pause.Reason))],
+        response.Freeze?.Reason ?? "",
+        [.. response.Freeze?.DivergingShardIds ?? []],
+        response.Freeze?.UnheardShards ?? 0,
+        [.. response.Freeze?.Obstacles ?? []]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -37,12 +37,12 @@ internal sealed record SchedulingReport(
         if (Frozen.Length > 0)
         {
             console.WriteLine($"The cluster is frozen: {Frozen}.");
-            console.WriteLine("Workers get empty lists, which they ignore; nothing is placed, moved or removed. To end the freeze, run: freeze leave");
+            console.WriteLine("Workers get empty assignment lists, which they ignore; nothing is placed, moved or removed. To end the freeze, run: freeze leave");
         }
 
         if (!DivergingShardIds.IsEmpty)
         {
-            console.WriteLine($"The leaders of shards {Sheet.Of(DivergingShardIds)} report different members than the driver has on record. The driver adopts the reported members when the freeze ends.");
+            console.WriteLine($"The leaders of shards {Display.Format(DivergingShardIds)} report different members than the driver has on record. The driver adopts the reported members when the freeze ends.");
         }
 
         foreach (var obstacle in Obstacles)
@@ -56,10 +56,10 @@ internal sealed record SchedulingReport(
         }
     }
 
-    /// <summary>One pause.</summary>
+    /// <summary>One paused kind of scheduling.</summary>
     internal sealed record Pause(string Kind, long SinceUnixMs, string Reason)
     {
-        /// <summary>Describes the pause in a sentence without a full stop.</summary>
-        public string Describe() => $"{Kind} has been paused since {Sheet.Time(SinceUnixMs)}{(Reason.Length == 0 ? "" : ": " + Reason)}";
+        /// <summary>Describes the pause in one line, without a trailing period.</summary>
+        public string Describe() => $"{Kind} has been paused since {Display.FormatTime(SinceUnixMs)}{(Reason.Length == 0 ? "" : ": " + Reason)}";
     }
 }

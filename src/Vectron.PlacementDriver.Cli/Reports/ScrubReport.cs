@@ -6,15 +6,15 @@ using Vectron.PlacementDriver.Cli.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What a scrub found.</summary>
-/// <param name="DryRun">Whether this was a dry run, which marks no copies.</param>
+/// <summary>The result of a scrub, which compares the copies of each shard by sampling vectors.</summary>
+/// <param name="DryRun">Whether this was a dry run, which does not mark any copy as incomplete.</param>
 /// <param name="Shards">How many shards were scrubbed.</param>
-/// <param name="Copies">Every copy, in order of shard id.</param>
+/// <param name="Copies">The result for each copy, ordered by shard id.</param>
 /// <param name="MarkFailure">Why the driver failed to mark some incomplete copies; null if there was no
 /// failure.</param>
 internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyResult> Copies, string? MarkFailure) : Report
 {
-    private const int MaxShown = 10;
+    private const int MaxFindingsShown = 10;
 
     /// <summary>Whether every copy was checked and has every sampled vector.</summary>
     public bool Clean => Copies.All(copy => copy.Status == CopyStatus.Ok);
@@ -26,20 +26,20 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#");
+        var table = Display.CreateTable("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#");
         foreach (var copies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(copies => copies.Key))
         {
-            table.Add(
+            table.AddTextRow(
             [
-                Sheet.Of(copies.Key),
+                Display.Format(copies.Key),
                 copies.First().Address + (copies.First().SearchOnly ? " (search-only)" : ""),
-                Sheet.Of(copies.Count()),
-                .. Enum.GetValues<CopyStatus>().Select(status => Sheet.Of(copies.Count(copy => copy.Status == status))),
+                Display.Format(copies.Count()),
+                .. Enum.GetValues<CopyStatus>().Select(status => Display.Format(copies.Count(copy => copy.Status == status))),
             ]);
         }
 
-        Sheet.Write(console, table);
-        foreach (var line in DescribeFindings().Concat(Advise()))
+        Display.WriteTable(console, table);
+        foreach (var line in DescribeFindings().Concat(GetAdvice()))
         {
             console.WriteLine(line);
         }
@@ -48,29 +48,29 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
     private IEnumerable<string> DescribeFindings()
     {
         var findings = Copies.Where(copy => copy.Status != CopyStatus.Ok).OrderBy(copy => copy.Status).ToArray();
-        return findings.Take(MaxShown).Select(copy => copy.Describe())
-            .Concat(findings.Length > MaxShown ? [$"and {findings.Length - MaxShown} more; use --output json to see all"] : []);
+        return findings.Take(MaxFindingsShown).Select(copy => copy.Describe())
+            .Concat(findings.Length > MaxFindingsShown ? [$"and {findings.Length - MaxFindingsShown} more; use --output json to see all"] : []);
     }
 
-    private IEnumerable<string> Advise()
+    private IEnumerable<string> GetAdvice()
     {
-        var lacking = Copies.Where(copy => copy.Status == CopyStatus.Lacking).ToArray();
-        if (lacking.Length > 0)
+        var incompleteCopies = Copies.Where(copy => copy.Status == CopyStatus.Lacking).ToArray();
+        if (incompleteCopies.Length > 0)
         {
             yield return DryRun ? "Dry run: nothing was marked."
                 : MarkFailure is not null ? $"Not all of these copies could be marked, so gateways may still use them: {MarkFailure}"
                 : "The copies that lack vectors are marked. Routes avoid them as long as their shards have a better replica.";
         }
 
-        foreach (var remedy in FindRemedies())
+        foreach (var advice in GetRepairAdvice())
         {
-            yield return remedy;
+            yield return advice;
         }
 
         if (Clean)
         {
-            var sampled = Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
-            yield return $"Checked {sampled} sampled vectors in {Shards} shards: none is missing from any copy. Sampling cannot prove that a copy is complete.";
+            var sampledCount = Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
+            yield return $"Checked {sampledCount} sampled vectors in {Shards} shards: none is missing from any copy. Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
             {
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run vectron-pd worker confirm {worker}.";
@@ -78,16 +78,16 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         }
     }
 
-    // A refill overwrites a worker's vectors, so recommend a refill only if every replica was read and a better replica
-    // exists.
-    private IEnumerable<string> FindRemedies()
+    // A refill overwrites a worker's vectors with those of another replica. Recommend it only if every replica was read
+    // and a better replica exists.
+    private IEnumerable<string> GetRepairAdvice()
     {
         var replicas = Copies.Where(copy => !copy.SearchOnly).ToArray();
-        var unrepairable = replicas.GroupBy(copy => copy.ShardId)
+        var unrepairableShardIds = replicas.GroupBy(copy => copy.ShardId)
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
-        if (unrepairable.Length > 0)
+        if (unrepairableShardIds.Length > 0)
         {
-            yield return $"In {unrepairable.Length} shards every replica lacks vectors (for example, in shard {unrepairable[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
+            yield return $"In {unrepairableShardIds.Length} shards every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {

@@ -5,60 +5,73 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>An answer in sentences, with the underlying numbers for scripts.</summary>
-/// <param name="Sentences">The human-readable answer.</param>
-/// <param name="Answer">The driver's whole answer, as a type that <see cref="ReportJson"/> lists.</param>
+/// <summary>A report that consists of lines of text, plus the underlying data for scripts.</summary>
+/// <param name="Sentences">The human-readable lines.</param>
+/// <param name="Answer">The data for the JSON output. Its type must be registered in <see cref="ReportJson"/>.</param>
 internal sealed record SentencesReport(ImmutableArray<string> Sentences, object Answer) : Report
 {
     /// <inheritdoc/>
-    public override ExitCode ExitCode => Code;
+    public override ExitCode ExitCode => ResultCode;
 
-    private ExitCode Code { get; init; } = ExitCode.Done;
+    private ExitCode ResultCode { get; init; } = ExitCode.Done;
 
     /// <summary>Creates the report that explains a shard's placement.</summary>
-    public static SentencesReport Of(ExplainShardResponse answer) => new(
+    public static SentencesReport Of(ExplainShardResponse response) => new(
         [
-            .. answer.Sentences,
-            .. answer.Decisions.Select(decision => $"  {decision.Decider}: {decision.Verdict}, {decision.Sentence}"),
+            .. response.Sentences,
+            .. response.Decisions.Select(decision => $"  {decision.Decider}: {decision.Verdict}, {decision.Sentence}"),
         ],
-        new ExplainAnswer(
-            answer.Revision,
-            [.. answer.Decisions.Select(decision => new DecisionRow(decision.Decider, decision.Verdict, decision.Sentence))]));
+        new ExplainResult(
+            response.Revision,
+            [.. response.Decisions.Select(decision => new DecisionRow(decision.Decider, decision.Verdict, decision.Sentence))]));
 
-    /// <summary>Creates the report that says whether workers may stop. The exit code gives the same answer.</summary>
-    public static SentencesReport Of(CanStopResponse answer) => new(
-        [.. answer.Sentences],
-        new CanStopAnswer(
-            answer.CanStop,
-            [.. answer.WorkerIds],
-            answer.Shards,
-            answer.ShardsLosingQuorum,
-            answer.ShardsLosingRedundancy,
-            answer.ShardsWithoutQuorumAlready,
-            answer.ShardsWithoutRefill,
-            [.. answer.LosingQuorum],
-            answer.Revision))
+    /// <summary>
+    /// Creates the report on whether workers can be stopped safely. The exit code also indicates the result.
+    /// </summary>
+    public static SentencesReport Of(CanStopResponse response) => new(
+        [.. response.Sentences],
+        new CanStopResult(
+            response.CanStop,
+            [.. response.WorkerIds],
+            response.Shards,
+            response.ShardsLosingQuorum,
+            response.ShardsLosingRedundancy,
+            response.ShardsWithoutQuorumAlready,
+            response.ShardsWithoutRefill,
+            [.. response.LosingQuorum],
+            response.Revision))
     {
-        Code = answer.CanStop ? ExitCode.Done : ExitCode.No,
+        ResultCode = response.CanStop ? ExitCode.Done : ExitCode.No,
     };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        foreach (var sentence in Sentences)
+        foreach (var line in Sentences)
         {
-            console.WriteLine(sentence);
+            console.WriteLine(line);
         }
     }
 
-    /// <summary>The answer of <c>explain</c>.</summary>
-    internal sealed record ExplainAnswer(long Revision, ImmutableArray<DecisionRow> Decisions);
+    /// <summary>The JSON data of the <c>explain</c> command.</summary>
+    internal sealed record ExplainResult(long Revision, ImmutableArray<DecisionRow> Decisions);
 
-    /// <summary>One decider's verdict on a worker.</summary>
+    /// <summary>The verdict of one placement rule (decider) on a worker, and the reason for it.</summary>
     internal sealed record DecisionRow(string Decider, string Verdict, string Sentence);
 
-    /// <summary>The answer of <c>can-stop</c>.</summary>
-    internal sealed record CanStopAnswer(
+    /// <summary>The JSON data of the <c>can-stop</c> command.</summary>
+    /// <param name="CanStop">Whether the workers can be stopped safely.</param>
+    /// <param name="WorkerIds">The workers that would be stopped.</param>
+    /// <param name="Shards">The number of shards with a replica on these workers.</param>
+    /// <param name="ShardsLosingQuorum">The number of shards that would lose their quorum.</param>
+    /// <param name="ShardsLosingRedundancy">The number of shards that would lose redundancy.</param>
+    /// <param name="ShardsWithoutQuorumAlready">The number of shards that already have no quorum.</param>
+    /// <param name="ShardsWithoutRefill">
+    /// The number of shards whose stopped replicas could not be replaced on other workers.
+    /// </param>
+    /// <param name="LosingQuorum">The ids of up to 1,000 shards that would lose their quorum.</param>
+    /// <param name="Revision">The revision of the cluster state that the report describes.</param>
+    internal sealed record CanStopResult(
         bool CanStop,
         ImmutableArray<string> WorkerIds,
         int Shards,

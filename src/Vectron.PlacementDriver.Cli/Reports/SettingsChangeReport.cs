@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What a change of settings did, or would do.</summary>
+/// <summary>Lists the settings that were changed, or that would be changed if this is a dry run.</summary>
 internal sealed record SettingsChangeReport(bool DryRun, long Revision, ImmutableArray<SettingsChangeReport.ChangedSetting> Changes) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    public static SettingsChangeReport Of(UpdateSettingsResponse answer, bool dryRun) =>
-        new(dryRun, answer.Revision, [.. answer.Changes.Select(change => new ChangedSetting(change.Name, change.From, change.To))]);
+    public static SettingsChangeReport Of(UpdateSettingsResponse response, bool dryRun) =>
+        new(dryRun, response.Revision, [.. response.Changes.Select(change => new ChangedSetting(change.Name, change.From, change.To))]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -26,6 +26,6 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
             : $"changed, revision {Revision}");
     }
 
-    /// <summary>One setting's change.</summary>
+    /// <summary>The old and new value of one setting.</summary>
     internal sealed record ChangedSetting(string Name, long From, long To);
 }

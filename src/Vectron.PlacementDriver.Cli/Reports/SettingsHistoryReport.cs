@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryReport.RevisionRow> Revisions) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    public static SettingsHistoryReport Of(GetSettingsHistoryResponse answer) =>
-        new([.. answer.Revisions.Select(revision => new RevisionRow(
+    public static SettingsHistoryReport Of(GetSettingsHistoryResponse response) =>
+        new([.. response.Revisions.Select(revision => new RevisionRow(
             revision.Revision,
             revision.UnixMs,
             revision.By,
@@ -19,20 +19,20 @@ internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryRepor
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("revision#", "when", "who", "setting", "from#", "to#");
+        var table = Display.CreateTable("revision#", "when", "who", "setting", "from#", "to#");
         foreach (var revision in Revisions)
         {
             foreach (var change in revision.Changes)
             {
-                table.Add(
-                    Sheet.Of(revision.Revision), Sheet.Time(revision.UnixMs), revision.By, change.Name, Sheet.Of(change.From),
-                    Sheet.Of(change.To));
+                table.AddTextRow(
+                    Display.Format(revision.Revision), Display.FormatTime(revision.UnixMs), revision.By, change.Name, Display.Format(change.From),
+                    Display.Format(change.To));
             }
         }
 
-        Sheet.Write(console, table);
+        Display.WriteTable(console, table);
     }
 
-    /// <summary>One change.</summary>
+    /// <summary>The settings changed in one revision, with the time and author of the change.</summary>
     internal sealed record RevisionRow(long Revision, long UnixMs, string By, ImmutableArray<SettingsChangeReport.ChangedSetting> Changes);
 }

@@ -6,18 +6,18 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>Settings with their bounds.</summary>
+/// <summary>Lists settings with their values and allowed ranges.</summary>
 internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsReport.SettingRow> Settings) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    /// <param name="answer">All settings.</param>
+    /// <param name="response">The response, which lists all settings.</param>
     /// <param name="name">The requested setting; null for all.</param>
     /// <exception cref="UsageException">No setting has that name.</exception>
-    public static SettingsReport Of(GetSettingsResponse answer, string? name)
+    public static SettingsReport Of(GetSettingsResponse response, string? name)
     {
-        var matches = answer.Settings.Where(setting => name is null || setting.Name == name).ToArray();
+        var matches = response.Settings.Where(setting => name is null || setting.Name == name).ToArray();
         return matches.Length > 0
-            ? new SettingsReport(answer.Revision, [.. matches.Select(setting => new SettingRow(
+            ? new SettingsReport(response.Revision, [.. matches.Select(setting => new SettingRow(
                 setting.Name,
                 setting.Value,
                 setting.DefaultValue,
@@ -27,21 +27,21 @@ internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsRepo
                 setting.Unit,
                 setting.Description))])
             : throw new UsageException(
-                $"setting '{name}' does not exist; the settings are {string.Join(", ", answer.Settings.Select(setting => setting.Name))}");
+                $"setting '{name}' does not exist; the settings are {string.Join(", ", response.Settings.Select(setting => setting.Name))}");
     }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("setting", "value#", "default#", "allowed", "meaning");
+        var table = Display.CreateTable("setting", "value#", "default#", "allowed", "meaning");
         foreach (var setting in Settings)
         {
-            table.Add(
-                setting.Name, Sheet.Of(setting.Value), Sheet.Of(setting.Default),
+            table.AddTextRow(
+                setting.Name, Display.Format(setting.Value), Display.Format(setting.Default),
                 $"{setting.Lowest} to {setting.Highest}{(setting.OddOnly ? ", odd" : "")}", setting.Description);
         }
 
-        Sheet.Write(console, table);
+        Display.WriteTable(console, table);
     }
 
     /// <summary>One setting.</summary>

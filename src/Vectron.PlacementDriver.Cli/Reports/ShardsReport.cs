@@ -7,18 +7,18 @@ using Vectron.PlacementDriver.Client.Watching;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>Shards and where their replicas are.</summary>
+/// <summary>Lists shards and the workers that hold their replicas.</summary>
 internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.ShardRow> Shards) : Report
 {
     /// <summary>Creates the report from a cluster state.</summary>
-    /// <param name="picture">The cluster, with the health of its shards.</param>
-    /// <param name="collection">Only shards of this collection; null for all.</param>
-    /// <param name="worker">Only shards with a replica on this worker; null for all.</param>
-    /// <param name="problemsOnly">Only shards with a problem.</param>
-    public static ShardsReport Of(ClusterPicture picture, string? collection, ulong? worker, bool problemsOnly) =>
-        new(picture.Revision, [.. picture.Shards.Values
+    /// <param name="snapshot">A snapshot of the cluster that includes shard health.</param>
+    /// <param name="collection">The collection to filter by; null for all collections.</param>
+    /// <param name="workerId">If not null, only shards with a replica on this worker are listed.</param>
+    /// <param name="problemsOnly">Whether to list only shards that have a problem.</param>
+    public static ShardsReport Of(ClusterPicture snapshot, string? collection, ulong? workerId, bool problemsOnly) =>
+        new(snapshot.Revision, [.. snapshot.Shards.Values
             .Where(shard => collection is null || shard.Collection == collection)
-            .Where(shard => worker is not { } id || shard.Replicas.Contains(id))
+            .Where(shard => workerId is not { } id || shard.Replicas.Contains(id))
             .Where(shard => !problemsOnly || !shard.Retiring)
             .Select(shard => new ShardRow(
                 shard.ShardId,
@@ -30,22 +30,22 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
                 [.. shard.Replicas],
                 shard.Retiring ? "retiring" : string.Join(", ", shard.Health?.Problems ?? []),
                 shard.PlacementReason,
-                shard.Health?.Status ?? ReportedHealth.Unknown))
+                shard.Health?.Status ?? ReportedHealth.UnknownStatus))
             .Where(shard => !problemsOnly || shard.Problem.Length > 0)]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "health", "");
+        var table = Display.CreateTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "health", "");
         foreach (var shard in Shards)
         {
-            table.Add(
-                Sheet.Of(shard.ShardId), shard.Collection, FormatKey(shard.KeyRangeStart), FormatKey(shard.KeyRangeEnd),
-                Sheet.Of(shard.Epoch), shard.LeaderId == 0 ? "-" : Sheet.Of(shard.LeaderId), Sheet.Of(shard.Replicas),
+            table.AddTextRow(
+                Display.Format(shard.ShardId), shard.Collection, FormatKey(shard.KeyRangeStart), FormatKey(shard.KeyRangeEnd),
+                Display.Format(shard.Epoch), shard.LeaderId == 0 ? "-" : Display.Format(shard.LeaderId), Display.Format(shard.Replicas),
                 shard.Health, shard.Problem == shard.Health ? "" : shard.Problem);
         }
 
-        Sheet.Write(console, table);
+        Display.WriteTable(console, table);
     }
 
     private static string FormatKey(ulong key) => key.ToString("x16", CultureInfo.InvariantCulture);

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The cluster at a glance.</summary>
+/// <summary>A summary of the cluster, as shown by the <c>status</c> command.</summary>
 internal sealed record StatusReport(
     ulong ClusterNumber,
     string ClusterUid,
@@ -31,16 +31,20 @@ internal sealed record StatusReport(
 {
     private const string Healthy = "healthy";
     private const string Unavailable = "unavailable";
-    private const string Error = "error";
-    private const int MaxShown = 10;
+    private const string ErrorSeverity = "error";
+    private const int MaxFindingsShown = 10;
 
     /// <summary>All problems, plus risks that do not degrade the cluster. The severities match those of <c>doctor</c>.</summary>
     public ImmutableArray<StatusFinding> Findings { get; init; } = [];
 
-    /// <summary>The number of workers with each status, best first; empty if the node reports no health.</summary>
+    /// <summary>
+    /// The number of workers in each health status, healthiest first; empty if the node does not report health.
+    /// </summary>
     public ImmutableArray<StatusCount> WorkerHealth { get; init; } = [];
 
-    /// <summary>The number of shards with each status, best first; empty if the node reports no health.</summary>
+    /// <summary>
+    /// The number of shards in each health status, healthiest first; empty if the node does not report health.
+    /// </summary>
     public ImmutableArray<StatusCount> ShardHealth { get; init; } = [];
 
     /// <inheritdoc/>
@@ -51,19 +55,21 @@ internal sealed record StatusReport(
 
     /// <summary>Creates the report from a response.</summary>
     /// <param name="status">The response.</param>
-    /// <param name="readFailure">Why the linearizable read failed, if the response is only one node's local state;
-    /// otherwise null.</param>
+    /// <param name="readFailure">
+    /// The error of the linearizable read, if that read failed and the response is only one node's local state;
+    /// otherwise null.
+    /// </param>
     public static StatusReport Of(GetClusterStatusResponse status, string? readFailure = null)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
-        ImmutableArray<StatusFinding> findings = [.. FindingsOf(status, members, readFailure)];
+        ImmutableArray<StatusFinding> findings = [.. GetFindings(status, members, readFailure)];
         ImmutableArray<string> problems = [.. findings.Where(finding => finding.Degrades).Select(finding => finding.What)];
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,
             readFailure is not null ? Unavailable
                 : !problems.IsEmpty || status.Health is { Degraded: true } ? "degraded"
-                : status.Health is null ? ReportedHealth.Unknown
+                : status.Health is null ? ReportedHealth.UnknownStatus
                 : Healthy,
             problems,
             status.LeaderNodeId,
@@ -83,8 +89,8 @@ internal sealed record StatusReport(
             Math.Max(1, status.FeatureLevel)) // Nodes of the first release do not report a feature level.
         {
             Findings = findings,
-            WorkerHealth = CountsOf(status.Health?.Workers),
-            ShardHealth = CountsOf(status.Health?.Shards),
+            WorkerHealth = ToStatusCounts(status.Health?.Workers),
+            ShardHealth = ToStatusCounts(status.Health?.Shards),
         };
     }
 
@@ -94,51 +100,51 @@ internal sealed record StatusReport(
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
         console.MarkupLine($"health       [{(Health == Healthy ? "green" : "yellow")}]{Health}[/]");
         console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {LeaderText}");
-        console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} send heartbeats" : Breakdown(WorkerHealth))}");
+        console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} send heartbeats" : FormatBreakdown(WorkerHealth))}");
         console.MarkupLineInterpolated($"collections  {Collections}");
         console.MarkupLineInterpolated(
-            $"shards       {Shards}{Breakdown(ShardHealth)}; {LeaderlessShards} without leader, {UnderReplicatedShards} with too few replicas, {RetiringShards} retiring");
+            $"shards       {Shards}{FormatBreakdown(ShardHealth)}; {LeaderlessShards} without leader, {UnderReplicatedShards} with too few replicas, {RetiringShards} retiring");
         console.MarkupLineInterpolated($"revision     {Revision} at log index {Index}, assignments epoch {AssignmentsEpoch}, feature level {FeatureLevel}");
-        foreach (var finding in Findings.Take(MaxShown))
+        foreach (var finding in Findings.Take(MaxFindingsShown))
         {
-            console.MarkupLine($"[{(finding.Severity == Error ? "red" : "yellow")}]{Markup.Escape(finding.Severity),-12}[/] {Markup.Escape(finding.What)}");
+            console.MarkupLine($"[{(finding.Severity == ErrorSeverity ? "red" : "yellow")}]{Markup.Escape(finding.Severity),-12}[/] {Markup.Escape(finding.What)}");
         }
 
         if (!WorkerHealth.IsEmpty && !Findings.IsEmpty)
         {
-            console.WriteLine($"For {(Findings.Length > MaxShown ? $"{Findings.Length - MaxShown} more findings, " : "")}details and advice, run vectron-pd doctor.");
+            console.WriteLine($"For {(Findings.Length > MaxFindingsShown ? $"{Findings.Length - MaxFindingsShown} more findings, " : "")}details and advice, run vectron-pd doctor.");
         }
     }
 
-    private static string Breakdown(ImmutableArray<StatusCount> counts) =>
+    private static string FormatBreakdown(ImmutableArray<StatusCount> counts) =>
         counts.Where(count => count.Count > 0).Select(count => $"{count.Count} {count.Status}").ToArray() is [_, ..] parts
             ? $" ({string.Join(", ", parts)})"
             : "";
 
-    private static ImmutableArray<StatusCount> CountsOf(IEnumerable<HealthCount>? counts) =>
+    private static ImmutableArray<StatusCount> ToStatusCounts(IEnumerable<HealthCount>? counts) =>
         [.. (counts ?? []).Select(count => new StatusCount(count.Status, count.Count))];
 
-    private static IEnumerable<StatusFinding> FindingsOf(GetClusterStatusResponse status, NodeStatus[] members, string? readFailure)
+    private static IEnumerable<StatusFinding> GetFindings(GetClusterStatusResponse status, NodeStatus[] members, string? readFailure)
     {
         if (readFailure is not null)
         {
-            yield return new(Error, $"the cluster does not answer; this is the state of one node, which may be outdated: {readFailure}", Degrades: true);
+            yield return new(ErrorSeverity, $"the cluster is not responding, so this report shows the local state of one node, which may be outdated: {readFailure}", Degrades: true);
         }
 
-        // Newer nodes report a freeze as a finding.
+        // Only older nodes need this check. Newer nodes include the freeze in their health findings.
         if (status is { Health: null, Frozen.Length: > 0 })
         {
-            yield return new(Error, $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; run vectron-pd scheduling for details", Degrades: true);
+            yield return new(ErrorSeverity, $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; run vectron-pd scheduling for details", Degrades: true);
         }
 
         foreach (var node in members.Where(node => node.Problem.Length > 0 || node.WaitingFor.Length > 0))
         {
-            yield return new(Error, $"node {node.NodeId} at {node.RaftAddress}: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}", Degrades: true);
+            yield return new(ErrorSeverity, $"node {node.NodeId} at {node.RaftAddress}: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}", Degrades: true);
         }
 
         if (status.Health is null)
         {
-            yield return new("warning", $"{ReportedHealth.OldVersionProblem}: {ReportedHealth.Upgrade}", Degrades: false);
+            yield return new("warning", $"{ReportedHealth.OldVersionProblem}: {ReportedHealth.OldVersionRemedy}", Degrades: false);
         }
 
         foreach (var finding in status.Health?.Findings ?? [])
@@ -148,6 +154,9 @@ internal sealed record StatusReport(
     }
 
     /// <summary>One problem or risk.</summary>
+    /// <param name="Severity">The severity, as in the <c>doctor</c> command.</param>
+    /// <param name="What">A description of the problem or risk.</param>
+    /// <param name="Degrades">Whether the finding causes the cluster to be reported as degraded.</param>
     internal sealed record StatusFinding(string Severity, string What, bool Degrades);
 
     /// <summary>The number of workers or shards with one status.</summary>

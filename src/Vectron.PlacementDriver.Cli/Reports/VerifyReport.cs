@@ -6,22 +6,23 @@ using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The result of <c>verify</c>.</summary>
+/// <summary>The result of the <c>verify</c> command.</summary>
 /// <param name="Revision">The newest revision that was checked.</param>
 /// <param name="Nodes">The nodes that returned their state.</param>
-/// <param name="EqualRevision">Whether all nodes returned the same revision. Only then is the comparison
-/// complete.</param>
+/// <param name="EqualRevision">
+/// Whether all nodes returned the same revision. If not, the comparison is only partial.
+/// </param>
 /// <param name="Collections">The number of collections checked.</param>
 /// <param name="Shards">The number of shards checked.</param>
 /// <param name="Workers">The number of workers checked.</param>
-/// <param name="Findings">What is wrong, worst first.</param>
+/// <param name="Findings">The problems found, most severe first.</param>
 internal sealed record VerifyReport(
     long Revision, ImmutableArray<ulong> Nodes, bool EqualRevision, int Collections, int Shards, int Workers, ImmutableArray<DoctorFinding> Findings)
     : Report
 {
-    private const int MaxShown = 50;
+    private const int MaxFindingsShown = 50;
 
-    /// <summary>Whether there are no errors.</summary>
+    /// <summary>Whether the state is valid, meaning that no finding is an error.</summary>
     public bool Sound => !Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
     /// <inheritdoc/>
@@ -31,14 +32,14 @@ internal sealed record VerifyReport(
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        foreach (var finding in Findings.Take(MaxShown))
+        foreach (var finding in Findings.Take(MaxFindingsShown))
         {
             finding.Render(console);
         }
 
-        if (Findings.Length > MaxShown)
+        if (Findings.Length > MaxFindingsShown)
         {
-            console.WriteLine($"and {Findings.Length - MaxShown} more; use --output json to see all");
+            console.WriteLine($"and {Findings.Length - MaxFindingsShown} more; use --output json to see all");
         }
 
         console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "slightly different revisions, so only shards with equal epochs were compared")}");

@@ -9,40 +9,40 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The workers.</summary>
+/// <summary>Lists the workers with their health and load.</summary>
 internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport.WorkerRow> Workers) : Report
 {
-    private const int MaxShown = 5;
+    private const int MaxShardsShown = 5;
 
-    private static readonly (string Name, bool IsWide, Func<WorkerRow, string> Cell)[] Columns =
+    private static readonly (string Name, bool IsOptional, Func<WorkerRow, string> FormatCell)[] Columns =
     [
-        ("worker#", false, worker => Sheet.Of(worker.WorkerId)),
+        ("worker#", false, worker => Display.Format(worker.WorkerId)),
         ("clients", false, worker => worker.GrpcAddress),
         ("raft", true, worker => worker.RaftAddress),
         ("zone", false, worker => string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0))),
         ("role", true, worker => worker.Role),
         ("health", false, worker => string.Join(", ", worker.Modes.Prepend(worker.Health))),
-        ("heard", false, worker => Sheet.Age(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
-        ("replicas#", false, worker => Sheet.Of(worker.Replicas)),
-        ("leads#", false, worker => Sheet.Of(worker.Leads)),
-        ("vectors#", true, worker => Sheet.Of(worker.Vectors)),
-        ("cpu#", true, worker => Percent(worker.CpuPercent)),
-        ("memory#", true, worker => Percent(worker.MemoryPercent)),
-        ("disk#", true, worker => Percent(worker.DiskPercent)),
+        ("heard", false, worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
+        ("replicas#", false, worker => Display.Format(worker.Replicas)),
+        ("leads#", false, worker => Display.Format(worker.Leads)),
+        ("vectors#", true, worker => Display.Format(worker.Vectors)),
+        ("cpu#", true, worker => FormatPercent(worker.CpuPercent)),
+        ("memory#", true, worker => FormatPercent(worker.MemoryPercent)),
+        ("disk#", true, worker => FormatPercent(worker.DiskPercent)),
     ];
 
-    /// <summary>Whether the table has all columns.</summary>
+    /// <summary>Whether the table also shows the optional columns.</summary>
     [JsonIgnore]
-    public bool Wide { get; init; }
+    public bool ShowAllColumns { get; init; }
 
     /// <summary>Creates the report from a cluster state.</summary>
-    /// <param name="picture">The state.</param>
+    /// <param name="snapshot">A snapshot of the cluster.</param>
     /// <param name="scheduling">Lists the workers whose assignment lists are too large to deliver.</param>
-    public static WorkersReport Of(ClusterPicture picture, GetSchedulingResponse scheduling)
+    public static WorkersReport Of(ClusterPicture snapshot, GetSchedulingResponse scheduling)
     {
-        var leads = picture.Shards.Values.Where(shard => !shard.Retiring)
+        var leaderCounts = snapshot.Shards.Values.Where(shard => !shard.Retiring)
             .GroupBy(shard => shard.LeaderId).ToDictionary(group => group.Key, group => group.Count());
-        return new WorkersReport(picture.Revision, [.. picture.Workers.Values.Select(worker => new WorkerRow(
+        return new WorkersReport(snapshot.Revision, [.. snapshot.Workers.Values.Select(worker => new WorkerRow(
             worker.WorkerId,
             worker.GrpcAddress,
             worker.RaftAddress,
@@ -53,9 +53,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             worker.State,
             worker.Healthy,
             worker.LastHeartbeatUnixMs,
-            Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs),
+            Math.Max(0, snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs),
             worker.Replicas,
-            leads.GetValueOrDefault(worker.WorkerId),
+            leaderCounts.GetValueOrDefault(worker.WorkerId),
             worker.Load.VectorCount,
             worker.Load.CpuMilliPercent / 1000.0,
             worker.Load.MemoryMilliPercent / 1000.0,
@@ -64,28 +64,28 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             [.. worker.HungShards],
             scheduling.WorkersWithTooLongLists.Contains(worker.WorkerId),
             worker.ShowsLaterState,
-            worker.Health.Length > 0 ? worker.Health : ReportedHealth.Unknown,
-            [.. ModesOf(worker)]))]);
+            worker.Health.Length > 0 ? worker.Health : ReportedHealth.UnknownStatus,
+            [.. GetModes(worker)]))]);
     }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var columns = Columns.Where(column => Wide || !column.IsWide).ToArray();
-        var table = Sheet.Create([.. columns.Select(column => column.Name)]);
+        var columns = Columns.Where(column => ShowAllColumns || !column.IsOptional).ToArray();
+        var table = Display.CreateTable([.. columns.Select(column => column.Name)]);
         foreach (var worker in Workers)
         {
-            table.Add([.. columns.Select(column => column.Cell(worker))]);
+            table.AddTextRow([.. columns.Select(column => column.FormatCell(worker))]);
         }
 
-        Sheet.Write(console, table);
-        foreach (var worker in Workers.Where(worker => Problems(worker).Any()))
+        Display.WriteTable(console, table);
+        foreach (var worker in Workers.Where(worker => GetProblems(worker).Any()))
         {
-            console.WriteLine($"worker {worker.WorkerId}: {string.Join("; ", Problems(worker))}");
+            console.WriteLine($"worker {worker.WorkerId}: {string.Join("; ", GetProblems(worker))}");
         }
     }
 
-    private static IEnumerable<string> ModesOf(WorkerView worker)
+    private static IEnumerable<string> GetModes(WorkerView worker)
     {
         // An older node reports no health, so show the worker's state instead.
         if (worker.Health.Length == 0)
@@ -104,7 +104,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
-    private static IEnumerable<string> Problems(WorkerRow worker)
+    private static IEnumerable<string> GetProblems(WorkerRow worker)
     {
         if (worker.StrangeShardId != 0 && !worker.ShowsLaterState)
         {
@@ -113,13 +113,13 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
         if (worker.ShowsLaterState)
         {
-            yield return "reports a newer state than the driver has, so it gets empty lists";
+            yield return "reports a newer state than the driver has, so it gets empty assignment lists";
         }
 
         if (!worker.HungShards.IsEmpty)
         {
-            yield return $"does not serve {worker.HungShards.Length} of its shards: {string.Join(", ", worker.HungShards.Take(MaxShown))}"
-                + (worker.HungShards.Length > MaxShown ? ", …" : "");
+            yield return $"does not serve {worker.HungShards.Length} of its shards: {string.Join(", ", worker.HungShards.Take(MaxShardsShown))}"
+                + (worker.HungShards.Length > MaxShardsShown ? ", …" : "");
         }
 
         if (worker.ListTooLong)
@@ -128,12 +128,35 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
-    private static string Percent(double value) => string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
+    private static string FormatPercent(double value) => string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
 
     /// <summary>
     /// One worker. <c>State</c> and <c>Healthy</c> are kept for existing scripts; new scripts should use <c>Health</c>
     /// and <c>Modes</c>.
     /// </summary>
+    /// <param name="WorkerId">The worker's id.</param>
+    /// <param name="GrpcAddress">The address that clients call.</param>
+    /// <param name="RaftAddress">The address that other workers call.</param>
+    /// <param name="Role">Either "write" or "search_only".</param>
+    /// <param name="Region">The worker's region.</param>
+    /// <param name="Zone">The worker's zone.</param>
+    /// <param name="Rack">The worker's rack.</param>
+    /// <param name="State">The worker's lifecycle state.</param>
+    /// <param name="Healthy">Whether the worker is sending heartbeats.</param>
+    /// <param name="LastHeartbeatUnixMs">The time of the last heartbeat.</param>
+    /// <param name="HeardAgoMs">The time since the last heartbeat.</param>
+    /// <param name="Replicas">The number of replicas on the worker.</param>
+    /// <param name="Leads">The number of shards that the worker leads.</param>
+    /// <param name="Vectors">The number of vectors on the worker.</param>
+    /// <param name="CpuPercent">The CPU usage.</param>
+    /// <param name="MemoryPercent">The memory usage.</param>
+    /// <param name="DiskPercent">The disk usage.</param>
+    /// <param name="StrangeShardId">A shard that the worker runs but was never assigned; 0 if there is none.</param>
+    /// <param name="HungShards">The shards whose replicas on this worker are hung.</param>
+    /// <param name="ListTooLong">Whether the worker's assignment list is too large to deliver.</param>
+    /// <param name="ShowsLaterState">Whether the worker reports a newer state than the driver has.</param>
+    /// <param name="Health">The worker's health status.</param>
+    /// <param name="Modes">Additional states, such as "draining" or "in maintenance".</param>
     internal sealed record WorkerRow(
         ulong WorkerId,
         string GrpcAddress,

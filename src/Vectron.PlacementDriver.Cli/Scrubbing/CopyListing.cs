@@ -5,29 +5,29 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>The copies of a collection's or a worker's shards, as the driver describes them.</summary>
-/// <param name="Revision">The revision of the first page.</param>
+/// <summary>The driver's list of shard copies for one collection or one worker.</summary>
+/// <param name="Revision">The cluster revision at which the first page of the list was read.</param>
 /// <param name="Shards">The shards, in order of id.</param>
 internal sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Shards)
 {
-    /// <summary>Reads all pages.</summary>
+    /// <summary>Reads all pages of the list from the driver.</summary>
     public static async Task<CopyListing> ReadAsync(PlacementDriverAdmin admin, DescribeCopiesRequest request, CancellationToken cancellationToken)
     {
         var page = (await admin.DescribeCopiesAsync(request, null, cancellationToken)).Value;
         var (revision, shards) = (page.Revision, page.Shards.ToList());
         while (page.More)
         {
-            var next = new DescribeCopiesRequest(request) { AfterShardId = shards[^1].ShardId };
-            page = (await admin.DescribeCopiesAsync(next, null, cancellationToken)).Value;
+            var nextRequest = new DescribeCopiesRequest(request) { AfterShardId = shards[^1].ShardId };
+            page = (await admin.DescribeCopiesAsync(nextRequest, null, cancellationToken)).Value;
             shards.AddRange(page.Shards);
         }
 
         return new CopyListing(revision, [.. shards]);
     }
 
-    /// <summary>The copies on one worker.</summary>
+    /// <summary>Returns the copies that one worker holds.</summary>
     /// <param name="workerId">A worker id that the driver has already validated.</param>
-    public IEnumerable<CopyDescription> CopiesOn(string workerId)
+    public IEnumerable<CopyDescription> GetCopiesOnWorker(string workerId)
     {
         var id = ulong.Parse(workerId, CultureInfo.InvariantCulture);
         return Shards.SelectMany(shard => shard.Copies).Where(copy => copy.WorkerId == id);

@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="WorkerId">The worker that holds the copy.</param>
 /// <param name="Address">The worker's gRPC address.</param>
 /// <param name="SearchOnly">Whether the worker only serves searches.</param>
-/// <param name="Status">The worst finding.</param>
+/// <param name="Status">The most severe finding for the copy.</param>
 /// <param name="Sampled">The number of sampled vectors that were checked.</param>
 /// <param name="Missing">The number of sampled vectors that the copy lacks.</param>
 /// <param name="Stale">
 /// The number of sampled vectors that have a different value in this copy, or should have been deleted from it.
 /// </param>
-/// <param name="Examples">Ids that prove the finding.</param>
+/// <param name="Examples">The ids of a few vectors that were confirmed to be missing or stale.</param>
 /// <param name="Failure">Why the check could not be completed; null if the check completed.</param>
 /// <param name="Marked">Whether the driver has marked the copy as lacking vectors, after this or an earlier
 /// scrub.</param>
@@ -30,7 +30,7 @@ internal sealed record CopyResult(
     string? Failure,
     bool Marked)
 {
-    /// <summary>Describes the finding in a sentence.</summary>
+    /// <summary>Describes the result in one line.</summary>
     public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
     {
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",

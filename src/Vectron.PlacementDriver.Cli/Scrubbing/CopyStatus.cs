@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>What a scrub found on one copy.</summary>
+/// <summary>The outcome of scrubbing one copy of a shard.</summary>
 internal enum CopyStatus
 {
     /// <summary>The copy has every sampled vector. This does not prove that the copy is complete.</summary>

@@ -12,9 +12,9 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </remarks>
 internal static class SearchOnlyCheck
 {
-    private const int Rounds = 9;
+    private const int MaxRounds = 9;
     private const int ReplicaTopK = 10;
-    private const float Jitter = 0.01f;
+    private const float QueryJitter = 0.01f;
 
     private static readonly TimeSpan RoundDelay = TimeSpan.FromMilliseconds(250);
 
@@ -22,52 +22,52 @@ internal static class SearchOnlyCheck
     public static async Task RunAsync(
         CopyProbe copy, IReadOnlyList<CopyProbe> replicas, IReadOnlyList<Vector> sample, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => replica.Missing.Count + replica.Stale.Count) is not { } reference)
+        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => replica.Missing.Count + replica.Stale.Count) is not { } referenceReplica)
         {
-            copy.Fail("no replica could be read for comparison");
+            copy.RecordFailure("no replica could be read for comparison");
             return;
         }
 
-        var suspects = await ChooseTargetsAsync(reference, sample, cancellationToken);
-        copy.Sampled = suspects.Count;
-        for (var round = 0; round < Rounds && suspects.Count > 0 && copy.Failure is null; round++)
+        var possiblyMissing = await ChooseTargetsAsync(referenceReplica, sample, cancellationToken);
+        copy.Sampled = possiblyMissing.Count;
+        for (var round = 0; round < MaxRounds && possiblyMissing.Count > 0 && copy.Failure is null; round++)
         {
             await Task.Delay(round == 0 ? TimeSpan.Zero : RoundDelay, time, cancellationToken);
-            foreach (var (id, vector) in suspects.ToArray())
+            foreach (var (id, vector) in possiblyMissing.ToArray())
             {
-                // Vary the query and k: the index would miss the same vector again for the same query, and the worker
-                // caches results.
-                float[] query = [.. vector.Select(value => value * (1 + (Jitter * (Random.Shared.NextSingle() - 0.5f))))];
-                var found = await copy.SearchAsync(query, ShardScrub.MaxResults - round, cancellationToken);
-                if (found.Contains(id) || !(await reference.SearchAsync(query, ReplicaTopK, cancellationToken)).Contains(id))
+                // Vary the query and the result count in each round. The worker caches results, and an identical query
+                // would miss the same vector again.
+                float[] query = [.. vector.Select(value => value * (1 + (QueryJitter * (Random.Shared.NextSingle() - 0.5f))))];
+                var resultIds = await copy.SearchAsync(query, ShardScrubber.MaxResults - round, cancellationToken);
+                if (resultIds.Contains(id) || !(await referenceReplica.SearchAsync(query, ReplicaTopK, cancellationToken)).Contains(id))
                 {
-                    suspects.Remove(id);
+                    possiblyMissing.Remove(id);
                 }
             }
         }
 
-        if (reference.Failure is not null)
+        if (referenceReplica.Failure is not null)
         {
-            copy.Fail($"the replica on worker {reference.Copy.WorkerId} stopped answering during the comparison");
+            copy.RecordFailure($"the replica on worker {referenceReplica.Copy.WorkerId} stopped answering during the comparison");
         }
 
-        foreach (var id in suspects.Keys.Where(_ => copy.Failure is null))
+        foreach (var id in possiblyMissing.Keys.Where(_ => copy.Failure is null))
         {
             copy.Missing.Add(id);
         }
     }
 
-    // With the dot product, a search for a vector may not return that vector. In that case, look for the top result
-    // instead.
+    // Chooses the ids to look for, each with its query vector. With the dot product metric, a search for a vector may
+    // not return that vector. In that case, the id of the top result is used instead.
     private static async Task<Dictionary<string, IEnumerable<float>>> ChooseTargetsAsync(
-        CopyProbe reference, IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
+        CopyProbe referenceReplica, IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
     {
         var targets = new Dictionary<string, IEnumerable<float>>(StringComparer.Ordinal);
         foreach (var vector in sample)
         {
-            if (await reference.SearchAsync(vector.Vector_, ReplicaTopK, cancellationToken) is [var nearest, ..] found)
+            if (await referenceReplica.SearchAsync(vector.Vector_, ReplicaTopK, cancellationToken) is [var nearest, ..] resultIds)
             {
-                targets.TryAdd(found.Contains(vector.Id) ? vector.Id : nearest, vector.Vector_);
+                targets.TryAdd(resultIds.Contains(vector.Id) ? vector.Id : nearest, vector.Vector_);
             }
         }
 

@@ -5,23 +5,23 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>Compares the vectors that a shard's replicas return for one id.</summary>
 /// <remarks>
 /// If only some replicas hold a vector, either the other replicas missed a write, or the holders missed a delete. The
-/// vector counts as existing if a majority holds it. Otherwise only the replicas that are proven to be complete get a
-/// vote. If no replica is proven to be complete, a single holder is enough.
+/// vector is considered to exist if a majority of the replicas hold it. Otherwise, only the proven replicas (those
+/// known to be complete) decide by vote. If no replica is proven, the vector exists as long as any replica holds it.
 /// </remarks>
 /// <param name="Expected">The vector that every replica should hold; null if the vector should not exist.</param>
 /// <param name="Lacking">The replicas that lack the vector.</param>
-/// <param name="Stale">The replicas that hold a different value, or a deleted vector.</param>
+/// <param name="Stale">The replicas that hold a different value, or still hold the vector after it was deleted.</param>
 internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProbe> Lacking, IReadOnlyList<CopyProbe> Stale)
 {
-    /// <summary>Reads a vector from all replicas that still answer, and compares.</summary>
+    /// <summary>Reads a vector from all replicas that have not failed, and compares the results.</summary>
     public static async Task<VectorComparison> ReadAsync(IReadOnlyList<CopyProbe> replicas, string id, CancellationToken cancellationToken)
     {
-        var all = await Task.WhenAll(replicas.Select(async replica => (Replica: replica, Vector: await replica.GetAsync(id, cancellationToken))));
-        var answers = all.Where(answer => answer.Replica.Failure is null).ToArray();
-        var holders = answers.Where(answer => answer.Vector is not null).ToArray();
+        var reads = await Task.WhenAll(replicas.Select(async replica => (Replica: replica, Vector: await replica.GetAsync(id, cancellationToken))));
+        var responses = reads.Where(response => response.Replica.Failure is null).ToArray();
+        var holders = responses.Where(response => response.Vector is not null).ToArray();
         var provenCount = replicas.Count(replica => replica.Copy.Proven);
         var votesFor = holders.Count(holder => holder.Replica.Copy.Proven);
-        var votesAgainst = answers.Count(answer => answer.Replica.Copy.Proven) - votesFor;
+        var votesAgainst = responses.Count(response => response.Replica.Copy.Proven) - votesFor;
         var exists = provenCount == 0
             || 2 * holders.Length > replicas.Count
             || 2 * votesFor > provenCount
@@ -40,7 +40,7 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
                 .FirstOrDefault()?.Key;
         return new VectorComparison(
             expected,
-            [.. answers.Where(answer => answer.Vector is null && expected is not null).Select(answer => answer.Replica)],
+            [.. responses.Where(response => response.Vector is null && expected is not null).Select(response => response.Replica)],
             [.. holders.Where(holder => !holder.Vector!.Equals(expected)).Select(holder => holder.Replica)]);
     }
 

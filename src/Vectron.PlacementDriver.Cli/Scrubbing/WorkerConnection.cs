@@ -4,33 +4,36 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>A rate-limited connection to one worker. Workers support only plain text. Thread-safe.</summary>
+/// <summary>
+/// A rate-limited connection to one worker. It is unencrypted, because workers do not support TLS. This class is
+/// thread-safe.
+/// </summary>
 internal sealed class WorkerConnection : IDisposable
 {
-    private const int Attempts = 3;
+    private const int MaxAttempts = 3;
 
     // Higher than the number of shards that are scrubbed in parallel, so that one brief stall of a worker does not
     // abort the check of that worker.
-    private const int MaxTimeoutsInARow = 16;
+    private const int MaxConsecutiveTimeouts = 16;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock sync = new();
     private readonly GrpcChannel? channel;
     private readonly WorkerService.WorkerServiceClient? client;
     private readonly ScrubOptions options;
     private readonly TimeProvider time;
-    private readonly long started;
+    private readonly long startTimestamp;
     private TimeSpan nextSlot;
-    private int timeoutsInARow;
+    private int consecutiveTimeouts;
 
-    /// <summary>Creates the client. It connects on the first call.</summary>
-    /// <param name="address">host:port.</param>
+    /// <summary>Creates the connection object. It connects on the first call.</summary>
+    /// <param name="address">The worker's address, as host:port.</param>
     /// <param name="options">The rate and the timeout.</param>
     /// <param name="time">The clock.</param>
     public WorkerConnection(string address, ScrubOptions options, TimeProvider time)
     {
-        (this.options, this.time, started) = (options, time, time.GetTimestamp());
+        (this.options, this.time, startTimestamp) = (options, time, time.GetTimestamp());
         if (!Uri.TryCreate($"http://{address}", UriKind.Absolute, out var uri))
         {
             return;
@@ -41,7 +44,7 @@ internal sealed class WorkerConnection : IDisposable
             HttpHandler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = options.Timeout },
             DisposeHttpClient = true,
 
-            // Answers carry metadata of any size.
+            // Responses can contain vector metadata of any size.
             MaxReceiveMessageSize = null,
         });
         client = new WorkerService.WorkerServiceClient(channel);
@@ -53,12 +56,12 @@ internal sealed class WorkerConnection : IDisposable
     {
         if (client is null)
         {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, "the worker's gRPC address cannot be dialed"));
+            throw new RpcException(new Status(StatusCode.InvalidArgument, "the worker's gRPC address is invalid"));
         }
 
-        if (Volatile.Read(ref timeoutsInARow) >= MaxTimeoutsInARow)
+        if (Volatile.Read(ref consecutiveTimeouts) >= MaxConsecutiveTimeouts)
         {
-            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the worker's last {MaxTimeoutsInARow} calls timed out"));
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the worker's last {MaxConsecutiveTimeouts} calls timed out"));
         }
 
         for (var attempt = 1; ; attempt++)
@@ -66,18 +69,18 @@ internal sealed class WorkerConnection : IDisposable
             await Task.Delay(ReserveSlot(), time, cancellationToken);
             try
             {
-                var answer = await call(client, new CallOptions(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken));
-                Volatile.Write(ref timeoutsInARow, 0);
-                return answer;
+                var response = await call(client, new CallOptions(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken));
+                Volatile.Write(ref consecutiveTimeouts, 0);
+                return response;
             }
             catch (RpcException failure) when (failure.StatusCode == StatusCode.DeadlineExceeded)
             {
-                Interlocked.Increment(ref timeoutsInARow);
+                Interlocked.Increment(ref consecutiveTimeouts);
                 throw;
             }
-            catch (RpcException failure) when (attempt < Attempts && failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.Unknown)
+            catch (RpcException failure) when (attempt < MaxAttempts && failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.Unknown)
             {
-                await Task.Delay(RetryPause, time, cancellationToken);
+                await Task.Delay(RetryDelay, time, cancellationToken);
             }
         }
     }
@@ -85,12 +88,13 @@ internal sealed class WorkerConnection : IDisposable
     /// <inheritdoc/>
     public void Dispose() => channel?.Dispose();
 
-    // Returns how long the caller must wait. Unused slots do not accumulate.
+    // Reserves the next time slot that the rate limit allows, and returns how long the caller must wait for it. Unused
+    // slots do not accumulate.
     private TimeSpan ReserveSlot()
     {
         lock (sync)
         {
-            var now = time.GetElapsedTime(started);
+            var now = time.GetElapsedTime(startTimestamp);
             var slot = nextSlot > now ? nextSlot : now;
             nextSlot = slot + (TimeSpan.FromSeconds(1) / options.Rate);
             return slot - now;

@@ -6,12 +6,12 @@ namespace Vectron.PlacementDriver.Client.Backups;
 internal static class BackupHeader
 {
     /// <summary>
-    /// Reads the version at the start of the first line. Returns 0 if the version is missing. The cluster then reports
-    /// the error.
+    /// Reads the format version at the start of the first line. Returns 0 if the version is missing, and leaves it to
+    /// the cluster to reject the invalid file.
     /// </summary>
-    public static uint ReadVersion(ReadOnlySpan<byte> start)
+    public static uint ReadVersion(ReadOnlySpan<byte> firstBytes)
     {
-        var reader = new Utf8JsonReader(start, isFinalBlock: false, default);
+        var reader = new Utf8JsonReader(firstBytes, isFinalBlock: false, default);
         try
         {
             return reader.Read() && reader.TokenType == JsonTokenType.StartObject

@@ -15,7 +15,7 @@ internal static class CallMetadata
     private const string OutcomeTrailer = "vectron-outcome";
     private const string UnknownOutcome = "unknown";
 
-    public static Metadata Headers(Consistency consistency, string idempotencyKey)
+    public static Metadata CreateHeaders(Consistency consistency, string idempotencyKey)
     {
         var headers = new Metadata();
         if (consistency == Consistency.Local)
@@ -39,13 +39,13 @@ internal static class CallMetadata
         trailers.GetValue(RoleTrailer) is not null && trailers.GetValue(OutcomeTrailer) != UnknownOutcome;
 
     /// <summary>
-    /// The leader's address from a redirect, or null. A follower redirects calls that only the leader serves, without
-    /// running them.
+    /// Returns the leader's address if the response is a redirect; otherwise null. A follower does not run calls that
+    /// only the leader can serve, and redirects them instead.
     /// </summary>
-    public static string? LeaderIn(Metadata trailers) => trailers.GetValue(LeaderTrailer);
+    public static string? GetLeaderAddress(Metadata trailers) => trailers.GetValue(LeaderTrailer);
 
-    public static PlacementAnswer<T> Answer<T>(T value, string node, int attempts, Metadata trailers) =>
-        new(value, node, attempts)
+    public static PlacementAnswer<T> CreateAnswer<T>(T value, string nodeAddress, int attempts, Metadata trailers) =>
+        new(value, nodeAddress, attempts)
         {
             AppliedIndex = long.TryParse(
                 trailers.GetValue(AppliedIndexTrailer), NumberStyles.None, CultureInfo.InvariantCulture, out var index)

@@ -7,21 +7,21 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>Sends a call to one node after another until a node answers or the call times out.</summary>
 internal sealed class CallRunner : IDisposable
 {
-    private static readonly ResiliencePropertyKey<PendingCall> PendingKey = new("pending-call");
+    private static readonly ResiliencePropertyKey<PendingCall> PendingCallKey = new("pending-call");
 
     private readonly PlacementDriverClientOptions options;
     private readonly TimeProvider time;
     private readonly NodeRing nodes;
-    private readonly ResiliencePipeline retries;
+    private readonly ResiliencePipeline retryPipeline;
 
     public CallRunner(PlacementDriverClientOptions options, TimeProvider time)
     {
         this.options = options;
         this.time = time;
-        var secure = options.Security is null ? null : new SecureConnections(options.Security, time);
-        secure?.Check();
-        nodes = new NodeRing(options.Addresses, address => new DriverNode(address, options, secure));
-        retries = new ResiliencePipelineBuilder { TimeProvider = time }
+        var secureConnections = options.Security is null ? null : new ConnectionSecurity(options.Security, time);
+        secureConnections?.ValidateFiles();
+        nodes = new NodeRing(options.Addresses, address => new DriverNode(address, options, secureConnections));
+        retryPipeline = new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {
                 // Retries are limited by the call's timeout instead of a count, so that a short election cannot use up
@@ -32,7 +32,7 @@ internal sealed class CallRunner : IDisposable
                 Delay = options.InitialBackoff,
                 MaxDelay = options.MaxBackoff,
                 ShouldHandle = args => ValueTask.FromResult(
-                    args.Context.Properties.GetValue(PendingKey, null!).ShouldRetry(args.Outcome.Exception)),
+                    args.Context.Properties.GetValue(PendingCallKey, null!).ShouldRetry(args.Outcome.Exception)),
             })
             .Build();
     }
@@ -52,17 +52,17 @@ internal sealed class CallRunner : IDisposable
         var attemptTimeout = call?.AttemptTimeout ?? options.AttemptTimeout;
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero, nameof(call));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(attemptTimeout, TimeSpan.Zero, nameof(call));
-        var key = kind == CallKind.Write ? call?.IdempotencyKey ?? Guid.NewGuid().ToString("N") : "";
-        var headers = CallMetadata.Headers(call?.Consistency ?? options.Consistency, key);
-        var pending = new PendingCall(method, kind, key, options.Addresses.Length, cancellationToken);
+        var idempotencyKey = kind == CallKind.Write ? call?.IdempotencyKey ?? Guid.NewGuid().ToString("N") : "";
+        var headers = CallMetadata.CreateHeaders(call?.Consistency ?? options.Consistency, idempotencyKey);
+        var pending = new PendingCall(method, kind, idempotencyKey, options.Addresses.Length, cancellationToken);
 
         using var timeoutSource = new CancellationTokenSource(timeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeoutSource.Token, cancellationToken);
         var context = ResilienceContextPool.Shared.Get(linkedSource.Token);
-        context.Properties.Set(PendingKey, pending);
+        context.Properties.Set(PendingCallKey, pending);
         try
         {
-            return await retries.ExecuteAsync(
+            return await retryPipeline.ExecuteAsync(
                 (attempt, state) => AttemptAsync(rpc, state.request, state.pending, state.headers, state.attemptTimeout, state.callDeadline, attempt),
                 context,
                 (request, pending, headers, attemptTimeout, callDeadline: time.GetUtcNow() + timeout)).ConfigureAwait(false);
@@ -89,7 +89,7 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
-    /// <summary>The driver's nodes; the current node is asked first.</summary>
+    /// <summary>The driver's nodes. Each call tries the current node first.</summary>
     public NodeRing Nodes => nodes;
 
     public void Dispose() => nodes.Dispose();
@@ -103,8 +103,8 @@ internal sealed class CallRunner : IDisposable
         DateTimeOffset callDeadline,
         ResilienceContext context)
     {
-        var node = pending.Leader is { } leader && NodeAddress.TryParse(leader, options.Security is not null, out _)
-            ? nodes.At(leader)
+        var node = pending.LeaderAddress is { } leader && NodeAddress.TryParse(leader, options.Security is not null, out _)
+            ? nodes.GetRedirectTarget(leader)
             : nodes.Current;
         pending.BeginAttempt(node);
         var attemptDeadline = time.GetUtcNow() + attemptTimeout;
@@ -113,11 +113,11 @@ internal sealed class CallRunner : IDisposable
         {
             using var call = rpc(node, request, new CallOptions(headers, deadline, context.CancellationToken));
             var response = await call.ResponseAsync.ConfigureAwait(false);
-            return CallMetadata.Answer(response, node.Address, pending.Attempts, call.GetTrailers());
+            return CallMetadata.CreateAnswer(response, node.Address, pending.Attempts, call.GetTrailers());
         }
         catch (RpcException failure)
         {
-            if (pending.Failed(failure))
+            if (pending.RecordFailure(failure))
             {
                 nodes.AdvancePast(node);
             }

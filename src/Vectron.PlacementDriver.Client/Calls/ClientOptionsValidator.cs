@@ -12,17 +12,17 @@ internal static class ClientOptionsValidator
     /// </exception>
     public static void ThrowIfInvalid(PlacementDriverClientOptions options)
     {
-        var problems = Problems(options).ToArray();
+        var problems = FindProblems(options).ToArray();
         if (problems.Length > 0)
         {
             throw new ArgumentException($"invalid client options: {string.Join("; ", problems)}", nameof(options));
         }
     }
 
-    private static IEnumerable<string> Problems(PlacementDriverClientOptions options) =>
-        AddressProblems(options).Concat(SecurityProblems(options)).Concat(TimeProblems(options));
+    private static IEnumerable<string> FindProblems(PlacementDriverClientOptions options) =>
+        FindAddressProblems(options).Concat(FindSecurityProblems(options)).Concat(FindTimingProblems(options));
 
-    private static IEnumerable<string> AddressProblems(PlacementDriverClientOptions options)
+    private static IEnumerable<string> FindAddressProblems(PlacementDriverClientOptions options)
     {
         if (options.Addresses.IsDefaultOrEmpty)
         {
@@ -36,7 +36,7 @@ internal static class ClientOptionsValidator
             if (!NodeAddress.TryParse(address, options.Security is not null, out var uri))
             {
                 yield return
-                    $"{nameof(options.Addresses)} has '{address}', must be host:port or http(s)://host:port";
+                    $"{nameof(options.Addresses)} has '{address}', but each address must be host:port or http(s)://host:port";
             }
             else if (options.Security is not null && uri.Scheme != Uri.UriSchemeHttps)
             {
@@ -49,7 +49,7 @@ internal static class ClientOptionsValidator
         }
     }
 
-    private static IEnumerable<string> SecurityProblems(PlacementDriverClientOptions options)
+    private static IEnumerable<string> FindSecurityProblems(PlacementDriverClientOptions options)
     {
         if (options.Security is { } security && (security.CertificateFile is null) != (security.KeyFile is null))
         {
@@ -57,7 +57,7 @@ internal static class ClientOptionsValidator
         }
     }
 
-    private static IEnumerable<string> TimeProblems(PlacementDriverClientOptions options)
+    private static IEnumerable<string> FindTimingProblems(PlacementDriverClientOptions options)
     {
         foreach (var (name, value) in new[]
         {

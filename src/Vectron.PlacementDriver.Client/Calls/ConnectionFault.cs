@@ -12,48 +12,49 @@ internal static class ConnectionFault
     private const long Http11Required = 0xd;
 
     /// <summary>
-    /// Describes a connection failure, for use after the node's address. Returns null for other failures.
+    /// Describes a connection failure, or returns null for other failures. The text is displayed after the node's
+    /// address, so "it" refers to the node.
     /// </summary>
     public static string? Describe(RpcException failure) =>
         IsUnknownHost(failure) ? "its host name cannot be resolved"
-        : IsRefused(failure) ? "nothing listens there: is the node running?"
-        : ServerIsPlainText(failure) ? "it answers in plain text, and this client speaks TLS"
+        : IsConnectionRefused(failure) ? "nothing is listening there: is the node running?"
+        : IsServerPlainText(failure) ? "it answers in plain text, and this client speaks TLS"
         : HasHttp2Error(failure, InadequateSecurity) ? "it speaks TLS, and this client speaks plain text"
-        : ServerIsHttp1(failure) ? "it does not speak HTTP/2: is this the node's gRPC address?"
-        : EndsWithoutAnswer(failure) ? "it closed the connection without an answer"
-        : CertificateRejection(failure);
+        : IsServerHttp1Only(failure) ? "it does not speak HTTP/2: is this the node's gRPC address?"
+        : WasClosedWithoutResponse(failure) ? "it closed the connection without an answer"
+        : GetCertificateRejectionReason(failure);
 
     /// <summary>
     /// Whether the failure is permanent: only one side uses TLS, or this client rejects the node's certificate.
     /// </summary>
     public static bool IsPermanent(RpcException failure) =>
-        ServerIsPlainText(failure) || HasHttp2Error(failure, InadequateSecurity) || CertificateRejection(failure) is not null;
+        IsServerPlainText(failure) || HasHttp2Error(failure, InadequateSecurity) || GetCertificateRejectionReason(failure) is not null;
 
-    // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
-    private static bool ServerIsPlainText(RpcException failure) => Causes(failure).Any(
+    // A server without TLS does not reply with a handshake, so SslStream reports an invalid frame.
+    private static bool IsServerPlainText(RpcException failure) => GetCauses(failure).Any(
         cause => cause is AuthenticationException && cause.Message.Contains("frame", StringComparison.Ordinal));
 
-    private static bool ServerIsHttp1(RpcException failure) => HasHttp2Error(failure, Http11Required) || Causes(failure).Any(
+    private static bool IsServerHttp1Only(RpcException failure) => HasHttp2Error(failure, Http11Required) || GetCauses(failure).Any(
         cause => cause.Message.Contains("no application protocol", StringComparison.Ordinal));
 
     // This also happens when a node is shutting down, or when a proxy's backend node is down.
-    private static bool EndsWithoutAnswer(RpcException failure) =>
+    private static bool WasClosedWithoutResponse(RpcException failure) =>
         failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
 
     // Returns the reason why this client rejected the node's certificate, without the wrapping exceptions' messages.
-    private static string? CertificateRejection(RpcException failure) =>
-        Causes(failure).FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
+    private static string? GetCertificateRejectionReason(RpcException failure) =>
+        GetCauses(failure).FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
 
     private static bool HasHttp2Error(RpcException failure, long errorCode) =>
-        Causes(failure).Any(cause => cause is HttpProtocolException http && http.ErrorCode == errorCode);
+        GetCauses(failure).Any(cause => cause is HttpProtocolException http && http.ErrorCode == errorCode);
 
-    private static bool IsUnknownHost(RpcException failure) => Causes(failure).Any(cause => cause
+    private static bool IsUnknownHost(RpcException failure) => GetCauses(failure).Any(cause => cause
         is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain });
 
-    private static bool IsRefused(RpcException failure) =>
-        Causes(failure).Any(cause => cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
+    private static bool IsConnectionRefused(RpcException failure) =>
+        GetCauses(failure).Any(cause => cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
 
-    private static IEnumerable<Exception> Causes(RpcException failure)
+    private static IEnumerable<Exception> GetCauses(RpcException failure)
     {
         for (var cause = failure.Status.DebugException; cause is not null; cause = cause.InnerException)
         {

@@ -5,12 +5,14 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>One node's address and gRPC channel. All calls share the channel's few connections.</summary>
+/// <summary>
+/// The address and gRPC channel of one driver node. All calls to the node share the channel's connections.
+/// </summary>
 internal sealed class DriverNode : IDisposable
 {
     private readonly GrpcChannel channel;
 
-    public DriverNode(string address, PlacementDriverClientOptions options, SecureConnections? secure)
+    public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? secureConnections)
     {
         Address = address;
         var handler = new SocketsHttpHandler
@@ -26,19 +28,19 @@ internal sealed class DriverNode : IDisposable
             // HTTP_PROXY is meant for traffic that leaves the network, and such proxies do not carry HTTP/2 without TLS.
             UseProxy = false,
         };
-        secure?.Secure(handler);
-        channel = GrpcChannel.ForAddress(NodeAddress.ToUri(address, secure is not null), new GrpcChannelOptions
+        secureConnections?.ConfigureTls(handler);
+        channel = GrpcChannel.ForAddress(NodeAddress.ToUri(address, secureConnections is not null), new GrpcChannelOptions
         {
             DisposeHttpClient = true,
             // A collection's shards or a worker's assignment list may exceed the default limit.
             MaxReceiveMessageSize = null,
             HttpHandler = handler,
-            Credentials = secure?.Credentials,
+            Credentials = secureConnections?.Credentials,
         });
         Placement = new PlacementService.PlacementServiceClient(channel);
         Backups = new BackupService.BackupServiceClient(channel);
         Members = new MemberService.MemberServiceClient(channel);
-        Watching = new WatchService.WatchServiceClient(channel);
+        Watch = new WatchService.WatchServiceClient(channel);
         Cluster = new ClusterService.ClusterServiceClient(channel);
         Workers = new WorkerService.WorkerServiceClient(channel);
         Operations = new OperationsService.OperationsServiceClient(channel);
@@ -67,12 +69,12 @@ internal sealed class DriverNode : IDisposable
 
     public MemberService.MemberServiceClient Members { get; }
 
-    public WatchService.WatchServiceClient Watching { get; }
+    public WatchService.WatchServiceClient Watch { get; }
 
     public void Dispose() => channel.Dispose();
 
-    // This callback turns off the gRPC channel's own connection management. After failures, the channel would otherwise
-    // back off for up to two minutes, even if the node is already back.
+    // Setting a connect callback turns off the gRPC channel's own connection management. Otherwise, the channel would
+    // back off for up to two minutes after failures, even if the node is available again.
     private static async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {

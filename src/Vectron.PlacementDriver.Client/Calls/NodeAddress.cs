@@ -10,12 +10,12 @@ internal static class NodeAddress
     private const string HttpPrefix = "http://";
     private const string HttpsPrefix = "https://";
 
-    public static Uri ToUri(string address, bool secure) =>
-        TryParse(address, secure, out var uri)
+    public static Uri ToUri(string address, bool useTls) =>
+        TryParse(address, useTls, out var uri)
             ? uri
             : throw new ArgumentException($"'{address}' is not a valid address", nameof(address));
 
-    public static bool TryParse(string? address, bool secure, [NotNullWhen(true)] out Uri? uri)
+    public static bool TryParse(string? address, bool useTls, [NotNullWhen(true)] out Uri? uri)
     {
         uri = null;
         if (string.IsNullOrWhiteSpace(address))
@@ -23,12 +23,12 @@ internal static class NodeAddress
             return false;
         }
 
-        var text = address.Contains("://", StringComparison.Ordinal) ? address : (secure ? HttpsPrefix : HttpPrefix) + address;
+        var uriText = address.Contains("://", StringComparison.Ordinal) ? address : (useTls ? HttpsPrefix : HttpPrefix) + address;
         // The port is required: a default of 80 would hide a typo.
-        return Uri.TryCreate(text, UriKind.Absolute, out uri)
+        return Uri.TryCreate(uriText, UriKind.Absolute, out uri)
             && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps)
             && uri.Host.Length > 0
             && uri.Port > 0
-            && text.TrimEnd('/').EndsWith($":{uri.Port}", StringComparison.Ordinal);
+            && uriText.TrimEnd('/').EndsWith($":{uri.Port}", StringComparison.Ordinal);
     }
 }

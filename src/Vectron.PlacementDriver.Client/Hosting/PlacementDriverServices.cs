@@ -12,7 +12,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class PlacementDriverServices
 {
     /// <summary>Registers one shared <see cref="PlacementDriverClient"/>.</summary>
-    /// <param name="services">The program's services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="options">The driver's addresses and the client's settings.</param>
     /// <exception cref="ArgumentException">Some options are invalid; the message lists them.</exception>
     public static IServiceCollection AddPlacementDriverClient(
@@ -25,10 +25,10 @@ public static class PlacementDriverServices
     }
 
     /// <summary>
-    /// Registers a <see cref="RouteCache"/> that is filled before the program starts serving. Requires the client, see
-    /// <see cref="AddPlacementDriverClient"/>.
+    /// Registers a <see cref="RouteCache"/> that is filled before the application starts serving. Also call <see
+    /// cref="AddPlacementDriverClient"/>.
     /// </summary>
-    /// <param name="services">The program's services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="options">The cache's options; null for the defaults, which cover all collections.</param>
     public static IServiceCollection AddPlacementRoutes(this IServiceCollection services, RouteCacheOptions? options = null)
     {
@@ -37,10 +37,10 @@ public static class PlacementDriverServices
     }
 
     /// <summary>
-    /// Runs a <see cref="PlacementWorker"/> for the lifetime of the program. Requires the client, see
-    /// <see cref="AddPlacementDriverClient"/>.
+    /// Runs a <see cref="PlacementWorker"/> for the lifetime of the application. Also call <see
+    /// cref="AddPlacementDriverClient"/>.
     /// </summary>
-    /// <param name="services">The program's services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="callbacks">Creates the worker's callbacks.</param>
     public static IServiceCollection AddPlacementWorker(
         this IServiceCollection services, Func<IServiceProvider, WorkerCallbacks> callbacks)

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Client.Workers;
 
 namespace Vectron.PlacementDriver.Client.Hosting;
 
-/// <summary>Runs a worker's loop for the lifetime of the program.</summary>
+/// <summary>Runs a <see cref="PlacementWorker"/> for the lifetime of the application.</summary>
 internal sealed class PlacementWorkerService(PlacementWorker worker) : BackgroundService
 {
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => worker.RunAsync(stoppingToken);

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Client.Routes;
 
 namespace Vectron.PlacementDriver.Client.Hosting;
 
-/// <summary>Delays a program's start until routes are available.</summary>
+/// <summary>Delays application startup until the route cache is filled.</summary>
 internal sealed class RouteWarmup(RouteCache routes) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken) => routes.WaitUntilReadyAsync(cancellationToken);

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Client.Routes;
 
 /// <summary>
-/// An immutable routing table for one collection, built from one answer of the driver. Lookups need no further calls.
-/// Fetch new routes periodically (gateways do so every 30 s), and whenever a worker refuses a shard epoch.
+/// An immutable routing table for one collection, built from one driver response. Lookups need no further calls. Fetch
+/// new routes periodically (gateways do so every 30 s), and whenever a worker refuses a request because its shard epoch
+/// is outdated.
 /// </summary>
 public sealed class CollectionRoutes
 {
@@ -23,47 +24,47 @@ public sealed class CollectionRoutes
     /// <summary>The collection's name.</summary>
     public string Collection { get; }
 
-    /// <summary>Its shards in order of key range.</summary>
+    /// <summary>The collection's shards, ordered by key range.</summary>
     public ImmutableArray<CollectionShard> Shards { get; }
 
     /// <summary>Builds the routes of a collection from its status.</summary>
-    /// <param name="status">The driver's answer.</param>
+    /// <param name="status">The collection's status, as returned by the driver.</param>
     /// <exception cref="ArgumentException">The shards do not cover the key space exactly once.</exception>
     public static CollectionRoutes From(GetCollectionStatusResponse status) =>
-        new(status.Name, status.Shards.Select(Describe));
+        new(status.Name, status.Shards.Select(ToCollectionShard));
 
-    /// <summary>Builds the routes of a collection from a watch.</summary>
-    /// <param name="collection">Its name.</param>
-    /// <param name="shards">All of its shards.</param>
+    /// <summary>Builds the routes of a collection from the state that a watch delivered.</summary>
+    /// <param name="collection">The collection's name.</param>
+    /// <param name="shards">All of the collection's shards.</param>
     /// <param name="workers">The workers by id.</param>
     /// <exception cref="ArgumentException">The shards do not cover the key space exactly once.</exception>
     internal static CollectionRoutes From(
         string collection, IEnumerable<ShardView> shards, IReadOnlyDictionary<ulong, WorkerView> workers) =>
-        new(collection, shards.Select(shard => Describe(shard, workers)));
+        new(collection, shards.Select(shard => ToCollectionShard(shard, workers)));
 
-    /// <summary>The shard that owns a vector. Never fails.</summary>
-    /// <param name="vectorId">Any text.</param>
+    /// <summary>Returns the shard that owns a vector. Every id belongs to a shard.</summary>
+    /// <param name="vectorId">The vector's id; any string is valid.</param>
     public CollectionShard ShardOf(string vectorId) => Shards[table.PositionOf(KeyHash.Of(vectorId))];
 
     // Use the route that the driver chose. Older drivers send no route, so fall back to the replicas.
-    private static CollectionShard Describe(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
+    private static CollectionShard ToCollectionShard(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
     {
-        var replicas = (shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas)
+        var routeWorkers = (shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas)
             .Select(id => workers.GetValueOrDefault(id)).OfType<WorkerView>().ToArray();
         var leader = workers.GetValueOrDefault(shard.LeaderId);
-        var serving = leader is { Serving: true } ? leader : replicas.FirstOrDefault(worker => worker is { Serving: true, SearchOnly: false });
+        var servingWorker = leader is { Serving: true } ? leader : routeWorkers.FirstOrDefault(worker => worker is { Serving: true, SearchOnly: false });
         return new CollectionShard(
             shard.ShardId,
             new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd),
             shard.Epoch,
             leader?.GrpcAddress ?? "",
-            [.. replicas.Select(worker => worker.GrpcAddress)])
+            [.. routeWorkers.Select(worker => worker.GrpcAddress)])
         {
-            ServingAddress = serving?.GrpcAddress ?? "",
+            ServingAddress = servingWorker?.GrpcAddress ?? "",
         };
     }
 
-    private static CollectionShard Describe(ShardStatus shard) => new(
+    private static CollectionShard ToCollectionShard(ShardStatus shard) => new(
         shard.ShardId,
         new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd),
         shard.ShardEpoch,

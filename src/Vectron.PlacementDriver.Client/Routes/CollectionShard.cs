@@ -16,8 +16,9 @@ public sealed record CollectionShard(
     ulong Id, KeyRange Range, ulong Epoch, string LeaderAddress, ImmutableArray<string> ReplicaAddresses)
 {
     /// <summary>
-    /// The address to send requests to; empty if there is none. This is the leader if it is serving. Routes that come
-    /// from a watch include worker health, and fall back to the first serving replica.
+    /// The address to send requests to; empty if there is none. This is the leader's address if the leader is serving.
+    /// Otherwise, routes from a watch fall back to the first serving replica, because only those routes include worker
+    /// health.
     /// </summary>
     public string ServingAddress { get; init; } = "";
 }

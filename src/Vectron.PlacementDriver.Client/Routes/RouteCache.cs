@@ -14,9 +14,9 @@ public sealed class RouteCache : IAsyncDisposable
     private readonly CancellationTokenSource stopSource = new();
     private readonly TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task watchTask;
-    private volatile RoutingTable? current;
+    private volatile RoutingTable? currentTable;
     private volatile ExceptionDispatchInfo? watchFailure;
-    private long confirmedAt;
+    private long confirmedTimestamp;
 
     /// <summary>Starts watching.</summary>
     /// <param name="client">The client to watch with; must outlive this cache.</param>
@@ -38,16 +38,16 @@ public sealed class RouteCache : IAsyncDisposable
     }
 
     /// <summary>
-    /// The time since a node last confirmed that the table includes every acknowledged write. Network delay is not
-    /// included. Null before the first snapshot. The staleness keeps growing while no node is up to date.
+    /// The time since a node last confirmed that the routing table includes every acknowledged write, not counting
+    /// network delay. Null until the first table arrives. The value keeps growing while no node is up to date.
     /// </summary>
-    public TimeSpan? Staleness => current is null ? null : client.Time.GetElapsedTime(Volatile.Read(ref confirmedAt));
+    public TimeSpan? Staleness => currentTable is null ? null : client.Time.GetElapsedTime(Volatile.Read(ref confirmedTimestamp));
 
-    /// <summary>The newest table.</summary>
+    /// <summary>The latest routing table.</summary>
     /// <exception cref="StaleRoutesException">
     /// The table is older than <see cref="RouteCacheOptions.MaxStaleness"/>.
     /// </exception>
-    public RoutingTable Table => current is { } table && Staleness <= options.MaxStaleness
+    public RoutingTable Table => currentTable is { } table && Staleness <= options.MaxStaleness
         ? table
         : throw new StaleRoutesException(Staleness, options.MaxStaleness);
 
@@ -72,7 +72,7 @@ public sealed class RouteCache : IAsyncDisposable
     /// <exception cref="OperationCanceledException">The caller cancelled, or the cache was disposed.</exception>
     public async Task WaitForRevisionAsync(long revision, CancellationToken cancellationToken = default)
     {
-        while (current is not { } table || table.Revision < revision)
+        while (currentTable is not { } table || table.Revision < revision)
         {
             watchFailure?.Throw();
             await Task.Delay(TimeSpan.FromMilliseconds(5), client.Time, cancellationToken).ConfigureAwait(false);
@@ -100,12 +100,12 @@ public sealed class RouteCache : IAsyncDisposable
         {
             await foreach (var update in client.WatchPicturesAsync(request, stopSource.Token).ConfigureAwait(false))
             {
-                current = builder.Apply(update);
+                currentTable = builder.Apply(update);
 
                 // Changes alone do not prove that the table is up to date.
                 if (update.Step != WatchStep.Changes)
                 {
-                    Volatile.Write(ref confirmedAt, client.Time.GetTimestamp());
+                    Volatile.Write(ref confirmedTimestamp, client.Time.GetTimestamp());
                 }
 
                 ready.TrySetResult();

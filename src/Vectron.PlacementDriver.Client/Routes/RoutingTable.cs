@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Client.Routes;
 public sealed record RoutingTable(
     long Revision, string ClusterUid, FrozenDictionary<string, CollectionRoutes> Collections)
 {
-    /// <summary>The shard that owns a vector.</summary>
+    /// <summary>Finds the shard that owns a vector.</summary>
     /// <param name="collection">The collection's name.</param>
     /// <param name="vectorId">The vector's id; any string is valid.</param>
     /// <param name="shard">The vector's shard; send requests to its <see cref="CollectionShard.ServingAddress"/>.</param>

@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Client.Routes;
 /// <summary>Keeps a routing table up to date and rebuilds only what an update changed.</summary>
 internal sealed class RoutingTableBuilder
 {
-    private readonly Dictionary<string, CollectionRoutes> collections = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CollectionRoutes> routesByCollection = new(StringComparer.Ordinal);
 
-    // The shards of each collection, because a snapshot indexes shards only by id.
-    private readonly Dictionary<string, SortedSet<ulong>> shardIds = new(StringComparer.Ordinal);
-    private RoutingTable? current;
+    // The shard ids of each collection. They are tracked here because a snapshot indexes shards only by id.
+    private readonly Dictionary<string, SortedSet<ulong>> shardIdsByCollection = new(StringComparer.Ordinal);
+    private RoutingTable? currentTable;
 
     /// <summary>Builds the table for a snapshot.</summary>
     /// <param name="update">The snapshot and its changes since the previous snapshot.</param>
@@ -20,22 +20,22 @@ internal sealed class RoutingTableBuilder
     {
         if (update.Step == WatchStep.Picture)
         {
-            collections.Clear();
-            shardIds.Clear();
-            current = null;
+            routesByCollection.Clear();
+            shardIdsByCollection.Clear();
+            currentTable = null;
         }
 
-        var (picture, changes) = (update.Picture, update.Changes);
+        var (snapshot, changes) = (update.Picture, update.Changes);
         var affected = FindAffectedCollections(changes);
         foreach (var name in affected)
         {
-            Build(name, picture);
+            RebuildCollection(name, snapshot);
         }
 
-        var routes = affected.Count == 0 && current is not null
-            ? current.Collections
-            : collections.ToFrozenDictionary(StringComparer.Ordinal);
-        return current = new RoutingTable(picture.Revision, picture.ClusterUid, routes);
+        var routes = affected.Count == 0 && currentTable is not null
+            ? currentTable.Collections
+            : routesByCollection.ToFrozenDictionary(StringComparer.Ordinal);
+        return currentTable = new RoutingTable(snapshot.Revision, snapshot.ClusterUid, routes);
     }
 
     private HashSet<string> FindAffectedCollections(StateView changes)
@@ -45,41 +45,41 @@ internal sealed class RoutingTableBuilder
         foreach (var shard in changes.Shards)
         {
             affected.Add(shard.Collection);
-            if (!shardIds.TryGetValue(shard.Collection, out var ids))
+            if (!shardIdsByCollection.TryGetValue(shard.Collection, out var ids))
             {
-                shardIds[shard.Collection] = ids = [];
+                shardIdsByCollection[shard.Collection] = ids = [];
             }
 
             ids.Add(shard.ShardId);
         }
 
-        foreach (var (name, ids) in shardIds.Where(_ => changes.RemovedShardIds.Count > 0))
+        foreach (var (name, ids) in shardIdsByCollection.Where(_ => changes.RemovedShardIds.Count > 0))
         {
-            var before = ids.Count;
+            var countBefore = ids.Count;
             ids.ExceptWith(changes.RemovedShardIds);
-            _ = before == ids.Count || affected.Add(name);
+            _ = countBefore == ids.Count || affected.Add(name);
         }
 
         if (changes.Workers.Count + changes.RemovedWorkerIds.Count > 0)
         {
             // A worker's address or health changed. This is rare, so rebuild all collections: any of them may use the
             // worker.
-            affected.UnionWith(collections.Keys);
+            affected.UnionWith(routesByCollection.Keys);
         }
 
         return affected;
     }
 
-    private void Build(string name, ClusterPicture picture)
+    private void RebuildCollection(string name, ClusterPicture snapshot)
     {
-        if (picture.Collections.ContainsKey(name) && shardIds.TryGetValue(name, out var ids))
+        if (snapshot.Collections.ContainsKey(name) && shardIdsByCollection.TryGetValue(name, out var ids))
         {
-            collections[name] = CollectionRoutes.From(name, ids.Select(id => picture.Shards[id]), picture.Workers);
+            routesByCollection[name] = CollectionRoutes.From(name, ids.Select(id => snapshot.Shards[id]), snapshot.Workers);
         }
         else
         {
-            collections.Remove(name);
-            shardIds.Remove(name);
+            routesByCollection.Remove(name);
+            shardIdsByCollection.Remove(name);
         }
     }
 }

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Client.Watching;
 
 /// <summary>
-/// An immutable snapshot of the watched part of the cluster at one revision. Its messages are shared: do not change them.
+/// An immutable snapshot ("picture") of the watched part of the cluster at one revision. Snapshots share their protobuf
+/// messages, so do not modify those messages.
 /// </summary>
 public sealed record ClusterPicture
 {
@@ -43,14 +44,14 @@ public sealed record ClusterPicture
     /// <summary>The assignments of the watched worker; null if none are watched.</summary>
     public AssignmentsView? Assignments { get; private init; }
 
-    internal ClusterPicture At(WatchResponse response) => this with
+    internal ClusterPicture WithRevisionFrom(WatchResponse response) => this with
     {
         Revision = response.Revision,
         ClusterUid = response.ClusterUid,
         ClockUnixMs = Math.Max(ClockUnixMs, response.ClockUnixMs),
     };
 
-    internal ClusterPicture With(StateView changes) => this with
+    internal ClusterPicture WithChanges(StateView changes) => this with
     {
         Workers = Merge(Workers, changes.Workers, worker => worker.WorkerId, changes.RemovedWorkerIds),
         Collections = Merge(Collections, changes.Collections, collection => collection.Name, changes.RemovedCollections),
@@ -61,7 +62,7 @@ public sealed record ClusterPicture
     };
 
     private static ImmutableSortedDictionary<TKey, T> Merge<TKey, T>(
-        ImmutableSortedDictionary<TKey, T> known, IEnumerable<T> changed, Func<T, TKey> key, IEnumerable<TKey> removed)
+        ImmutableSortedDictionary<TKey, T> current, IEnumerable<T> changed, Func<T, TKey> keySelector, IEnumerable<TKey> removedKeys)
         where TKey : notnull =>
-        known.SetItems(changed.Select(item => KeyValuePair.Create(key(item), item))).RemoveRange(removed);
+        current.SetItems(changed.Select(item => KeyValuePair.Create(keySelector(item), item))).RemoveRange(removedKeys);
 }

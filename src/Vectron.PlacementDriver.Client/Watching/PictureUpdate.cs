@@ -15,7 +15,7 @@ public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, State
     private static readonly StateView NoChanges = new();
 
     /// <summary>Combines the messages of a watch into snapshots.</summary>
-    internal static async IAsyncEnumerable<PictureUpdate> FoldAsync(
+    internal static async IAsyncEnumerable<PictureUpdate> FromResponsesAsync(
         IAsyncEnumerable<WatchResponse> responses, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var picture = ClusterPicture.Empty;
@@ -32,16 +32,16 @@ public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, State
                         continue;
                     }
 
-                    picture = ClusterPicture.Empty.With(fullState);
+                    picture = ClusterPicture.Empty.WithChanges(fullState);
                     break;
                 case WatchStep.Changes:
-                    picture = picture.With(response.State);
+                    picture = picture.WithChanges(response.State);
                     break;
                 default:
                     break;
             }
 
-            picture = picture.At(response);
+            picture = picture.WithRevisionFrom(response);
             yield return new PictureUpdate(
                 response.Step,
                 picture,

@@ -13,7 +13,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private const int MaxMissedProgressReports = 3;
 
     private RpcException? lastFailure;
-    private string lastNode = "";
+    private string lastNodeAddress = "";
     private int attempts;
     private TimeSpan maxSilence;
 
@@ -21,19 +21,19 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     public async IAsyncEnumerable<WatchResponse> RunAsync(
         WatchRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var place = new WatchPlace(request);
+        var position = new WatchPosition(request);
         var interval = TimeSpan.FromMilliseconds(request.ProgressIntervalMs > 0 ? request.ProgressIntervalMs : DefaultIntervalMs);
         maxSilence = options.AttemptTimeout + (MaxMissedProgressReports * interval);
         var backoff = options.InitialBackoff;
         while (true)
         {
             var node = nodes.Current;
-            (lastNode, attempts) = (node.Address, attempts + 1);
+            (lastNodeAddress, attempts) = (node.Address, attempts + 1);
             using var silenceTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            using var call = node.Watching.Watch(place.Request, cancellationToken: silenceTimeout.Token);
-            while (await NextAsync(call, silenceTimeout, cancellationToken).ConfigureAwait(false) is { } response)
+            using var call = node.Watch.Watch(position.Request, cancellationToken: silenceTimeout.Token);
+            while (await ReadNextAsync(call, silenceTimeout, cancellationToken).ConfigureAwait(false) is { } response)
             {
-                if (!place.TryAdvance(response))
+                if (!position.TryAdvance(response))
                 {
                     break;
                 }
@@ -43,7 +43,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            place.DiscardPartialSnapshot();
+            position.DiscardPartialSnapshot();
             nodes.AdvancePast(node);
             await Task.Delay(backoff, time, cancellationToken).ConfigureAwait(false);
             backoff = backoff * 2 < options.MaxBackoff ? backoff * 2 : options.MaxBackoff;
@@ -51,23 +51,23 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     }
 
     /// <summary>Creates the exception for a caller whose timeout expired.</summary>
-    public PlacementDriverException ToTimeoutException(TimeSpan timeout)
+    public PlacementDriverException CreateTimeoutException(TimeSpan timeout)
     {
         var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
         var detail = lastFailure?.Status.Detail ?? "";
         return new PlacementDriverException(
-            PlacementDriverException.Format($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {attempts} attempt(s)", status, detail),
+            PlacementDriverException.FormatMessage($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {attempts} attempt(s)", status, detail),
             status,
             detail,
             lastFailure)
         {
-            Node = lastNode,
+            Node = lastNodeAddress,
             Attempts = attempts,
         };
     }
 
     // Silence counts as a failure, because the node must report progress at regular intervals.
-    private async Task<WatchResponse?> NextAsync(
+    private async Task<WatchResponse?> ReadNextAsync(
         AsyncServerStreamingCall<WatchResponse> call, CancellationTokenSource silenceTimeout, CancellationToken cancellationToken)
     {
         using var timer = time.CreateTimer(
@@ -89,12 +89,12 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         catch (RpcException refusal)
         {
             throw new PlacementDriverException(
-                PlacementDriverException.Format($"Watch was refused by {lastNode}", refusal.StatusCode, refusal.Status.Detail),
+                PlacementDriverException.FormatMessage($"Watch was refused by {lastNodeAddress}", refusal.StatusCode, refusal.Status.Detail),
                 refusal.StatusCode,
                 refusal.Status.Detail,
                 refusal)
             {
-                Node = lastNode,
+                Node = lastNodeAddress,
                 Attempts = attempts,
             };
         }

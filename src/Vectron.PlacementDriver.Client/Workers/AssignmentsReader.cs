@@ -12,11 +12,11 @@ namespace Vectron.PlacementDriver.Client.Workers;
 internal static class AssignmentsReader
 {
     /// <exception cref="InvalidDataException">The text is not an assignment list.</exception>
-    public static ImmutableArray<ShardAssignment> Read(string list)
+    public static ImmutableArray<ShardAssignment> Read(string json)
     {
         try
         {
-            using var document = JsonDocument.Parse(list);
+            using var document = JsonDocument.Parse(json);
             return [.. document.RootElement.EnumerateArray().Select(ReadAssignment)];
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
@@ -29,25 +29,25 @@ internal static class AssignmentsReader
     {
         var info = element.GetProperty("shard_info");
         return new ShardAssignment(
-            Number(info, "shard_id"),
-            Text(info, "collection"),
-            new KeyRange(Number(info, "key_range_start"), Number(info, "key_range_end")),
-            Number(info, "epoch"),
-            (int)Number(info, "dimension"),
-            Text(info, "distance"),
-            Find(info, "replicas") is { } replicas ? [.. replicas.EnumerateArray().Select(id => id.GetUInt64())] : [],
-            Number(info, "leader_id"),
-            Find(element, "initial_members") is { } members
+            ReadNumber(info, "shard_id"),
+            ReadString(info, "collection"),
+            new KeyRange(ReadNumber(info, "key_range_start"), ReadNumber(info, "key_range_end")),
+            ReadNumber(info, "epoch"),
+            (int)ReadNumber(info, "dimension"),
+            ReadString(info, "distance"),
+            FindProperty(info, "replicas") is { } replicas ? [.. replicas.EnumerateArray().Select(id => id.GetUInt64())] : [],
+            ReadNumber(info, "leader_id"),
+            FindProperty(element, "initial_members") is { } members
                 ? members.EnumerateObject().ToImmutableSortedDictionary(
                     member => ulong.Parse(member.Name, CultureInfo.InvariantCulture), member => member.Value.GetString() ?? "")
                 : ImmutableSortedDictionary<ulong, string>.Empty,
-            Find(element, "bootstrap")?.GetBoolean() ?? false);
+            FindProperty(element, "bootstrap")?.GetBoolean() ?? false);
     }
 
-    private static JsonElement? Find(JsonElement element, string name) =>
+    private static JsonElement? FindProperty(JsonElement element, string name) =>
         element.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
 
-    private static ulong Number(JsonElement element, string name) => Find(element, name)?.GetUInt64() ?? 0;
+    private static ulong ReadNumber(JsonElement element, string name) => FindProperty(element, name)?.GetUInt64() ?? 0;
 
-    private static string Text(JsonElement element, string name) => Find(element, name)?.GetString() ?? "";
+    private static string ReadString(JsonElement element, string name) => FindProperty(element, name)?.GetString() ?? "";
 }

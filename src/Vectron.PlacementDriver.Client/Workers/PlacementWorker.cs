@@ -17,7 +17,7 @@ public sealed class PlacementWorker
     private readonly WorkerCallbacks callbacks;
     private readonly TimeSpan interval;
     private ulong newestEpoch;
-    private string appliedList = "";
+    private string appliedAssignmentsJson = "";
 
     /// <summary>Prepares a worker; nothing is sent before <see cref="RunAsync"/>.</summary>
     /// <param name="client">The client to call the driver with; must outlive this worker.</param>
@@ -42,16 +42,16 @@ public sealed class PlacementWorker
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await RegisterAsync(cancellationToken).ConfigureAwait(false);
-        using var changed = new SemaphoreSlim(0);
+        using var assignmentsChanged = new SemaphoreSlim(0);
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var watchTask = WatchAsync(changed, stopSource.Token);
+        var watchTask = WatchAsync(assignmentsChanged, stopSource.Token);
         try
         {
             while (true)
             {
                 var startedAt = client.Time.GetTimestamp();
                 await SendHeartbeatAsync(cancellationToken).ConfigureAwait(false);
-                await WaitForNextHeartbeatAsync(interval - client.Time.GetElapsedTime(startedAt), changed, cancellationToken).ConfigureAwait(false);
+                await WaitForNextHeartbeatAsync(interval - client.Time.GetElapsedTime(startedAt), assignmentsChanged, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -67,8 +67,8 @@ public sealed class PlacementWorker
         {
             try
             {
-                var answer = await client.RegisterWorkerAsync(callbacks.Describe(), null, cancellationToken).ConfigureAwait(false);
-                WorkerId = ulong.Parse(answer.Value.WorkerId, CultureInfo.InvariantCulture);
+                var response = await client.RegisterWorkerAsync(callbacks.Describe(), null, cancellationToken).ConfigureAwait(false);
+                WorkerId = ulong.Parse(response.Value.WorkerId, CultureInfo.InvariantCulture);
                 return;
             }
             catch (PlacementDriverException failure) when (failure.StatusCode
@@ -83,10 +83,10 @@ public sealed class PlacementWorker
     {
         var heartbeat = callbacks.Report();
         heartbeat.WorkerId = WorkerId.ToString(CultureInfo.InvariantCulture);
-        HeartbeatResponse answer;
+        HeartbeatResponse response;
         try
         {
-            answer = (await client.HeartbeatAsync(heartbeat, null, cancellationToken).ConfigureAwait(false)).Value;
+            response = (await client.HeartbeatAsync(heartbeat, null, cancellationToken).ConfigureAwait(false)).Value;
         }
         catch (PlacementDriverException)
         {
@@ -94,36 +94,36 @@ public sealed class PlacementWorker
             return;
         }
 
-        if (!answer.Ok)
+        if (!response.Ok)
         {
-            callbacks.Refused(answer.Message);
+            callbacks.Refused(response.Message);
             return;
         }
 
-        // Ignore outdated responses. Empty and unchanged lists are skipped below.
-        if (answer.AssignmentsEpoch < newestEpoch)
+        // Ignore outdated responses.
+        if (response.AssignmentsEpoch < newestEpoch)
         {
             return;
         }
 
-        newestEpoch = answer.AssignmentsEpoch;
-        if (answer.Message != appliedList)
+        newestEpoch = response.AssignmentsEpoch;
+        if (response.Message != appliedAssignmentsJson)
         {
-            await ApplyAsync(answer.Message, cancellationToken).ConfigureAwait(false);
+            await ApplyAsync(response.Message, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async Task ApplyAsync(string text, CancellationToken cancellationToken)
+    private async Task ApplyAsync(string json, CancellationToken cancellationToken)
     {
         try
         {
-            if (AssignmentsReader.Read(text) is { IsEmpty: false } list)
+            if (AssignmentsReader.Read(json) is { IsEmpty: false } assignments)
             {
-                await callbacks.Apply(list, cancellationToken).ConfigureAwait(false);
-                appliedList = text;
+                await callbacks.Apply(assignments, cancellationToken).ConfigureAwait(false);
+                appliedAssignmentsJson = json;
             }
         }
-#pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The list is retried.
+#pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The callback is retried later.
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
@@ -131,26 +131,26 @@ public sealed class PlacementWorker
         }
     }
 
-    private async Task WaitForNextHeartbeatAsync(TimeSpan remaining, SemaphoreSlim changed, CancellationToken cancellationToken)
+    private async Task WaitForNextHeartbeatAsync(TimeSpan remaining, SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
     {
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var waiting = changed.WaitAsync(linkedSource.Token);
-        await Task.WhenAny(waiting, Task.Delay(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero, client.Time, linkedSource.Token)).ConfigureAwait(false);
+        var changeTask = assignmentsChanged.WaitAsync(linkedSource.Token);
+        await Task.WhenAny(changeTask, Task.Delay(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero, client.Time, linkedSource.Token)).ConfigureAwait(false);
         await linkedSource.CancelAsync().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
     // The watch only triggers an early heartbeat. Its content is not used.
-    private async Task WatchAsync(SemaphoreSlim changed, CancellationToken cancellationToken)
+    private async Task WatchAsync(SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
     {
         try
         {
             var request = new WatchRequest { Kind = WatchKind.Assignments, WorkerId = WorkerId };
             await foreach (var response in client.WatchAsync(request, cancellationToken).ConfigureAwait(false))
             {
-                if (response.Step == WatchStep.Changes && changed.CurrentCount == 0)
+                if (response.Step == WatchStep.Changes && assignmentsChanged.CurrentCount == 0)
                 {
-                    changed.Release();
+                    assignmentsChanged.Release();
                 }
             }
         }

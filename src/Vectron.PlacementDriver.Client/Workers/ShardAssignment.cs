@@ -4,15 +4,15 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Client.Workers;
 
 /// <summary>One shard replica that a worker must host.</summary>
-/// <param name="ShardId">The shard.</param>
-/// <param name="Collection">Its collection.</param>
+/// <param name="ShardId">The shard's id.</param>
+/// <param name="Collection">The name of the shard's collection.</param>
 /// <param name="Range">The vector hashes that belong to the shard.</param>
 /// <param name="Epoch">The epoch that reads and writes of vectors must carry.</param>
 /// <param name="Dimension">The number of components in each vector.</param>
-/// <param name="Distance">cosine, euclidean or dot.</param>
+/// <param name="Distance">The distance metric: cosine, euclidean or dot.</param>
 /// <param name="Replicas">The ids of the workers that should form the shard's Raft group.</param>
-/// <param name="LeaderId">The leader as far as the driver knows; 0 for none.</param>
-/// <param name="InitialMembers">Raft addresses by worker id.</param>
+/// <param name="LeaderId">The id of the worker that leads the shard, as far as the driver knows; 0 for none.</param>
+/// <param name="InitialMembers">The Raft addresses of the group's members, by worker id.</param>
 /// <param name="Bootstrap">
 /// If true, a replica without data bootstraps the group from <paramref name="InitialMembers"/>; otherwise it waits to be added.
 /// </param>

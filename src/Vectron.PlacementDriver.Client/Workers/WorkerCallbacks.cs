@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Client.Workers;
 
-/// <summary>The callbacks through which a worker reports to the driver and receives its answers.</summary>
+/// <summary>The callbacks through which a worker reports to the driver and receives its responses.</summary>
 public sealed record WorkerCallbacks
 {
     /// <summary>Describes this worker: addresses, capabilities, resources, location. Called before each registration.</summary>
@@ -20,7 +20,8 @@ public sealed record WorkerCallbacks
     public required Func<ImmutableArray<ShardAssignment>, CancellationToken, Task> Apply { get; init; }
 
     /// <summary>
-    /// Called with the reason when the driver refuses a heartbeat. The worker keeps sending heartbeats; do not stop or delete anything.
+    /// Called with the reason when the driver refuses a heartbeat, or when <see cref="Apply"/> throws. The worker keeps
+    /// sending heartbeats. Do not stop or delete any replica in this callback.
     /// </summary>
     public Action<string> Refused { get; init; } = _ => { };
 }

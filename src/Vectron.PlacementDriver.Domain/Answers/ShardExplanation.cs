@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Why a shard is where it is.</summary>
+/// <summary>An explanation of a shard's placement.</summary>
 /// <param name="ShardId">The shard.</param>
 /// <param name="Revision">The revision of the state that is explained.</param>
-/// <param name="Sentences">Where it is and why, who serves it, what it waits for.</param>
-/// <param name="Decisions">Each decider's answer about the worker in question; empty when there is none.</param>
+/// <param name="Sentences">Where the shard is and why, which workers serve it, and what it is waiting for.</param>
+/// <param name="Decisions">Each decider's verdict on the candidate worker; empty if no candidate was evaluated.</param>
 public sealed record ShardExplanation(
     ulong ShardId, long Revision, ImmutableArray<string> Sentences, ImmutableArray<Decision> Decisions);

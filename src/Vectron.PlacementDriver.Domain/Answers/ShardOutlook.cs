@@ -6,18 +6,18 @@ using Vectron.PlacementDriver.Domain.SplitMerge;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Says what is wrong with one shard, and what happens to it next.</summary>
+/// <summary>Describes what is wrong with one shard, and what happens to it next.</summary>
 internal static class ShardOutlook
 {
-    public static IEnumerable<string> Of(PlacementSnapshot snapshot, Shard shard)
+    public static IEnumerable<string> Describe(PlacementSnapshot snapshot, Shard shard)
     {
-        var planning = new MovePlanning(snapshot, isLimited: false);
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
         var tally = ShardTally.Of(snapshot, shard);
-        ShardChecker[] violated = HealthContext.IsChecked(shard)
+        ShardChecker[] violatedCheckers = HealthContext.ShouldCheck(shard)
             ? [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(planning.Health, tally))]
             : [];
-        return violated.Select(checker => Wording.AsSentence(checker.Summarize(planning.Health, [shard.Id]).Problem))
-            .Concat(DescribeWorkInProgress(snapshot, shard) ?? DescribePlannedMove(snapshot, shard) ?? DescribeWaits(planning, shard, violated));
+        return violatedCheckers.Select(checker => Wording.ToSentence(checker.Summarize(planning.Health, [shard.Id]).Problem))
+            .Concat(DescribeWorkInProgress(snapshot, shard) ?? DescribePlannedMove(snapshot, shard) ?? DescribeWaits(planning, shard, violatedCheckers));
     }
 
     private static string[]? DescribeWorkInProgress(PlacementSnapshot snapshot, Shard shard)
@@ -29,29 +29,29 @@ internal static class ShardOutlook
 
         if (shard.Retiring)
         {
-            var waiting = shard.Replicas.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
-            return [$"{(shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted")} {Ago(shard.RetiringSinceUnixMs)}. It waits for {Wording.Workers(waiting)} to acknowledge that."];
+            var pendingWorkerIds = shard.Replicas.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
+            return [$"{(shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted")} {FormatTimeAgo(shard.RetiringSinceUnixMs)}. It waits for {Wording.FormatWorkers(pendingWorkerIds)} to acknowledge that."];
         }
 
         if (snapshot.Reshapes.TryGetValue(shard.ReshapeId, out var reshape))
         {
             return
             [
-                $"A {ReshapeName.Of(reshape)} started {Ago(reshape.StartedUnixMs)}, because {reshape.Reason}.",
-                $"The {ReshapeName.Of(reshape.Phase)} phase started {Ago(reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}.",
-                shard.IsForming ? "It gets no requests until then." : shard.Sealed ? "It takes no writes until then." : "It serves meanwhile.",
+                $"A {ReshapeName.Of(reshape)} started {FormatTimeAgo(reshape.StartedUnixMs)}, because {reshape.Reason}.",
+                $"The {ReshapeName.Of(reshape.Phase)} phase started {FormatTimeAgo(reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}.",
+                shard.IsForming ? "It gets no requests until then." : shard.Sealed ? "It takes no writes until then." : "The shard keeps serving in the meantime.",
             ];
         }
 
         return shard.Move is { } move
             ?
             [
-                $"A {MoveName.Of(shard.Id, move)} started {Ago(move.StartedUnixMs)}, because {move.Reason}.",
-                $"The {MoveName.Of(move.Phase)} phase started {Ago(move.PhaseSinceUnixMs)} and is waiting: {MoveObstacle.Find(snapshot, shard) ?? "the shard's leader has yet to send its next heartbeat"}.",
+                $"A {MoveName.Of(shard.Id, move)} started {FormatTimeAgo(move.StartedUnixMs)}, because {move.Reason}.",
+                $"The {MoveName.Of(move.Phase)} phase started {FormatTimeAgo(move.PhaseSinceUnixMs)} and is waiting: {MoveObstacle.Find(snapshot, shard) ?? "the shard's leader has yet to send its next heartbeat"}.",
             ]
-            : shard.Bootstrapped ? null : [WaitSentences.ExplainLeaderless(snapshot, shard)];
+            : shard.Bootstrapped ? null : [WaitExplainer.ExplainLeaderless(snapshot, shard)];
 
-        string Ago(long unixMs) => Wording.Duration(snapshot.ClockUnixMs - unixMs) + " ago";
+        string FormatTimeAgo(long unixMs) => Wording.FormatDuration(snapshot.ClockUnixMs - unixMs) + " ago";
     }
 
     private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard) =>
@@ -61,20 +61,20 @@ internal static class ShardOutlook
                 $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
                 MovePlanner.Plan(snapshot).Any(start => start.ShardId == shard.Id) ? "It starts next."
                     : snapshot.Pauses.IsEmpty ? "It waits until fewer moves are in progress."
-                    : $"It waits: an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingName.Of(pause.Kind)))}.",
+                    : $"It waits: an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
             ]
             : null;
 
-    private static IEnumerable<string> DescribeWaits(MovePlanning planning, Shard shard, ShardChecker[] violated)
+    private static IEnumerable<string> DescribeWaits(MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers)
     {
         var workerWaits =
             from checker in CheckerList.All.OfType<WorkerChecker>()
             from worker in shard.Replicas.Select(id => planning.Snapshot.Workers[id])
             where checker.FindShardsToMove(planning, worker).Any(other => other.Id == shard.Id)
-            select checker.Mend(planning, worker, shard);
-        return violated.Select(checker => checker.Mend(planning, shard)).Concat(workerWaits)
+            select checker.PlanFix(planning, worker, shard);
+        return violatedCheckers.Select(checker => checker.PlanFix(planning, shard)).Concat(workerWaits)
             .OfType<Wait>()
-            .Select(wait => WaitSentences.Of(planning.Snapshot, wait))
+            .Select(wait => WaitExplainer.Explain(planning.Snapshot, wait))
             .Distinct(StringComparer.Ordinal)
             .DefaultIfEmpty("No move is due.");
     }

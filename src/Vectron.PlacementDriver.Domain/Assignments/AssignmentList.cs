@@ -30,7 +30,7 @@ public static class AssignmentList
     {
         using var json = new Utf8JsonWriter(output);
         json.WriteStartArray();
-        if (worker.IsHeldBack || snapshot.Freeze is not null)
+        if (worker.AreAssignmentsWithheld || snapshot.Freeze is not null)
         {
             // Leave the list empty: the worker must not delete shards that this cluster does not know, or no longer knows.
         }
@@ -38,14 +38,14 @@ public static class AssignmentList
         {
             if (snapshot.Shards.Count == 0 && worker.LastShard is { } last)
             {
-                WriteCopy(json, snapshot, last);
+                WriteSearchOnlyCopy(json, snapshot, last);
             }
 
             foreach (var shard in snapshot.Shards.Values)
             {
                 if (!shard.IsForming)
                 {
-                    WriteCopy(json, snapshot, shard);
+                    WriteSearchOnlyCopy(json, snapshot, shard);
                 }
             }
         }
@@ -67,14 +67,14 @@ public static class AssignmentList
     private static void WriteReplica(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
         json.WriteStartObject();
-        WriteInfo(json, shard, shard.LeaderId);
+        WriteShardInfo(json, shard, shard.LeaderId);
         json.WriteStartObject("initial_members"u8);
         Span<char> key = stackalloc char[MaxIdDigits];
         foreach (var member in shard.Replicas.Sort())
         {
             member.TryFormat(key, out var length, default, CultureInfo.InvariantCulture);
-            // A worker that lost its disk becomes absent once its last replica is gone, but a deleted shard may still
-            // list that worker as a member.
+            // A worker that lost its disk is moved to AbsentWorkers once its last replica is gone, but a
+            // deleted shard may still list that worker as a member.
             var worker = snapshot.Workers.GetValueOrDefault(member) ?? snapshot.AbsentWorkers.GetValueOrDefault(member)?.Worker;
             if (worker is not null)
             {
@@ -88,17 +88,17 @@ public static class AssignmentList
     }
 
     // A search-only worker copies from the worker in leader_id, and is never a member of the group.
-    private static void WriteCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    private static void WriteSearchOnlyCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
         json.WriteStartObject();
-        WriteInfo(json, shard, CopyProof.FindCopySource(snapshot, shard));
+        WriteShardInfo(json, shard, CopyProof.FindCopySource(snapshot, shard));
         json.WriteStartObject("initial_members"u8);
         json.WriteEndObject();
         json.WriteBoolean("bootstrap"u8, false);
         json.WriteEndObject();
     }
 
-    private static void WriteInfo(Utf8JsonWriter json, Shard shard, ulong leaderId)
+    private static void WriteShardInfo(Utf8JsonWriter json, Shard shard, ulong leaderId)
     {
         json.WriteStartObject("shard_info"u8);
         json.WriteNumber("shard_id"u8, shard.Id);

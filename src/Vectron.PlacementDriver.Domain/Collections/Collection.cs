@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// <summary>A collection of vectors.</summary>
 public sealed record Collection
 {
-    /// <summary>Unique; compared ordinally.</summary>
+    /// <summary>The collection's unique name. Names are compared ordinally.</summary>
     public required string Name { get; init; }
 
     /// <summary>The number of components in each vector, at least 1.</summary>

@@ -21,7 +21,7 @@ public sealed record CollectionPlacement(
     public static CollectionPlacement Anywhere { get; } = new([], [], []);
 
     /// <summary>Whether there are no restrictions.</summary>
-    internal bool AllowsAll => RequiredCapabilities.IsEmpty && UseZones.IsEmpty && AvoidZones.IsEmpty;
+    internal bool IsUnrestricted => RequiredCapabilities.IsEmpty && UseZones.IsEmpty && AvoidZones.IsEmpty;
 
     /// <summary>Whether both placements have the same restrictions.</summary>
     public bool Equals(CollectionPlacement? other) => other is not null
@@ -54,7 +54,7 @@ public sealed record CollectionPlacement(
 
     /// <summary>The workers that satisfy the rules.</summary>
     internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
-        AllowsAll ? workers : workers.RemoveAll(worker => FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null);
+        IsUnrestricted ? workers : workers.RemoveAll(worker => FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null);
 
     /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
     internal CollectionPlacement Normalize() => new(SortDistinct(RequiredCapabilities), SortDistinct(UseZones), SortDistinct(AvoidZones));
@@ -63,24 +63,24 @@ public sealed record CollectionPlacement(
     internal string? Validate() =>
         Validate("required capability", RequiredCapabilities) ?? Validate("zone to use", UseZones) ?? Validate("zone to avoid", AvoidZones);
 
-    private static string? Validate(string what, ImmutableArray<string> words)
+    private static string? Validate(string fieldName, ImmutableArray<string> values)
     {
-        if (words.IsDefault || words.Length > MaxListLength)
+        if (values.IsDefault || values.Length > MaxListLength)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxListLength} of {what} are allowed");
+            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxListLength} of {fieldName} are allowed");
         }
 
-        foreach (var word in words)
+        foreach (var value in values)
         {
-            if (TextRule.ValidateRequired(what, word ?? "") is { } fault)
+            if (TextRule.ValidateRequired(fieldName, value ?? "") is { } error)
             {
-                return fault;
+                return error;
             }
         }
 
         return null;
     }
 
-    private static ImmutableArray<string> SortDistinct(ImmutableArray<string> words) =>
-        [.. words.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+    private static ImmutableArray<string> SortDistinct(ImmutableArray<string> values) =>
+        [.. values.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 }

@@ -32,15 +32,15 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         ?? Options?.Validate();
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => Options is null ? FeatureLevels.First : FeatureLevels.CollectionOptions;
+    public override int GetRequiredFeatureLevel() => Options is null ? FeatureLevels.First : FeatureLevels.CollectionOptions;
 
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + (Options is { Placement: var rules }
-        ? 3 * rules.RequiredCapabilities.Concat(rules.UseZones).Concat(rules.AvoidZones).Sum(word => word.Length + 1)
+        ? 3 * rules.RequiredCapabilities.Concat(rules.UseZones).Concat(rules.AvoidZones).Sum(name => name.Length + 1)
         : 0);
 
     /// <inheritdoc/>
-    public override bool IsBulk() => true;
+    public override bool IsLowPriority() => true;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -52,7 +52,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
 
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.CollectionNotCreated.With(Name));
+            return freeze.Reject(MessageCode.CollectionNotCreated.With(Name));
         }
 
         if (FindExceededLimit(draft) is { } limit)
@@ -68,7 +68,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
                 MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible()));
         }
 
-        // Replicas that are added later may be empty, so there must be enough suitable workers right now.
+        // A replica that is added later might not receive the existing vectors,
+        // so there must be enough suitable workers right now.
         var suitable = Options?.Placement.Filter(eligible.Workers) ?? eligible.Workers;
         if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < GetReplicationFactor(draft)))
         {
@@ -77,20 +78,20 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
                 MessageCode.TooFewWorkersForCollection.With(Name, GetReplicationFactor(draft), suitable.Length, eligible.Workers.Length));
         }
 
-        var sets = ReplicaPlacer.Place(
-            SteadyDecider.PreferSteadyWorkers(draft, suitable, GetReplicationFactor(draft)),
+        var replicaSets = ReplicaPlacer.Place(
+            FrequentRestartDecider.PreferStableWorkers(draft, suitable, GetReplicationFactor(draft)),
             GetShardCount(draft),
             GetReplicationFactor(draft),
             draft.FindShard,
-            MovesInFlight.Of(draft).ReplicasOf,
+            MovesInFlight.Of(draft).GetProjectedReplicaCount,
             draft.FeatureLevel);
-        if (draft.FeatureLevel >= FeatureLevels.DeliverableLists && ListSize.FindOverfull(draft, Name, sets) is { } overfull)
+        if (draft.FeatureLevel >= FeatureLevels.AssignmentListSizeLimit && AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets) is { } workerOverLimit)
         {
             return CommandOutcome.Rejected(
-                RejectionReason.LimitReached, MessageCode.ListTooLong.With(Name, overfull.Id, overfull.Shards.Count));
+                RejectionReason.LimitReached, MessageCode.ListTooLong.With(Name, workerOverLimit.Id, workerOverLimit.Shards.Count));
         }
 
-        Create(draft, sets);
+        Create(draft, replicaSets);
         return CommandOutcome.Accepted();
     }
 
@@ -100,33 +101,33 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
 
     private CodedMessage? FindExceededLimit(PlacementDraft draft)
     {
-        var (settings, shards) = (draft.Settings, GetShardCount(draft));
+        var (settings, shardCount) = (draft.Settings, GetShardCount(draft));
         if (draft.CollectionCount >= settings.MaxCollections)
         {
             return MessageCode.TooManyCollections.With(draft.CollectionCount, settings.MaxCollections);
         }
 
-        if (draft.ShardCount + shards > settings.MaxShards)
+        if (draft.ShardCount + shardCount > settings.MaxShards)
         {
-            return MessageCode.TooManyShardsForCollection.With(draft.ShardCount, shards, settings.MaxShards);
+            return MessageCode.TooManyShardsForCollection.With(draft.ShardCount, shardCount, settings.MaxShards);
         }
 
         // Two messages of the wire protocol carry 32-bit shard ids.
-        return draft.NextShardId + (uint)shards - 1 > uint.MaxValue
+        return draft.NextShardId + (uint)shardCount - 1 > uint.MaxValue
             ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue)
             : null;
     }
 
-    private void Create(PlacementDraft draft, ImmutableArray<ReplicaSet> sets)
+    private void Create(PlacementDraft draft, ImmutableArray<ReplicaSet> replicaSets)
     {
-        var ranges = KeyRange.SplitWhole(sets.Length);
+        var ranges = KeyRange.SplitWhole(replicaSets.Length);
         var routes = new (ulong ShardId, KeyRange Range)[ranges.Length];
         for (var i = 0; i < ranges.Length; i++)
         {
-            var shard = ToShard(draft.AllocateShardId(), ranges[i], sets[i], draft);
+            var shard = CreateShard(draft.AllocateShardId(), ranges[i], replicaSets[i], draft);
             routes[i] = (shard.Id, shard.Range);
             draft.Put(shard);
-            draft.MarkListsChanged(shard, instructions: true);
+            draft.MarkListsChanged(shard, requiresAction: true);
         }
 
         draft.Put(new Collection
@@ -141,13 +142,13 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             Routes = RouteTable.Create(routes),
             CreatedUnixMs = draft.ClockUnixMs,
         });
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Collection,
             MessageCode.CollectionCreated.With(Name, ranges.Length, routes[0].ShardId, routes[^1].ShardId),
             collection: Name);
     }
 
-    private Shard ToShard(ulong id, KeyRange range, ReplicaSet set, PlacementDraft draft) => new()
+    private Shard CreateShard(ulong id, KeyRange range, ReplicaSet replicaSet, PlacementDraft draft) => new()
     {
         Id = id,
         Collection = Name,
@@ -156,8 +157,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         Range = range,
         Epoch = 1,
         ReplicationFactor = GetReplicationFactor(draft),
-        Replicas = set.Replicas,
-        BootstrapMembers = set.Replicas,
-        PlacementReason = draft.Keep(set.Reason),
+        Replicas = replicaSet.Replicas,
+        BootstrapMembers = replicaSet.Replicas,
+        PlacementReason = draft.ToStoredForm(replicaSet.Reason),
     };
 }

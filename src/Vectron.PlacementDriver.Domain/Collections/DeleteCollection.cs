@@ -16,18 +16,18 @@ public sealed record DeleteCollection(string Name) : Command
     public override string? Validate() => CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
-    public override bool IsBulk() => true;
+    public override bool IsLowPriority() => true;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (draft.FindCollection(Name) is not { } collection)
         {
-            return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.NotFound(Name));
+            return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.CreateNotFoundMessage(Name));
         }
 
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.CollectionNotDeleted.With(Name));
+            return freeze.Reject(MessageCode.CollectionNotDeleted.With(Name));
         }
 
         if (collection.IsDeleteProtected)
@@ -52,7 +52,7 @@ public sealed record DeleteCollection(string Name) : Command
             }
         }
 
-        draft.Note(HistorySubject.Collection, MessageCode.CollectionDeleted.With(Name), collection: Name);
+        draft.AddHistoryEntry(HistorySubject.Collection, MessageCode.CollectionDeleted.With(Name), collection: Name);
         return CommandOutcome.Accepted();
     }
 }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
 
-/// <summary>The names of distances on the wire.</summary>
+/// <summary>Converts distance metrics to and from their names in the wire protocol.</summary>
 public static class DistanceName
 {
     /// <summary>The allowed values, for error messages.</summary>

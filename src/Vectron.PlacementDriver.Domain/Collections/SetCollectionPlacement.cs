@@ -9,11 +9,11 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// Rejected with <see cref="RejectionReason.NotFound"/>.
 /// </summary>
 /// <param name="Name">The collection.</param>
-/// <param name="ReplicationFactor">1 to 7, odd unless forced.</param>
+/// <param name="ReplicationFactor">Replicas per shard: 1 to 7, and odd unless forced.</param>
 /// <param name="Placement">The rules for where the replicas may be placed.</param>
 /// <param name="Forced">
-/// Whether to accept an even factor. An even factor tolerates no more failures than the next lower odd factor, and
-/// needs one more vote.
+/// Whether to accept an even factor. An even factor tolerates no more failures than the next lower odd factor, but
+/// its majority needs one more vote.
 /// </param>
 public sealed record SetCollectionPlacement(
     string Name, int ReplicationFactor, CollectionPlacement Placement, bool Forced) : Command
@@ -26,7 +26,7 @@ public sealed record SetCollectionPlacement(
     {
         if (draft.FindCollection(Name) is not { } collection)
         {
-            return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.NotFound(Name));
+            return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.CreateNotFoundMessage(Name));
         }
 
         var placement = Placement.Normalize();
@@ -44,7 +44,7 @@ public sealed record SetCollectionPlacement(
             }
         }
 
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Collection,
             MessageCode.CollectionPlacementSet.With(
                 Name,
@@ -56,6 +56,6 @@ public sealed record SetCollectionPlacement(
         return CommandOutcome.Accepted();
     }
 
-    private static CodedMessage Describe(MessageCode code, ImmutableArray<string> words) =>
-        words.IsEmpty ? CodedMessage.Empty : code.With(words);
+    private static CodedMessage Describe(MessageCode code, ImmutableArray<string> values) =>
+        values.IsEmpty ? CodedMessage.Empty : code.With(values);
 }

@@ -13,19 +13,19 @@ public sealed record SetDeleteProtection(string Name, bool IsProtected) : Comman
     public override string? Validate() => CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => FeatureLevels.CollectionOptions;
+    public override int GetRequiredFeatureLevel() => FeatureLevels.CollectionOptions;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (draft.FindCollection(Name) is not { } collection)
         {
-            return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.NotFound(Name));
+            return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.CreateNotFoundMessage(Name));
         }
 
         if (collection.IsDeleteProtected != IsProtected)
         {
             draft.Put(collection with { IsDeleteProtected = IsProtected });
-            draft.Note(
+            draft.AddHistoryEntry(
                 HistorySubject.Collection, (IsProtected ? MessageCode.CollectionProtected : MessageCode.CollectionUnprotected).With(Name), collection: Name);
         }
 

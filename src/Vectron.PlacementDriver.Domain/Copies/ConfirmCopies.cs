@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
-/// missing. This clears the marks on those copies. Copies that the worker gets later are not covered. Returns
-/// the number of confirmed copies.
+/// missing. This clears the "incomplete" marks on those copies. Copies that the worker gets later are not covered.
+/// Returns the number of confirmed copies.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with
@@ -29,14 +29,14 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         Shards.IsDefault ? "the list of shards is missing" : Revision < 1 ? "revision is required" : null;
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => FeatureLevels.MarkedCopies;
+    public override int GetRequiredFeatureLevel() => FeatureLevels.MarkedCopies;
 
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
-        // Two 64-bit numbers with their names.
-        const int Shard = 64;
-        return base.EstimateBytes() + (Shard * Shards.Length);
+        // Each shard is two 64-bit numbers plus their JSON property names.
+        const int BytesPerShard = 64;
+        return base.EstimateBytes() + (BytesPerShard * Shards.Length);
     }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
@@ -46,7 +46,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
         }
 
-        ImmutableArray<Shard> heldShards = [.. WorkerCopies.ShardsOf(draft, worker)];
+        ImmutableArray<Shard> heldShards = [.. WorkerCopies.GetShards(draft, worker)];
         if ((FindWorkerChange(draft, worker) ?? FindShardChange(worker, heldShards)) is { } change)
         {
             return CommandOutcome.Rejected(RejectionReason.Outdated, change);
@@ -57,21 +57,21 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             if (shard.IsMarkedOn(WorkerId) || !(worker.IsSearchOnly || shard.IsCompleteOn(WorkerId)))
             {
                 var cleared = shard.WithMark(WorkerId, isMarked: false);
-                draft.Put(worker.IsSearchOnly ? cleared : cleared.WithCopy(WorkerId, isComplete: true));
+                draft.Put(worker.IsSearchOnly ? cleared : cleared.WithCopyCompleteness(WorkerId, isComplete: true));
             }
         }
 
         // The applied indexes from before a restart no longer matter. A later outage is compared with the shards'
         // current indexes.
-        draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : FindIndexes(draft, worker) });
-        draft.Note(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
+        draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : GetHighestAppliedIndexes(draft, worker) });
+        draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);
     }
 
-    private static ImmutableArray<ReplicaIndex> FindIndexes(PlacementDraft draft, Worker worker) =>
+    private static ImmutableArray<ReplicaIndex> GetHighestAppliedIndexes(PlacementDraft draft, Worker worker) =>
     [
         .. worker.Shards
-            .Select(id => new ReplicaIndex(id, CopyProof.HighestIndex(draft, draft.FindShard(id)!)))
+            .Select(id => new ReplicaIndex(id, CopyProof.GetHighestAppliedIndex(draft, draft.FindShard(id)!)))
             .Where(index => index.Applied > 0),
     ];
 

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 internal static class CopyMarks
 {
-    /// <summary>The first marked replica of a shard; 0 for none.</summary>
+    /// <summary>Returns the worker id of a shard's first marked replica; 0 for none.</summary>
     public static ulong FindMarkedReplica(Shard shard)
     {
         foreach (var id in shard.MarkedCopies ?? [])
@@ -29,7 +29,7 @@ internal static class CopyMarks
     /// Whether the marks allow a replica to be removed. While a shard has a marked replica, a replica may be removed
     /// only if its disk is lost, or if it is itself marked and a complete replica remains.
     /// </summary>
-    public static bool MayLeave(IPlacementState state, Shard shard, ulong workerId)
+    public static bool CanRemoveReplica(IPlacementState state, Shard shard, ulong workerId)
     {
         if (FindMarkedReplica(shard) == 0 || state.FindWorker(workerId) is not { IsRetired: false })
         {
@@ -48,6 +48,6 @@ internal static class CopyMarks
     }
 
     /// <summary>Explains why the marks prevent a replica's removal; null if they do not.</summary>
-    public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ulong workerId) =>
-        MayLeave(state, shard, workerId) ? null : MessageCode.ShardHasMarkedReplica.With(FindMarkedReplica(shard), shard.Id);
+    public static CodedMessage? FindObstacleToRemoval(IPlacementState state, Shard shard, ulong workerId) =>
+        CanRemoveReplica(state, shard, workerId) ? null : MessageCode.ShardHasMarkedReplica.With(FindMarkedReplica(shard), shard.Id);
 }

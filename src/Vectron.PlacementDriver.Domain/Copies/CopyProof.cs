@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// Proves that a replica holds all vectors of its shard. After a Raft group has compacted its log, it sends new members
-/// a snapshot, and many workers write snapshots that contain no vectors. The new replica is then empty, although it
-/// reports the right index and may become leader.
+/// a snapshot. However, many workers write snapshots that contain no vectors. The new replica is then empty,
+/// although it reports the right index and may become leader.
 /// </summary>
 /// <remarks>
 /// The initial members of a shard are complete, unless they start after the shard has begun to serve
@@ -34,7 +34,7 @@ public static class CopyProof
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
 
     /// <summary>Whether a replica was once proven complete and its disk still exists. Ignores restarts, marks and <c>trust_replicas</c>.</summary>
-    internal static bool WasProven(IPlacementState state, Shard shard, ulong workerId) =>
+    internal static bool WasProvenComplete(IPlacementState state, Shard shard, ulong workerId) =>
         shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false };
 
     /// <summary>
@@ -44,14 +44,14 @@ public static class CopyProof
     /// </summary>
     internal static ulong FindCopySource(IPlacementState state, Shard shard)
     {
-        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || IsSource(shard.LeaderId))
+        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || CanBeSource(shard.LeaderId))
         {
             return shard.LeaderId;
         }
 
         foreach (var id in shard.Replicas)
         {
-            if (IsSource(id))
+            if (CanBeSource(id))
             {
                 return id;
             }
@@ -59,21 +59,21 @@ public static class CopyProof
 
         return shard.LeaderId;
 
-        bool IsSource(ulong id) => shard.IsCompleteOn(id) && !shard.IsMarkedOn(id);
+        bool CanBeSource(ulong id) => shard.IsCompleteOn(id) && !shard.IsMarkedOn(id);
     }
 
     /// <summary>Marks a replica that has caught up as complete, if there is proof. Returns the updated shard.</summary>
-    internal static Shard Prove(IPlacementState state, Shard shard, ulong workerId) =>
-        IsRequired(state) && !shard.IsCompleteOn(workerId) && IsProven(state, shard, workerId)
-            ? shard.WithCopy(workerId, isComplete: true) with { CopyFailedUnixMs = null }
+    internal static Shard MarkCompleteIfProven(IPlacementState state, Shard shard, ulong workerId) =>
+        IsRequired(state) && !shard.IsCompleteOn(workerId) && HasProofOfCompleteness(state, shard, workerId)
+            ? shard.WithCopyCompleteness(workerId, isComplete: true) with { CopyFailedUnixMs = null }
             : shard;
 
     /// <summary>Whether the leader of a group sends all vectors to new members.</summary>
-    internal static bool SendsVectors(IPlacementState state, Shard shard, ulong leaderId) =>
-        state.FindWorker(leaderId) is { HasFullSnapshots: true } && WasProven(state, shard, leaderId) && !shard.IsMarkedOn(leaderId);
+    internal static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
+        state.FindWorker(leaderId) is { HasFullSnapshots: true } && WasProvenComplete(state, shard, leaderId) && !shard.IsMarkedOn(leaderId);
 
-    /// <summary>The highest index that a replica of a shard has reported; 0 when none has.</summary>
-    internal static ulong HighestIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
+    /// <summary>The highest applied index that a replica of a shard has reported; 0 when none has.</summary>
+    internal static ulong GetHighestAppliedIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
     {
         ulong highest = 0;
         foreach (var id in shard.Replicas)
@@ -91,18 +91,18 @@ public static class CopyProof
     /// <summary>
     /// Whether a replica at the given applied index is so far behind that it may get a snapshot instead of log entries.
     /// </summary>
-    internal static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong applied) =>
-        HighestIndex(state, shard, exceptId: workerId) is >= CompactionStartIndex and var highest && highest > applied + MaxMissedEntries;
+    internal static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong appliedIndex) =>
+        GetHighestAppliedIndex(state, shard, exceptId: workerId) is >= CompactionStartIndex and var highest && highest > appliedIndex + MaxMissedEntries;
 
     /// <summary>
     /// Whether nothing was ever written to a shard: no replica reports progress, and an initial member has been running
     /// since before the shard existed. Basic workers never report progress, so they prove nothing. Always false after a
     /// restore or import.
     /// </summary>
-    internal static bool IsUnwritten(IPlacementState state, Shard shard)
+    internal static bool WasNeverWrittenTo(IPlacementState state, Shard shard)
     {
-        if (shard.Epoch >= EpochBump.Step
-            || HighestIndex(state, shard) != 0
+        if (shard.Epoch >= EpochBump.Increment
+            || GetHighestAppliedIndex(state, shard) != 0
             || state.FindCollection(shard.Collection) is not { } collection)
         {
             return false;
@@ -113,7 +113,7 @@ public static class CopyProof
             if (shard.BootstrapMembers.Contains(id)
                 && state.IsLive(shard, id)
                 && state.FindWorker(id) is { Indexes: not null } worker
-                && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindHost(state, shard) == 0)
+                && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(state, shard) == 0)
                 && worker.RegisteredUnixMs <= collection.CreatedUnixMs)
             {
                 return true;
@@ -139,18 +139,18 @@ public static class CopyProof
         return false;
     }
 
-    private static bool IsProven(IPlacementState state, Shard shard, ulong workerId)
+    private static bool HasProofOfCompleteness(IPlacementState state, Shard shard, ulong workerId)
     {
         if (state.FindWorker(workerId) is not { } worker)
         {
             return false;
         }
 
-        var applied = ReplicaIndexes.Find(worker.Indexes, shard.Id);
-        return IsUnwritten(state, shard)
+        var appliedIndex = ReplicaIndexes.Find(worker.Indexes, shard.Id);
+        return WasNeverWrittenTo(state, shard)
             || (worker.HasFullSnapshots && shard.Move is { SentVectors: true, TargetId: var target } && target == workerId)
-            || ((applied == 0 || !MayNeedSnapshot(state, shard, workerId, applied))
-                && (applied is > 0 and < CompactionStartIndex || HasHighestVectorCount(state, shard, worker)));
+            || ((appliedIndex == 0 || !MayNeedSnapshot(state, shard, workerId, appliedIndex))
+                && (appliedIndex is > 0 and < CompactionStartIndex || HasHighestVectorCount(state, shard, worker)));
     }
 
     // The vector count of an offline or hung replica is stale. A replica that started empty could reach that count
@@ -167,11 +167,11 @@ public static class CopyProof
             return false;
         }
 
-        var isNoneComplete = !shard.Replicas.Any(shard.IsCompleteOn);
-        var (others, counted) = (0, 0);
+        var hasNoCompleteReplica = !shard.Replicas.Any(shard.IsCompleteOn);
+        var (comparedReplicas, replicasWithCount) = (0, 0);
         foreach (var id in shard.Replicas)
         {
-            if (id != worker.Id && (isNoneComplete || state.IsComplete(shard, id)))
+            if (id != worker.Id && (hasNoCompleteReplica || state.IsComplete(shard, id)))
             {
                 var count = state.FindWorker(id)?.CountVectors(shard.Id);
                 if (count > vectorCount)
@@ -179,11 +179,11 @@ public static class CopyProof
                     return false;
                 }
 
-                others++;
-                counted += count is not null && IsLiveAndResponsive(state, shard, id) ? 1 : 0;
+                comparedReplicas++;
+                replicasWithCount += count is not null && IsLiveAndResponsive(state, shard, id) ? 1 : 0;
             }
         }
 
-        return counted > 0 && (counted == others || !isNoneComplete);
+        return replicasWithCount > 0 && (replicasWithCount == comparedReplicas || !hasNoCompleteReplica);
     }
 }

@@ -22,14 +22,14 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
         : null;
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => FeatureLevels.MarkedCopies;
+    public override int GetRequiredFeatureLevel() => FeatureLevels.MarkedCopies;
 
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
         // JSON may escape every character.
-        const int Id = 21, Character = 6;
-        return base.EstimateBytes() + (Id * ShardIds.Length) + (VectorIds?.Sum(id => Character * (id.Length + 1)) ?? 0);
+        const int BytesPerShardId = 21, BytesPerCharacter = 6;
+        return base.EstimateBytes() + (BytesPerShardId * ShardIds.Length) + (VectorIds?.Sum(id => BytesPerCharacter * (id.Length + 1)) ?? 0);
     }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
@@ -39,27 +39,28 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
         }
 
-        var marked = new List<ulong>();
+        var markedShardIds = new List<ulong>();
         foreach (var (i, id) in ShardIds.Index())
         {
             if (draft.FindShard(id) is { Retiring: false } shard
                 && (worker.IsSearchOnly || shard.Replicas.Contains(WorkerId))
                 && !shard.IsMarkedOn(WorkerId))
             {
-                draft.Put(Mark(shard, VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missing ? missing : null));
-                marked.Add(id);
+                draft.Put(Mark(shard, VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null));
+                markedShardIds.Add(id);
             }
         }
 
-        if (marked.Count > 0)
+        if (markedShardIds.Count > 0)
         {
-            draft.Note(HistorySubject.Worker, MessageCode.CopiesMarked.With(WorkerId, marked.Count, marked[0]), WorkerId);
+            draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesMarked.With(WorkerId, markedShardIds.Count, markedShardIds[0]), WorkerId);
         }
 
-        return CommandOutcome.Accepted((ulong)marked.Count);
+        return CommandOutcome.Accepted((ulong)markedShardIds.Count);
     }
 
-    // A joining replica may have received its snapshot from the marked replica, even if another replica leads now.
+    // Also resets SentVectors, because a joining replica may have received its snapshot from the marked replica. That
+    // is possible even if another replica is the leader now.
     private Shard Mark(Shard shard, string? missingId) => shard.WithMark(WorkerId, isMarked: true, missingId) with
     {
         Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(WorkerId) ? move with { SentVectors = false } : shard.Move,

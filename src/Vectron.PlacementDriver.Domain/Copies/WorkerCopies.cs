@@ -11,14 +11,14 @@ public static class WorkerCopies
     /// The shards that a worker has a copy of, in order of id. Excludes deleted shards and shards that serve no keys
     /// yet.
     /// </summary>
-    public static IEnumerable<Shard> ShardsOf(IPlacementState state, Worker worker) =>
+    public static IEnumerable<Shard> GetShards(IPlacementState state, Worker worker) =>
         (worker.IsSearchOnly ? worker.Copies : worker.Shards)
             .Select(state.FindShard)
             .OfType<Shard>()
             .Where(shard => shard is { Retiring: false, IsForming: false } && (worker.IsSearchOnly || shard.Replicas.Contains(worker.Id)));
 
     /// <summary>The search-only workers that run a shard, in order of id.</summary>
-    public static IEnumerable<Worker> FindSearchOnly(PlacementSnapshot snapshot, ulong shardId) => snapshot.SearchOnlyWorkerIds.IsEmpty
+    public static IEnumerable<Worker> FindSearchOnlyWorkers(PlacementSnapshot snapshot, ulong shardId) => snapshot.SearchOnlyWorkerIds.IsEmpty
         ? []
         : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
 
@@ -26,11 +26,11 @@ public static class WorkerCopies
     /// Whether heartbeats or an operator have shown that a replica is complete. Ignores <c>trust_replicas</c>. False
     /// for a few seconds after a restart.
     /// </summary>
-    public static bool IsProven(IPlacementState state, Shard shard, Worker worker) =>
-        CopyProof.WasProven(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);
+    public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker) =>
+        CopyProof.WasProvenComplete(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);
 
     /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>
-    public static string? FindObstacleToReading(Shard shard, Worker worker) => worker switch
+    public static string? FindObstacleToComparison(Shard shard, Worker worker) => worker switch
     {
         { IsRetired: true } => "its disk is lost",
         { Healthy: false } => "it sends no heartbeats",

@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Domain.Takeover;
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
-/// A freeze, which protects the cluster while its state may be outdated. Every worker gets an empty list, which workers
-/// treat as "no change". Nothing is placed, moved or removed until an operator ends the freeze. Without a freeze,
-/// workers would follow outdated assignments and delete data.
+/// A freeze, which protects the cluster while its state may be outdated. Every worker gets an empty assignment list,
+/// which workers treat as "no change". Nothing is placed, moved or removed until an operator ends the freeze. Without a
+/// freeze, workers would follow outdated assignments and delete data.
 /// </summary>
 public sealed record ClusterFreeze
 {
@@ -16,10 +16,10 @@ public sealed record ClusterFreeze
     /// <summary>Why the state is considered outdated.</summary>
     public required CodedMessage Reason { get; init; }
 
-    /// <summary>The highest unassigned worker id that a heartbeat has reported; 0 for none.</summary>
+    /// <summary>The highest worker id that a heartbeat has reported but this state never issued; 0 for none.</summary>
     public ulong SeenWorkerId { get; init; }
 
-    /// <summary>The highest unassigned shard id that a heartbeat has reported; 0 for none.</summary>
+    /// <summary>The highest shard id that a heartbeat has reported but this state never issued; 0 for none.</summary>
     public ulong SeenShardId { get; init; }
 
     /// <summary>
@@ -31,8 +31,8 @@ public sealed record ClusterFreeze
     public ImportProgress? Import { get; init; }
 
     /// <summary>Rejects a command because the cluster is frozen.</summary>
-    /// <param name="what">The rejected action, such as "collection 'docs' cannot be created".</param>
+    /// <param name="action">The rejected action, such as "collection 'docs' cannot be created".</param>
     /// <returns>A rejection that includes the reason for the freeze.</returns>
-    public CommandOutcome Refuse(CodedMessage what) => CommandOutcome.Rejected(
-        RejectionReason.FailedPrecondition, MessageCode.Frozen.With(what, Reason));
+    public CommandOutcome Reject(CodedMessage action) => CommandOutcome.Rejected(
+        RejectionReason.FailedPrecondition, MessageCode.Frozen.With(action, Reason));
 }

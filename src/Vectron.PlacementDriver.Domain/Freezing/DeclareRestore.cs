@@ -18,7 +18,7 @@ public sealed record DeclareRestore(string Reason) : Command
     /// Freezes a restored state, so that a node that starts from a backup never answers a worker with outdated
     /// assignments.
     /// </summary>
-    public static PlacementSnapshot In(PlacementSnapshot restored, string reason)
+    public static PlacementSnapshot FreezeSnapshot(PlacementSnapshot restored, string reason)
     {
         var draft = new PlacementDraft(restored, restored.ClockUnixMs);
         new DeclareRestore(reason).Apply(draft);
@@ -27,7 +27,7 @@ public sealed record DeclareRestore(string Reason) : Command
     }
 
     /// <summary>The reason why a restored cluster is frozen.</summary>
-    internal static CodedMessage Explain(string reason) => reason.Length == 0
+    internal static CodedMessage CreateFreezeReason(string reason) => reason.Length == 0
         ? MessageCode.RestoredFromBackup.With()
         : MessageCode.RestoredFromBackupBecause.With(reason);
 
@@ -38,10 +38,10 @@ public sealed record DeclareRestore(string Reason) : Command
             var freeze = new ClusterFreeze
             {
                 SinceUnixMs = draft.ClockUnixMs,
-                Reason = draft.Keep(Explain(Reason)),
+                Reason = draft.ToStoredForm(CreateFreezeReason(Reason)),
             };
             draft.SetFreeze(freeze);
-            draft.Note(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(freeze.Reason));
+            draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(freeze.Reason));
         }
 
         return CommandOutcome.Accepted();

@@ -17,8 +17,8 @@ internal static class FreezeEvidence
     // Larger values are treated as errors, not as evidence, because no real cluster reaches them. Ids are sent as 32
     // bits, and ending a freeze adds a margin to the highest id seen, so a huge id could make the freeze impossible to
     // end.
-    private const ulong HighestId = int.MaxValue;
-    private const ulong HighestEpoch = long.MaxValue;
+    private const ulong MaxPlausibleId = int.MaxValue;
+    private const ulong MaxPlausibleEpoch = long.MaxValue;
 
     /// <summary>Checks a heartbeat, and freezes the cluster if it shows a newer state.</summary>
     /// <remarks>
@@ -27,16 +27,16 @@ internal static class FreezeEvidence
     /// ids are ignored.
     /// </remarks>
     /// <returns>
-    /// Whether the sender must get an empty list because it shows a newer state; always false below
+    /// Whether the sender must get an empty assignment list because it shows a newer state; always false below
     /// <see cref="FeatureLevels.ConfirmedFreezes"/>.
     /// </returns>
     public static bool Evaluate(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
-        if (needsConfirmation && !IsKnown(draft, heartbeat.WorkerId))
+        if (needsConfirmation && !IsKnownWorker(draft, heartbeat.WorkerId))
         {
             draft.ReserveUnregisteredId(heartbeat.WorkerId);
-            if (draft.Incoming is null)
+            if (draft.IncomingBackup is null)
             {
                 return false;
             }
@@ -44,39 +44,39 @@ internal static class FreezeEvidence
             // A restore is in progress, so continue: the sender may be one of the workers in the backup.
         }
 
-        var workerId = UnassignedIdOrZero(heartbeat.WorkerId, draft.NextWorkerId);
+        var workerId = GetIdIfNeverIssued(heartbeat.WorkerId, draft.NextWorkerId);
         ulong shardId = 0;
         ulong epoch = 0;
         foreach (var id in heartbeat.RunningShards)
         {
-            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, id));
+            shardId = Math.Max(shardId, GetShardIdIfUnknown(draft, id));
         }
 
         foreach (var report in heartbeat.Leaders)
         {
-            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, report.ShardId));
+            shardId = Math.Max(shardId, GetShardIdIfUnknown(draft, report.ShardId));
         }
 
         foreach (var report in heartbeat.Memberships)
         {
-            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, report.ShardId));
+            shardId = Math.Max(shardId, GetShardIdIfUnknown(draft, report.ShardId));
             foreach (var member in report.Members)
             {
-                workerId = Math.Max(workerId, UnassignedIdOrZero(member, draft.NextWorkerId));
+                workerId = Math.Max(workerId, GetIdIfNeverIssued(member, draft.NextWorkerId));
             }
         }
 
         foreach (var report in heartbeat.Progress)
         {
-            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, report.ShardId));
-            if (report.ShardEpoch <= HighestEpoch && draft.FindShard(report.ShardId) is { } shard && report.ShardEpoch > shard.Epoch)
+            shardId = Math.Max(shardId, GetShardIdIfUnknown(draft, report.ShardId));
+            if (report.ShardEpoch <= MaxPlausibleEpoch && draft.FindShard(report.ShardId) is { } shard && report.ShardEpoch > shard.Epoch)
             {
                 epoch = Math.Max(epoch, report.ShardEpoch);
             }
         }
 
         var showsNewerState = (workerId | shardId | epoch) != 0;
-        if (showsNewerState && (!needsConfirmation || IsConfirmed(draft, heartbeat.WorkerId)))
+        if (showsNewerState && (!needsConfirmation || IsEvidenceConfirmed(draft, heartbeat.WorkerId)))
         {
             Freeze(draft, heartbeat.WorkerId, workerId, shardId, epoch);
         }
@@ -89,10 +89,10 @@ internal static class FreezeEvidence
         return needsConfirmation && showsNewerState;
     }
 
-    private static bool IsKnown(PlacementDraft draft, ulong workerId) =>
-        draft.FindWorker(workerId) is { IsRetired: false } || draft.FindAbsent(workerId) is { Removed: false };
+    private static bool IsKnownWorker(PlacementDraft draft, ulong workerId) =>
+        draft.FindWorker(workerId) is { IsRetired: false } || draft.FindAbsentWorker(workerId) is { Removed: false };
 
-    private static bool IsConfirmed(PlacementDraft draft, ulong sender)
+    private static bool IsEvidenceConfirmed(PlacementDraft draft, ulong senderId)
     {
         if (draft.Freeze is not null)
         {
@@ -102,7 +102,7 @@ internal static class FreezeEvidence
         var isOnlyWorker = true;
         foreach (var worker in draft.AllWorkers)
         {
-            if (worker.Id == sender || worker.IsRetired)
+            if (worker.Id == senderId || worker.IsRetired)
             {
                 continue;
             }
@@ -119,32 +119,32 @@ internal static class FreezeEvidence
     }
 
     // The message includes the Raft address, because a worker's credentials are tied to that address.
-    private static CodedMessage WithSender(PlacementDraft draft, ulong sender, CodedMessage evidence) =>
-        draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes && draft.FindWorker(sender) is { } worker
-            ? MessageCode.LaterStateSeenAt.With(evidence, sender, worker.RaftAddress)
+    private static CodedMessage WithSender(PlacementDraft draft, ulong senderId, CodedMessage evidence) =>
+        draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes && draft.FindWorker(senderId) is { } worker
+            ? MessageCode.LaterStateSeenAt.With(evidence, senderId, worker.RaftAddress)
             : evidence;
 
-    private static ulong UnassignedIdOrZero(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
+    private static ulong GetIdIfNeverIssued(ulong id, ulong nextId) => id >= nextId && id <= MaxPlausibleId ? id : 0;
 
     // Shard ids that a restore skipped count as evidence only during a freeze. Afterwards, a worker that runs such a
-    // shard gets an empty list, and the other workers are unaffected.
-    private static ulong UnknownShardIdOrZero(PlacementDraft draft, ulong id) =>
+    // shard gets an empty assignment list, and the other workers are unaffected.
+    private static ulong GetShardIdIfUnknown(PlacementDraft draft, ulong id) =>
         draft.Freeze is not null && draft.FindShard(id) is null && IdRange.Contains(draft.SkippedShardIds, id)
             ? id
-            : UnassignedIdOrZero(id, draft.NextShardId);
+            : GetIdIfNeverIssued(id, draft.NextShardId);
 
-    private static void Freeze(PlacementDraft draft, ulong sender, ulong workerId, ulong shardId, ulong epoch)
+    private static void Freeze(PlacementDraft draft, ulong senderId, ulong workerId, ulong shardId, ulong epoch)
     {
-        var before = draft.Freeze;
-        var freeze = before ?? new ClusterFreeze
+        var existingFreeze = draft.Freeze;
+        var freeze = existingFreeze ?? new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,
-            Reason = draft.Keep(WithSender(
+            Reason = draft.ToStoredForm(WithSender(
                 draft,
-                sender,
-                workerId != 0 ? MessageCode.LaterWorkerSeen.With(sender, workerId)
-                : shardId != 0 ? MessageCode.LaterShardSeen.With(sender, shardId)
-                : MessageCode.LaterShardEpochSeen.With(sender, epoch))),
+                senderId,
+                workerId != 0 ? MessageCode.LaterWorkerSeen.With(senderId, workerId)
+                : shardId != 0 ? MessageCode.LaterShardSeen.With(senderId, shardId)
+                : MessageCode.LaterShardEpochSeen.With(senderId, epoch))),
         };
         var updated = freeze with
         {
@@ -152,9 +152,9 @@ internal static class FreezeEvidence
             SeenShardId = Math.Max(freeze.SeenShardId, shardId),
             SeenShardEpoch = Math.Max(freeze.SeenShardEpoch, epoch),
         };
-        if (before is null)
+        if (existingFreeze is null)
         {
-            draft.Note(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(updated.Reason));
+            draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(updated.Reason));
         }
 
         draft.SetFreeze(updated);

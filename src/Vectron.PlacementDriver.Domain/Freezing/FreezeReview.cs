@@ -21,71 +21,73 @@ public sealed record FreezeReview
     private const long ReportPeriodMs = 15_000;
 
     /// <summary>
-    /// Shards whose reported members differ from the stored members, ascending. The reported members are adopted.
+    /// Shards whose reported members differ from the stored members, sorted by id. The reported members are adopted.
     /// </summary>
-    public required ImmutableArray<ulong> Differing { get; init; }
-
-    /// <summary>The shards in <see cref="Differing"/> whose reported members cannot be adopted, ascending.</summary>
-    public required ImmutableArray<ulong> Foreign { get; init; }
-
-    /// <summary>Shards whose leaders have not reported their members since the freeze began, ascending.</summary>
-    public required ImmutableArray<ulong> Unheard { get; init; }
+    public required ImmutableArray<ulong> ShardsWithDifferentMembers { get; init; }
 
     /// <summary>
-    /// Shards that a worker claims to lead without confirmation from a replica, ascending. The members that this worker
-    /// reports are not adopted.
+    /// The shards in <see cref="ShardsWithDifferentMembers"/> whose reported members cannot be adopted, sorted by id.
     /// </summary>
-    public required ImmutableArray<ulong> Claimed { get; init; }
+    public required ImmutableArray<ulong> ShardsWithUnadoptableMembers { get; init; }
+
+    /// <summary>Shards whose leaders have not reported their members since the freeze began, sorted by id.</summary>
+    public required ImmutableArray<ulong> UnreportedShards { get; init; }
+
+    /// <summary>
+    /// Shards that a worker claims to lead without confirmation from a replica, sorted by id. The members that this
+    /// worker reports are not adopted.
+    /// </summary>
+    public required ImmutableArray<ulong> ShardsWithUnconfirmedLeader { get; init; }
 
     /// <summary>The reasons why the freeze should not be ended yet; empty if it is safe.</summary>
     public required ImmutableArray<CodedMessage> Obstacles { get; init; }
 
     /// <summary>Reviews a frozen state. Scans all shards.</summary>
     public static FreezeReview Of(PlacementSnapshot snapshot, ClusterFreeze freeze) =>
-        Of(snapshot, snapshot.Shards.Values, freeze, snapshot.Incoming is not null);
+        Of(snapshot, snapshot.Shards.Values, freeze, snapshot.IncomingBackup is not null);
 
     /// <inheritdoc cref="Of(PlacementSnapshot, ClusterFreeze)"/>
     internal static FreezeReview Of(IPlacementState state, IEnumerable<Shard> shards, ClusterFreeze freeze, bool isRestoring)
     {
-        var claimed = ImmutableArray.CreateBuilder<ulong>();
-        var (differing, foreign, unheard) = (
+        var unconfirmed = ImmutableArray.CreateBuilder<ulong>();
+        var (differing, unadoptable, unreported) = (
             ImmutableArray.CreateBuilder<ulong>(), ImmutableArray.CreateBuilder<ulong>(), ImmutableArray.CreateBuilder<ulong>());
-        var dropped = CompletedReshapes.Find(state, freeze).SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
+        var replacedShardIds = CompletedReshapes.Find(state, freeze).SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
         foreach (var shard in shards)
         {
-            if (shard.Retiring || dropped.Contains(shard.Id))
+            if (shard.Retiring || replacedShardIds.Contains(shard.Id))
             {
                 continue;
             }
 
             if (shard.ClaimedById is not null)
             {
-                claimed.Add(shard.Id);
+                unconfirmed.Add(shard.Id);
             }
 
             if (shard.Reported is not { } group)
             {
-                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !AllReplicasHadTimeToReport(state, shard, freeze)) && !CompletedReshapes.IsDisposableSuccessor(state, shard))
+                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !HaveAllReplicasHadTimeToReport(state, shard, freeze)) && !CompletedReshapes.IsRedundantSuccessor(state, shard))
                 {
-                    unheard.Add(shard.Id);
+                    unreported.Add(shard.Id);
                 }
             }
-            else if (!GroupAdoption.MatchesReplicas(shard, group))
+            else if (!MembershipAdoption.MatchesReplicas(shard, group))
             {
                 differing.Add(shard.Id);
-                if (GroupAdoption.FindObstacleToAdoption(state, shard, group) is not null)
+                if (MembershipAdoption.FindObstacleToAdoption(state, shard, group) is not null)
                 {
-                    foreign.Add(shard.Id);
+                    unadoptable.Add(shard.Id);
                 }
             }
         }
 
         var review = new FreezeReview
         {
-            Differing = differing.ToImmutable(),
-            Foreign = foreign.ToImmutable(),
-            Unheard = unheard.ToImmutable(),
-            Claimed = claimed.ToImmutable(),
+            ShardsWithDifferentMembers = differing.ToImmutable(),
+            ShardsWithUnadoptableMembers = unadoptable.ToImmutable(),
+            UnreportedShards = unreported.ToImmutable(),
+            ShardsWithUnconfirmedLeader = unconfirmed.ToImmutable(),
             Obstacles = [],
         };
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
@@ -94,11 +96,11 @@ public sealed record FreezeReview
     // Basic workers cannot report members. But their shards never move, so the members cannot have changed since the
     // backup.
     private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
-        shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.LeaderViewOf(id) != 0);
+        shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.GetLeaderView(id) != 0);
 
-    // Every replica has had time to report. If the shard had elected its first leader, a replica would have reported
-    // that leader.
-    private static bool AllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
+    // Whether every replica has had time to report since the freeze began. If so, and if the shard had elected its
+    // first leader, a replica would have reported that leader by now.
+    private static bool HaveAllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         foreach (var replica in shard.Replicas)
         {
@@ -118,22 +120,22 @@ public sealed record FreezeReview
             yield return MessageCode.BackupBeingRestored.With();
         }
 
-        if (!Unheard.IsEmpty)
+        if (!UnreportedShards.IsEmpty)
         {
-            var first = state.FindShard(Unheard[0])!;
-            yield return MessageCode.LeadersUnheard.With(Unheard.Length, first.Id, first.Replicas);
+            var first = state.FindShard(UnreportedShards[0])!;
+            yield return MessageCode.LeadersUnheard.With(UnreportedShards.Length, first.Id, first.Replicas);
         }
 
-        if (!Foreign.IsEmpty)
+        if (!ShardsWithUnadoptableMembers.IsEmpty)
         {
-            var first = state.FindShard(Foreign[0])!;
+            var first = state.FindShard(ShardsWithUnadoptableMembers[0])!;
             yield return MessageCode.MembersForeign.With(
-                Foreign.Length, first.Id, GroupAdoption.FindObstacleToAdoption(state, first, first.Reported!)!);
+                ShardsWithUnadoptableMembers.Length, first.Id, MembershipAdoption.FindObstacleToAdoption(state, first, first.Reported!)!);
         }
 
-        if (!Claimed.IsEmpty)
+        if (!ShardsWithUnconfirmedLeader.IsEmpty)
         {
-            yield return MessageCode.ShardsClaimed.With(Claimed.Length, Claimed[0], state.FindShard(Claimed[0])!.ClaimedById!.Value);
+            yield return MessageCode.ShardsClaimed.With(ShardsWithUnconfirmedLeader.Length, ShardsWithUnconfirmedLeader[0], state.FindShard(ShardsWithUnconfirmedLeader[0])!.ClaimedById!.Value);
         }
 
         if (freeze.SeenShardId != 0)

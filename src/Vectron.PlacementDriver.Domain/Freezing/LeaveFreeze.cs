@@ -7,8 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
 /// Ends a freeze at an operator's request. The assignments epoch, all shard epochs and both id counters are first
-/// raised above the highest values seen, plus a safety margin. As a result, workers do not reject their lists as stale,
-/// old routes do not look current, and no id is assigned twice. Shards adopt the members that their leaders reported.
+/// raised above the highest values seen, plus a safety margin. As a result, workers do not reject their assignment lists
+/// as stale, old routes do not look current, and no id is assigned twice. Shards adopt the members that their leaders
+/// reported.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not frozen, a backup is being
@@ -18,7 +19,7 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <param name="Force">Ends the freeze even if data may be lost.</param>
 public sealed record LeaveFreeze(bool Force) : Command
 {
-    private const ulong Margin = EpochBump.Step;
+    private const ulong SafetyMargin = EpochBump.Increment;
 
     // The assignments epoch grows with every change in the cluster, so it needs a larger margin.
     private const ulong AssignmentsEpochMargin = 1UL << 40;
@@ -36,8 +37,8 @@ public sealed record LeaveFreeze(bool Force) : Command
                 RejectionReason.FailedPrecondition, MessageCode.FreezeEndsWithImport.With(freeze.Reason));
         }
 
-        var review = FreezeReview.Of(draft, draft.AllShards, freeze, draft.Incoming is not null);
-        if (!review.Obstacles.IsEmpty && (!Force || draft.Incoming is not null))
+        var review = FreezeReview.Of(draft, draft.AllShards, freeze, draft.IncomingBackup is not null);
+        if (!review.Obstacles.IsEmpty && (!Force || draft.IncomingBackup is not null))
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,
@@ -45,39 +46,39 @@ public sealed record LeaveFreeze(bool Force) : Command
                     review.Obstacles.Aggregate((first, second) => MessageCode.TwoFreezeObstacles.With(first, second))));
         }
 
-        var workerId = Math.Max(draft.NextWorkerId, freeze.SeenWorkerId + 1);
-        var shardId = Math.Max(draft.NextShardId, freeze.SeenShardId + 1);
-        if (FindOverflow(draft, freeze, workerId, shardId) is { } overflow)
+        var nextWorkerId = Math.Max(draft.NextWorkerId, freeze.SeenWorkerId + 1);
+        var nextShardId = Math.Max(draft.NextShardId, freeze.SeenShardId + 1);
+        if (FindOverflow(draft, freeze, nextWorkerId, nextShardId) is { } overflow)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.ClusterStaysFrozen.With(overflow));
         }
 
         var completedReshapes = CompletedReshapes.Find(draft, freeze);
-        draft.LeaveFreeze(workerId + Margin, shardId + Margin, AssignmentsEpochMargin, Force);
+        draft.LeaveFreeze(nextWorkerId + SafetyMargin, nextShardId + SafetyMargin, AssignmentsEpochMargin, Force);
         UpdateShards(draft, freeze);
         foreach (var reshape in completedReshapes)
         {
             ReshapeSteps.Complete(draft, reshape);
         }
 
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Cluster,
             (Force ? MessageCode.ClusterThawedByForce : MessageCode.ClusterThawed).With(
-                (draft.ClockUnixMs - freeze.SinceUnixMs) / 1000, review.Differing.Length, draft.NextWorkerId, draft.NextShardId));
+                (draft.ClockUnixMs - freeze.SinceUnixMs) / 1000, review.ShardsWithDifferentMembers.Length, draft.NextWorkerId, draft.NextShardId));
         return CommandOutcome.Accepted();
     }
 
-    private static CodedMessage? FindOverflow(PlacementDraft draft, ClusterFreeze freeze, ulong workerId, ulong shardId)
+    private static CodedMessage? FindOverflow(PlacementDraft draft, ClusterFreeze freeze, ulong nextWorkerId, ulong nextShardId)
     {
-        var epoch = freeze.SeenShardEpoch;
+        var highestEpoch = freeze.SeenShardEpoch;
         foreach (var shard in draft.AllShards)
         {
-            epoch = Math.Max(epoch, shard.Epoch);
+            highestEpoch = Math.Max(highestEpoch, shard.Epoch);
         }
 
-        return EpochBump.FindOverflow(MessageCode.NextWorkerIdName.With(), workerId, uint.MaxValue)
-            ?? EpochBump.FindOverflow(MessageCode.NextShardIdName.With(), shardId, uint.MaxValue)
-            ?? EpochBump.FindOverflow(MessageCode.HighestShardEpochName.With(), epoch, long.MaxValue);
+        return EpochBump.FindOverflow(MessageCode.NextWorkerIdName.With(), nextWorkerId, uint.MaxValue)
+            ?? EpochBump.FindOverflow(MessageCode.NextShardIdName.With(), nextShardId, uint.MaxValue)
+            ?? EpochBump.FindOverflow(MessageCode.HighestShardEpochName.With(), highestEpoch, long.MaxValue);
     }
 
     private static void UpdateShards(PlacementDraft draft, ClusterFreeze freeze)
@@ -87,12 +88,12 @@ public sealed record LeaveFreeze(bool Force) : Command
             var shard = draft.FindShard(id)!;
             if (shard is { Retiring: false, Reported: { } group })
             {
-                shard = GroupAdoption.Adopt(draft, shard, group);
+                shard = MembershipAdoption.Adopt(draft, shard, group);
             }
 
             draft.Put(shard with
             {
-                Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + Margin,
+                Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + SafetyMargin,
                 Published = null,
                 Reported = null,
                 NamedLeaderId = null,

@@ -24,8 +24,8 @@ internal static class ReportedMembers
 
         foreach (var report in heartbeat.Memberships)
         {
-            // Only the leader's report counts. Skip senders that are not in their own member list, and reports of an
-            // older membership.
+            // Only the leader's report counts. Skip malformed reports and senders that are not in their own member
+            // list. Reports of an older membership are skipped further below.
             if (!report.Members.Contains(heartbeat.WorkerId)
                 || draft.FindShard(report.ShardId) is not { Retiring: false } shard
                 || !ShardReport.IsPlausibleIndex(report.ConfigChangeId)

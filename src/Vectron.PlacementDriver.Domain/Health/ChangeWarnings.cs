@@ -22,7 +22,7 @@ public static class ChangeWarnings
     /// <param name="command">The command.</param>
     /// <param name="before">The state before the command.</param>
     /// <param name="after">The state after the command.</param>
-    /// <returns>Sentences; empty for a command of another kind, and for a harmless change.</returns>
+    /// <returns>The warnings; empty if the change is harmless or this kind of command has no warnings.</returns>
     public static ImmutableArray<string> Of(Command command, PlacementSnapshot before, PlacementSnapshot after) =>
     [
         .. command switch
@@ -30,7 +30,7 @@ public static class ChangeWarnings
             DrainWorker drain => WarnAboutMoves(
                 before, after, SchedulingKind.Drain, planning => new FindingBuilder(planning).Build(new DrainChecker(), [planning.Snapshot.Workers[drain.WorkerId]])),
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
-            SetCollectionPlacement rule when after.FindCollection(rule.Name) is { } collection =>
+            SetCollectionPlacement placement when after.FindCollection(placement.Name) is { } collection =>
                 WarnAboutRules(after, collection).Concat(WarnAboutMoves(before, after, SchedulingKind.Rebalance, planning => FindRemainingViolations(planning, collection))),
             CreateCollection creation when after.FindCollection(creation.Name) is { } collection => WarnAboutCreation(after, collection),
             _ => [],
@@ -40,31 +40,31 @@ public static class ChangeWarnings
     /// <summary>
     /// Returns a warning if the rules allow fewer workers than the replication factor; otherwise null.
     /// </summary>
-    public static string? DescribeWorkerShortage(PlacementSnapshot snapshot, CollectionPlacement rules, int factor)
+    public static string? DescribeWorkerShortage(PlacementSnapshot snapshot, CollectionPlacement rules, int replicationFactor)
     {
         var context = new HealthContext(snapshot);
-        return NarrowRuleChecker.Describe(context, rules, factor) is { } problem
-            ? string.Join("; ", UnknownNameChecker.Describe(rules, UnknownNameChecker.FindKnownNames(context)).Prepend(problem))
+        return RestrictiveRuleChecker.Describe(context, rules, replicationFactor) is { } problem
+            ? string.Join("; ", UnknownNameChecker.DescribeUnknownNames(rules, UnknownNameChecker.FindKnownNames(context)).Prepend(problem))
             : null;
     }
 
     private static IEnumerable<string> WarnAboutRules(PlacementSnapshot snapshot, Collection collection)
     {
         var context = new HealthContext(snapshot);
-        var unknown = collection.Placement.AllowsAll ? [] : UnknownNameChecker.Describe(collection.Placement, UnknownNameChecker.FindKnownNames(context));
-        return unknown.Append(NarrowRuleChecker.Describe(context, collection.Placement, collection.ReplicationFactor)).OfType<string>().Select(Wording.AsSentence);
+        var unknownNameWarnings = collection.Placement.IsUnrestricted ? [] : UnknownNameChecker.DescribeUnknownNames(collection.Placement, UnknownNameChecker.FindKnownNames(context));
+        return unknownNameWarnings.Append(RestrictiveRuleChecker.Describe(context, collection.Placement, collection.ReplicationFactor)).OfType<string>().Select(Wording.ToSentence);
     }
 
     private static IEnumerable<string> WarnAboutCreation(PlacementSnapshot snapshot, Collection collection)
     {
         var context = new HealthContext(snapshot);
-        var hasZones = context.WorkersFor(CollectionPlacement.Anywhere).Known.Zones > 1;
+        var hasMultipleZones = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.ZoneCount > 1;
         Shard[] shards = [.. collection.Routes.ShardIds.Select(id => snapshot.Shards[id])];
         return WarnAboutRules(snapshot, collection).Concat(Describe(
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
-            shards.Where(shard => hasZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZone(snapshot, shard)),
+            shards.Where(shard => hasMultipleZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZoneFailure(snapshot, shard)),
             crowded: [],
-            shards.Where(shard => shard.ReplicationFactor > 1 && !context.WorkersFor(shard).HasSpare(shard))));
+            shards.Where(shard => shard.ReplicationFactor > 1 && !context.GetMatchingWorkers(shard).HasSpare(shard))));
     }
 
     private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)
@@ -76,11 +76,11 @@ public static class ChangeWarnings
             yield break;
         }
 
-        yield return Sentence.Of($"Worker {workerId} cannot get {Wording.Shards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
-            + Sentence.Of($"To make the worker eligible for all shards again, give it a new id: drain it, empty its data directory and run worker disk-lost {workerId}.");
-        if (formerShards.Where(shard => !context.WorkersFor(shard).HasSpare(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
+        yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
+            + InvariantText.Of($"To make the worker eligible for all shards again, give it a new id: drain it, empty its data directory and run worker disk-lost {workerId}.");
+        if (formerShards.Where(shard => !context.GetMatchingWorkers(shard).HasSpare(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
-            yield return Wording.AsSentence($"{Wording.Shards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.Consequence}");
+            yield return Wording.ToSentence($"{Wording.FormatShards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.ConsequenceMessage}");
         }
     }
 
@@ -88,23 +88,23 @@ public static class ChangeWarnings
     // on the change.
     private static IEnumerable<string> WarnAboutMoves(PlacementSnapshot before, PlacementSnapshot after, SchedulingKind kind, Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations)
     {
-        var (oldContext, newContext) = (new HealthContext(PlacementForecast.Settle(before)), new HealthContext(PlacementForecast.Settle(after)));
+        var (oldContext, newContext) = (new HealthContext(PlacementForecast.Predict(before)), new HealthContext(PlacementForecast.Predict(after)));
         (Shard Old, Shard New)[] shards = [.. newContext.Shards.Select(shard => (Old: oldContext.Snapshot.FindShard(shard.Id) ?? shard, New: shard))];
         var shardsBySpread = shards.Where(pair => pair.New.Replicas != pair.Old.Replicas && pair.New.Replicas.Length > 1).ToLookup(pair =>
-            Topology.SurvivesAnyZone(oldContext.Snapshot, pair.Old) && !Topology.SurvivesAnyZone(newContext.Snapshot, pair.New) ? Spread.Exposed
+            Topology.SurvivesAnyZoneFailure(oldContext.Snapshot, pair.Old) && !Topology.SurvivesAnyZoneFailure(newContext.Snapshot, pair.New) ? SpreadChange.Exposed
             : pair.New.Replicas.Length <= pair.Old.Replicas.Length
-                && Topology.CountMaxColocated(newContext.Snapshot, pair.New).CompareTo(Topology.CountMaxColocated(oldContext.Snapshot, pair.Old)) > 0 ? Spread.Crowded
-            : Spread.Unchanged,
+                && Topology.CountMaxColocated(newContext.Snapshot, pair.New).CompareTo(Topology.CountMaxColocated(oldContext.Snapshot, pair.Old)) > 0 ? SpreadChange.Crowded
+            : SpreadChange.Unchanged,
             pair => pair.New);
-        var stuck = findRemainingViolations(new MovePlanning(newContext.Snapshot, isLimited: false));
-        var freezeOrPause = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitSentences.FindFreezeOrPause(after, kind) : null;
+        var remainingViolations = findRemainingViolations(new MovePlanning(newContext.Snapshot, enforcesMoveLimits: false));
+        var freezeOrPause = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitExplainer.DescribeFreezeOrPause(after, kind) : null;
         return Describe(
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
-                shardsBySpread[Spread.Exposed],
-                shardsBySpread[Spread.Crowded],
-                shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.WorkersFor(pair.New).HasSpare(pair.New) && oldContext.WorkersFor(pair.Old).HasSpare(pair.Old))
+                shardsBySpread[SpreadChange.Exposed],
+                shardsBySpread[SpreadChange.Crowded],
+                shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.GetMatchingWorkers(pair.New).HasSpare(pair.New) && oldContext.GetMatchingWorkers(pair.Old).HasSpare(pair.Old))
                     .Select(pair => pair.New))
-            .Concat(stuck.Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
+            .Concat(remainingViolations.Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
             .Concat(freezeOrPause is null ? [] : [freezeOrPause]);
     }
 
@@ -115,25 +115,25 @@ public static class ChangeWarnings
             checker, [.. shards.Where(tally => checker.IsViolated(planning.Health, tally)).Select(tally => tally.Shard.Id)]));
     }
 
-    private static IEnumerable<string> Describe(IEnumerable<Shard> underReplicated, IEnumerable<Shard> exposed, IEnumerable<Shard> crowded, IEnumerable<Shard> withoutSpare)
+    private static IEnumerable<string> Describe(IEnumerable<Shard> underReplicated, IEnumerable<Shard> vulnerableToZoneLoss, IEnumerable<Shard> crowded, IEnumerable<Shard> withoutSpare)
     {
         (IEnumerable<Shard> Shards, Func<Shard, string> Effect)[] effects =
         [
-            (underReplicated, first => $"will have only {Wording.Count(first.Replicas.Length, "replica")}"),
-            (exposed, _ => "will have so many replicas in one zone that losing that zone would stop writes"),
+            (underReplicated, first => $"will have only {Wording.FormatCount(first.Replicas.Length, "replica")}"),
+            (vulnerableToZoneLoss, _ => "will have so many replicas in one zone that losing that zone would stop writes"),
             (crowded, _ => "will have more replicas in one zone or rack than now"),
-            (withoutSpare, _ => $"will have no spare worker: {SpareChecker.Consequence}"),
+            (withoutSpare, _ => $"will have no spare worker: {SpareChecker.ConsequenceMessage}"),
         ];
         foreach (var (shards, effect) in effects)
         {
-            if (shards.OrderBy(shard => shard.Id).ToArray() is [var first, ..] all)
+            if (shards.OrderBy(shard => shard.Id).ToArray() is [var first, ..] sortedShards)
             {
-                yield return Wording.AsSentence($"{Wording.Shards([.. all.Select(shard => shard.Id)])} {effect(first)}");
+                yield return Wording.ToSentence($"{Wording.FormatShards([.. sortedShards.Select(shard => shard.Id)])} {effect(first)}");
             }
         }
     }
 
-    private enum Spread
+    private enum SpreadChange
     {
         Unchanged,
         Crowded,

@@ -13,13 +13,13 @@ internal abstract class Checker
     public abstract string Name { get; }
 
     /// <summary>Whether a violation makes the cluster count as degraded.</summary>
-    public virtual bool Degrades => false;
+    public virtual bool DegradesCluster => false;
 
     /// <summary>The kind of scheduling that fixes these violations; null if moves cannot fix them.</summary>
     public virtual SchedulingKind? FixedBy => null;
 
     /// <summary>Whether these violations can block moves. Plans and progress reports mention such violations.</summary>
-    public virtual bool BlocksMoves => false;
+    public virtual bool CanBlockMoves => false;
 
     /// <summary>Plans the moves that fix the violations, most urgent first.</summary>
     public virtual void Plan(MovePlanning planning)

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Health.Checkers;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>All checkers. The planner, <see cref="HealthReport"/> and explanations use this one list.</summary>
+/// <summary>All checkers. The planner, <see cref="HealthReport"/> and the explanations all use this list.</summary>
 internal static class CheckerList
 {
     /// <summary>
@@ -20,17 +20,17 @@ internal static class CheckerList
         new SilentWorkerChecker(),
         new RetiredWorkerChecker(),
         new JoiningWorkerChecker(),
-        new LaterStateChecker(),
+        new NewerStateChecker(),
         new ForeignDiskChecker(),
         new HungWorkerChecker(),
         new ListSizeChecker(),
         new ReplicationFactorChecker(),
-        new NarrowRuleChecker(),
+        new RestrictiveRuleChecker(),
         new AtRiskChecker(),
         new RedundancyChecker(),
         new SurplusChecker(),
         new DrainChecker(),
-        new RuleChecker(),
+        new PlacementRuleChecker(),
         new DiskChecker(),
         new ZoneSpreadChecker(),
         new RackSpreadChecker(),
@@ -41,9 +41,9 @@ internal static class CheckerList
         new BasicWorkerChecker(),
         new UnverifiedCopyChecker(),
         new EmptySnapshotChecker(),
-        new TrustChecker(),
+        new TrustReplicasChecker(),
         new SpareChecker(),
-        new RoomChecker(),
+        new RepairHeadroomChecker(),
         new PauseChecker(),
     ];
 }

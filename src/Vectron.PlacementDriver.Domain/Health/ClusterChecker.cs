@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>A checker of the cluster as a whole, or of its collections.</summary>
+/// <summary>Base class for checkers that examine the whole cluster or its collections.</summary>
 internal abstract class ClusterChecker : Checker
 {
     /// <summary>Finds the violations.</summary>

@@ -1,13 +1,15 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Whether a replica holds all vectors of its shard. <see cref="Copies.CopyProof"/> has the rules of evidence.</summary>
+/// <summary>
+/// Whether a replica holds all vectors of its shard. <see cref="Copies.CopyProof"/> defines what counts as proof.
+/// </summary>
 public enum CopyHealth
 {
     /// <summary>The copy is proven to hold all vectors, or the cluster requires no proof.</summary>
     Complete,
 
     /// <summary>
-    /// The copy was complete before its worker restarted. The next heartbeats show whether it missed too much.
+    /// The copy was complete before its worker restarted. The next heartbeats will show whether it is still complete.
     /// </summary>
     Restarted,
 

@@ -3,21 +3,21 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>What one checker found about the cluster, one worker, or a number of shards.</summary>
-/// <param name="Check">The name of the checker. It never changes, because scripts and alerts match it.</param>
+/// <param name="CheckName">The name of the checker. It never changes, because scripts and alerts match it.</param>
 /// <param name="Severity">How serious the problem is.</param>
-/// <param name="Degrades">Whether the problem makes the cluster count as degraded.</param>
+/// <param name="DegradesCluster">Whether the problem makes the cluster count as degraded.</param>
 /// <param name="Count">The number of violations that the finding summarizes.</param>
-/// <param name="ShardIds">The first shards concerned, ascending.</param>
-/// <param name="WorkerIds">The first workers concerned, ascending.</param>
+/// <param name="ShardIds">The affected shards, in ascending order. A long list is truncated.</param>
+/// <param name="WorkerIds">The affected workers, in ascending order. A long list is truncated.</param>
 /// <param name="Problem">What is wrong.</param>
 /// <param name="Outlook">
 /// What the driver is doing about the problem, or why the driver is waiting. Empty if moves cannot fix the problem.
 /// </param>
 /// <param name="Advice">What an operator can do.</param>
 public sealed record Finding(
-    string Check,
+    string CheckName,
     Severity Severity,
-    bool Degrades,
+    bool DegradesCluster,
     int Count,
     ImmutableArray<ulong> ShardIds,
     ImmutableArray<ulong> WorkerIds,

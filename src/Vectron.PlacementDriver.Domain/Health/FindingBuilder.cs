@@ -7,51 +7,51 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Turns violations into findings. The outlook of a finding comes from the checker's own planning code, so the outlook
-/// always matches the real plan.
+/// Turns violations into findings. A finding's outlook says what the driver will do about the problem. It is computed
+/// by the checker's own planning code, so it always matches the real plan.
 /// </summary>
-/// <param name="planning">A plan without limits, which is never carried out.</param>
+/// <param name="planning">A scratch plan that ignores the move limits and is never executed.</param>
 internal sealed class FindingBuilder(MovePlanning planning)
 {
     private const int MaxFindingsPerChecker = 20;
     private const int MaxListedIds = 100;
 
-    // Planning one shard may ask the deciders about every worker, so only this many shards are tried. The remaining
-    // shards are tried once the first shards have moved.
-    private const int MaxTriedShards = 32;
+    // Planning a move for one shard may run the deciders on every worker, so an outlook covers only this many shards.
+    // Later outlooks cover the remaining shards, once the first ones have moved.
+    private const int MaxShardsToPlan = 32;
 
     public IEnumerable<Finding> Build(ClusterChecker checker)
     {
-        Violation[] found = [.. checker.Check(planning.Health)];
-        var findings = found.Take(MaxFindingsPerChecker).Select(violation => ToFinding(checker, violation));
-        return found.Length <= MaxFindingsPerChecker ? findings : findings.Append(SummarizeRest(checker, found, "case"));
+        Violation[] violations = [.. checker.Check(planning.Health)];
+        var findings = violations.Take(MaxFindingsPerChecker).Select(violation => ToFinding(checker, violation));
+        return violations.Length <= MaxFindingsPerChecker ? findings : findings.Append(SummarizeRemaining(checker, violations, "item"));
     }
 
     public IEnumerable<Finding> Build(WorkerChecker checker, IEnumerable<Worker> workers)
     {
-        (Worker Worker, Violation Violation)[] found =
+        (Worker Worker, Violation Violation)[] violations =
         [
             .. workers.Select(worker => (Worker: worker, Violation: checker.Check(planning.Health, worker)!))
                 .Where(item => item.Violation is not null)
                 .OrderByDescending(item => item.Violation.Severity),
         ];
-        foreach (var (worker, violation) in found.Take(MaxFindingsPerChecker))
+        foreach (var (worker, violation) in violations.Take(MaxFindingsPerChecker))
         {
             var outlook = checker.FixedBy is { } kind
-                ? FindOutlook(
+                ? DescribeOutlook(
                     kind,
                     worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id),
                     checker.FindShardsToMove(planning, worker),
-                    shard => checker.Mend(planning, worker, shard))
+                    shard => checker.PlanFix(planning, worker, shard))
                 : "";
             yield return ToFinding(checker, violation) with { WorkerIds = [worker.Id], Outlook = outlook };
         }
 
-        if (found.Length > MaxFindingsPerChecker)
+        if (violations.Length > MaxFindingsPerChecker)
         {
-            yield return SummarizeRest(checker, [.. found.Select(item => item.Violation)], "worker") with
+            yield return SummarizeRemaining(checker, [.. violations.Select(item => item.Violation)], "worker") with
             {
-                WorkerIds = [.. found.Skip(MaxFindingsPerChecker).Select(item => item.Worker.Id).Order().Take(MaxListedIds)],
+                WorkerIds = [.. violations.Skip(MaxFindingsPerChecker).Select(item => item.Worker.Id).Order().Take(MaxListedIds)],
             };
         }
     }
@@ -64,11 +64,11 @@ internal sealed class FindingBuilder(MovePlanning planning)
         }
 
         var outlook = checker.FixedBy is { } kind
-            ? FindOutlook(
+            ? DescribeOutlook(
                 kind,
                 planning.Snapshot.MovingShards.Count(id => shardIds.BinarySearch(id) >= 0),
                 shardIds.Select(id => planning.Snapshot.Shards[id]),
-                shard => checker.Mend(planning, shard))
+                shard => checker.PlanFix(planning, shard))
             : "";
         yield return ToFinding(checker, checker.Summarize(planning.Health, shardIds)) with
         {
@@ -79,22 +79,22 @@ internal sealed class FindingBuilder(MovePlanning planning)
     }
 
     private static Finding ToFinding(Checker checker, Violation violation) =>
-        new(checker.Name, violation.Severity, checker.Degrades || violation.Degrades, 1, [], [], violation.Problem, "", violation.Advice);
+        new(checker.Name, violation.Severity, checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, "", violation.Advice);
 
-    private static Finding SummarizeRest(Checker checker, Violation[] found, string noun)
+    private static Finding SummarizeRemaining(Checker checker, Violation[] violations, string noun)
     {
-        var rest = found[MaxFindingsPerChecker..];
-        var problem = $"the check {checker.Name} also fails for {Wording.Count(rest.Length, "more " + noun)}";
-        return ToFinding(checker, new Violation(rest.Max(item => item.Severity), problem, "fix the ones above, then check again", rest.Any(item => item.Degrades))) with
+        var remaining = violations[MaxFindingsPerChecker..];
+        var problem = $"the check {checker.Name} also fails for {Wording.FormatCount(remaining.Length, "more " + noun)}";
+        return ToFinding(checker, new Violation(remaining.Max(item => item.Severity), problem, "fix the ones above, then check again", remaining.Any(item => item.DegradesCluster))) with
         {
-            Count = rest.Length,
+            Count = remaining.Length,
         };
     }
 
-    private string FindOutlook(SchedulingKind kind, int moving, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
+    private string DescribeOutlook(SchedulingKind kind, int movingShardCount, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
     {
-        var (waits, isPlanned) = (new List<Wait>(), false);
-        foreach (var shard in shards.Where(shard => !shard.IsMoving).Take(MaxTriedShards))
+        var (waits, hasPlannedMove) = (new List<Wait>(), false);
+        foreach (var shard in shards.Where(shard => !shard.IsMoving).Take(MaxShardsToPlan))
         {
             if (planFix(shard) is { } wait)
             {
@@ -102,24 +102,24 @@ internal sealed class FindingBuilder(MovePlanning planning)
             }
             else
             {
-                isPlanned = true;
+                hasPlannedMove = true;
             }
         }
 
         var snapshot = planning.Snapshot;
-        string?[] sentences =
+        string?[] messages =
         [
-            moving == 0 ? null : $"{Wording.Count(moving, "move")} {(moving == 1 ? "is" : "are")} in progress.",
-            !isPlanned ? null
-            : WaitSentences.FindFreezeOrPause(snapshot, kind) is { } freezeOrPause ? freezeOrPause
+            movingShardCount == 0 ? null : $"{Wording.FormatCount(movingShardCount, "move")} {(movingShardCount == 1 ? "is" : "are")} in progress.",
+            !hasPlannedMove ? null
+            : WaitExplainer.DescribeFreezeOrPause(snapshot, kind) is { } freezeOrPause ? freezeOrPause
             : snapshot.MovingShards.IsEmpty ? "The moves are about to start."
             : "Further moves start as the limits on concurrent moves allow.",
 
-            // Report waits that need an operator before waits that end by themselves.
-            waits.Count == 0 ? null : Explain(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard)).First()),
+            // Prefer to report a wait that needs an operator over a wait that will end by itself.
+            waits.Count == 0 ? null : DescribeWait(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard)).First()),
         ];
-        return string.Join(' ', sentences.OfType<string>());
+        return string.Join(' ', messages.OfType<string>());
     }
 
-    private string Explain(Wait wait) => Sentence.Of($"Shard {wait.Shard.Id} waits. {WaitSentences.Of(planning.Snapshot, wait)}");
+    private string DescribeWait(Wait wait) => InvariantText.Of($"Shard {wait.Shard.Id} is waiting. {WaitExplainer.Explain(planning.Snapshot, wait)}");
 }

@@ -15,24 +15,25 @@ internal static class GracePeriod
     /// been back long enough.
     /// </summary>
     /// <returns>
-    /// 0 if the period has already ended, or if the dead replica's disk is lost. <see cref="long.MaxValue"/> without a
-    /// live majority.
+    /// 0 if the period has already ended, or if the dead replica's disk is lost. <see cref="long.MaxValue"/> if the
+    /// shard has no live majority.
     /// </returns>
-    public static long FindEnd(IPlacementState state, Shard shard, ulong deadId)
+    public static long FindEndUnixMs(IPlacementState state, Shard shard, ulong deadWorkerId)
     {
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || state.FindWorker(deadId) is not { IsRetired: false } dead)
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || state.FindWorker(deadWorkerId) is not { IsRetired: false } deadWorker)
         {
             return 0;
         }
 
-        // A replica that was already dead when an outage began gets no extra time. Otherwise a flapping member could delay repair forever.
-        var diedUnixMs = HealthOf.DeadFromUnixMs(state, shard, dead);
-        var end = shard.Replicas
+        // A replica that was already dead when an outage began gets no grace period. Otherwise a flapping member could
+        // delay the repair forever.
+        var diedUnixMs = HealthOf.GetDeathDeadlineUnixMs(state, shard, deadWorker);
+        var endUnixMs = shard.Replicas
             .Select(id => !state.IsLive(shard, id) ? long.MaxValue
-                : state.FindWorker(id)!.LastReturn is { } last && last.SilentFromUnixMs < diedUnixMs ? last.GraceUntilUnixMs
+                : state.FindWorker(id)!.LastReturn is { } lastReturn && lastReturn.SilentFromUnixMs < diedUnixMs ? lastReturn.GraceUntilUnixMs
                 : 0)
             .Order()
             .ElementAt(shard.Replicas.Length / 2);
-        return end > state.ClockUnixMs ? end : 0;
+        return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
     }
 }

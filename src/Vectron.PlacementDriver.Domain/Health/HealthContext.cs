@@ -7,55 +7,55 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>The input of the checkers: one state, plus derived data that the checkers share. Not thread-safe.</summary>
 internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext placement)
 {
-    private readonly List<(CollectionPlacement Rules, RuleWorkers Workers)> byRules = [];
-    private (string Collection, RuleWorkers Workers) lastLookup = ("", null!);
+    private readonly List<(CollectionPlacement Rules, MatchingWorkers Workers)> workersByRules = [];
+    private (string Collection, MatchingWorkers Workers) lastLookup = ("", null!);
     private SortedDictionary<ulong, int>? recentRemovalsByWorker;
-    private bool? hasRules;
-    private int? healthyStorageWorkers;
+    private bool? hasPlacementRules;
+    private int? healthyStorageWorkerCount;
 
     public HealthContext(PlacementSnapshot snapshot)
-        : this(snapshot, new PlacementContext(snapshot, isLimited: false))
+        : this(snapshot, new PlacementContext(snapshot, enforcesMoveLimits: false))
     {
     }
 
     public PlacementSnapshot Snapshot => snapshot;
 
-    /// <summary>The shards that are checked, ascending.</summary>
-    public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(IsChecked);
+    /// <summary>The shards to check, in ascending order of id.</summary>
+    public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);
 
     /// <summary>Whether any collection has placement rules.</summary>
-    public bool HasRules => hasRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.AllowsAll);
+    public bool HasPlacementRules => hasPlacementRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.IsUnrestricted);
 
     /// <summary>The number of workers that send heartbeats and are not search-only.</summary>
-    public int HealthyStorageWorkers => healthyStorageWorkers ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
+    public int HealthyStorageWorkerCount => healthyStorageWorkerCount ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
 
-    /// <summary>Whether a shard serves keys, so that its health matters.</summary>
-    public static bool IsChecked(Shard shard) => shard is { Retiring: false, IsForming: false };
+    /// <summary>Whether to check a shard's health. Only shards that receive requests are checked.</summary>
+    public static bool ShouldCheck(Shard shard) => shard is { Retiring: false, IsForming: false };
 
     /// <summary>The workers that satisfy the rules of a shard's collection.</summary>
-    public RuleWorkers WorkersFor(Shard shard)
+    public MatchingWorkers GetMatchingWorkers(Shard shard)
     {
-        if (lastLookup.Workers is null || (HasRules && lastLookup.Collection != shard.Collection))
+        if (lastLookup.Workers is null || (HasPlacementRules && lastLookup.Collection != shard.Collection))
         {
-            lastLookup = (shard.Collection, WorkersFor(snapshot.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere));
+            lastLookup = (shard.Collection, GetMatchingWorkers(snapshot.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere));
         }
 
         return lastLookup.Workers;
     }
 
     /// <summary>The workers that satisfy the given rules.</summary>
-    public RuleWorkers WorkersFor(CollectionPlacement rules)
+    public MatchingWorkers GetMatchingWorkers(CollectionPlacement rules)
     {
-        foreach (var known in byRules)
+        foreach (var cached in workersByRules)
         {
-            if (known.Rules == rules)
+            if (cached.Rules == rules)
             {
-                return known.Workers;
+                return cached.Workers;
             }
         }
 
-        byRules.Add((rules, new RuleWorkers(placement, rules)));
-        return byRules[^1].Workers;
+        workersByRules.Add((rules, new MatchingWorkers(placement, rules)));
+        return workersByRules[^1].Workers;
     }
 
     /// <summary>Counts the replicas that left a worker so recently that its heartbeats may not show the free space yet.</summary>
@@ -66,11 +66,11 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
             recentRemovalsByWorker = [];
             foreach (var shard in snapshot.Shards.Values)
             {
-                foreach (var former in shard.FormerHosts)
+                foreach (var formerHost in shard.FormerHosts)
                 {
-                    if (former.WasMember && snapshot.ClockUnixMs - former.UnixMs < snapshot.Settings.UnhealthyAfterMs)
+                    if (formerHost.WasMember && snapshot.ClockUnixMs - formerHost.UnixMs < snapshot.Settings.UnhealthyAfterMs)
                     {
-                        recentRemovalsByWorker[former.WorkerId] = recentRemovalsByWorker.GetValueOrDefault(former.WorkerId) + 1;
+                        recentRemovalsByWorker[formerHost.WorkerId] = recentRemovalsByWorker.GetValueOrDefault(formerHost.WorkerId) + 1;
                     }
                 }
             }

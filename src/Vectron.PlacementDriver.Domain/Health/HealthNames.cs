@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public static class HealthNames
 {
-    /// <summary>The word for a worker's health.</summary>
+    /// <summary>The display name of a worker's health.</summary>
     public static string Of(WorkerHealth health) => health switch
     {
         WorkerHealth.Up => "up",
@@ -16,7 +16,7 @@ public static class HealthNames
         _ => "retired",
     };
 
-    /// <summary>The word for a replica's health.</summary>
+    /// <summary>The display name of a replica's health.</summary>
     public static string Of(ReplicaHealth health) => health switch
     {
         ReplicaHealth.Live => "live",
@@ -27,7 +27,7 @@ public static class HealthNames
         _ => "dead",
     };
 
-    /// <summary>The word for a copy's health.</summary>
+    /// <summary>The display name of a copy's health.</summary>
     public static string Of(CopyHealth health) => health switch
     {
         CopyHealth.Complete => "complete",
@@ -36,7 +36,7 @@ public static class HealthNames
         _ => "incomplete",
     };
 
-    /// <summary>The word for a shard's health.</summary>
+    /// <summary>The display name of a shard's health.</summary>
     public static string Of(ShardHealth health) => health switch
     {
         ShardHealth.Full => "full",
@@ -45,6 +45,6 @@ public static class HealthNames
         _ => "none",
     };
 
-    /// <summary>The word for a severity.</summary>
+    /// <summary>The display name of a severity.</summary>
     public static string Of(Severity severity) => severity == Severity.Error ? "error" : "warning";
 }

@@ -18,7 +18,7 @@ public static class HealthOf
         { IsDown: true } => WorkerHealth.Down,
         { State: WorkerState.Joining } when worker.Healthy || worker.Shards.IsEmpty => WorkerHealth.Joining,
         { Healthy: false } => WorkerHealth.Silent,
-        { HungShards: not null } or { IsHeldBack: true } => WorkerHealth.Impaired,
+        { HungShards: not null } or { AreAssignmentsWithheld: true } => WorkerHealth.Impaired,
         _ => WorkerHealth.Up,
     };
 
@@ -28,7 +28,7 @@ public static class HealthOf
     /// <summary>The health of a shard's copy on a worker.</summary>
     public static CopyHealth Copy(IPlacementState state, Shard shard, ulong workerId) => Copy(state, shard, state.FindWorker(workerId));
 
-    /// <summary>Whether a replica takes part in its group.</summary>
+    /// <summary>Whether a replica takes part in its Raft group.</summary>
     public static bool IsLive(this IPlacementState state, Shard shard, ulong workerId) => Replica(state, shard, workerId).Allows(Permission.Vote);
 
     /// <summary>Whether a replica must be replaced.</summary>
@@ -37,16 +37,16 @@ public static class HealthOf
     /// <summary>Whether a replica counts as holding all vectors.</summary>
     public static bool IsComplete(this IPlacementState state, Shard shard, ulong workerId) => Copy(state, shard, workerId) == CopyHealth.Complete;
 
-    /// <summary>Counts the replicas of a shard that take part in its group.</summary>
-    internal static int CountLive(this IPlacementState state, Shard shard)
+    /// <summary>Counts the replicas of a shard that take part in its Raft group.</summary>
+    internal static int CountLiveReplicas(this IPlacementState state, Shard shard)
     {
-        var live = 0;
+        var liveCount = 0;
         foreach (var id in shard.Replicas)
         {
-            live += state.IsLive(shard, id) ? 1 : 0;
+            liveCount += state.IsLive(shard, id) ? 1 : 0;
         }
 
-        return live;
+        return liveCount;
     }
 
     internal static ReplicaHealth Replica(IPlacementState state, Shard shard, Worker? worker) => worker switch
@@ -57,7 +57,7 @@ public static class HealthOf
         _ => HasStoppedTooLong(state, shard, worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped,
     };
 
-    /// <summary>The health of a replica that is known to run.</summary>
+    /// <summary>The health of a replica that is known to be running.</summary>
     internal static ReplicaHealth RunningReplica(Shard shard, Worker worker) =>
         shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id ? ReplicaHealth.CatchingUp
         : worker.IsHungOn(shard.Id) ? ReplicaHealth.Hung
@@ -73,19 +73,19 @@ public static class HealthOf
     /// <summary>
     /// The time at which a silent or stopped replica will count as dead if nothing changes, by the cluster's clock.
     /// </summary>
-    internal static long DeadFromUnixMs(IPlacementState state, Shard shard, Worker worker) => Math.Max(
+    internal static long GetDeathDeadlineUnixMs(IPlacementState state, Shard shard, Worker worker) => Math.Max(
         worker.MaintenanceUntilUnixMs,
-        worker.IsServing ? StoppedDeadline(state, shard, worker) : worker.LastHeartbeatUnixMs + state.Settings.SilenceUntilDownMs);
+        worker.IsServing ? GetStoppedDeadlineUnixMs(state, shard, worker) : worker.LastHeartbeatUnixMs + state.Settings.EffectiveDownAfterMs);
 
     private static bool HasStoppedTooLong(IPlacementState state, Shard shard, Worker worker) =>
-        !(worker.IsInMaintenance && state.FeatureLevel >= FeatureLevels.KeptInMaintenance)
-        && worker.LastHeartbeatUnixMs >= StoppedDeadline(state, shard, worker);
+        !(worker.IsInMaintenance && state.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance)
+        && worker.LastHeartbeatUnixMs >= GetStoppedDeadlineUnixMs(state, shard, worker);
 
     // A stopped replica counts as dead after the down timeout. A restart of the worker resets the timer, but the total
     // wait is at most twice the timeout.
-    private static long StoppedDeadline(IPlacementState state, Shard shard, Worker worker)
+    private static long GetStoppedDeadlineUnixMs(IPlacementState state, Shard shard, Worker worker)
     {
-        var (since, limitMs) = (worker.StoppedSince(shard.Id), state.Settings.DownAfterMs);
-        return Math.Clamp(worker.RegisteredUnixMs, since, since + limitMs) + limitMs;
+        var (stoppedSinceUnixMs, downAfterMs) = (worker.StoppedSince(shard.Id), state.Settings.DownAfterMs);
+        return Math.Clamp(worker.RegisteredUnixMs, stoppedSinceUnixMs, stoppedSinceUnixMs + downAfterMs) + downAfterMs;
     }
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>What a replica may be used for. <see cref="HealthTable"/> grants these by status.</summary>
+/// <summary>What a replica may be used for. <see cref="ReplicaPermissionTable"/> maps health to permissions.</summary>
 [Flags]
 public enum Permission
 {
@@ -13,7 +13,7 @@ public enum Permission
     /// <summary>The replica counts towards the replication factor.</summary>
     Redundancy = 2,
 
-    /// <summary>The replica may be asked to take the leadership.</summary>
+    /// <summary>The replica may be asked to become the shard's leader.</summary>
     Lead = 4,
 
     /// <summary>

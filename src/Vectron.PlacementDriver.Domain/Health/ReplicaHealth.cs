@@ -8,10 +8,10 @@ public enum ReplicaHealth
     /// <summary>The worker is serving, and its last heartbeat reported the replica as running.</summary>
     Live,
 
-    /// <summary>The replica runs, but a move has only just added it.</summary>
+    /// <summary>The replica is running, but a move has only just added it.</summary>
     CatchingUp,
 
-    /// <summary>The replica runs, but does not answer calls.</summary>
+    /// <summary>The replica is running, but does not answer calls.</summary>
     Hung,
 
     /// <summary>

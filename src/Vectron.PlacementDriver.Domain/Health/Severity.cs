@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>How bad a violation is.</summary>
+/// <summary>How serious a violation is.</summary>
 public enum Severity
 {
     /// <summary>Everything works, but the next failure would do more damage than necessary.</summary>

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>The health of a shard, best first. <see cref="ShardTally"/> has the numbers behind it.</summary>
+/// <summary>The health of a shard, from best to worst. It is derived from a <see cref="ShardTally"/>.</summary>
 public enum ShardHealth
 {
     /// <summary>
@@ -14,7 +14,7 @@ public enum ShardHealth
     /// </summary>
     Reduced,
 
-    /// <summary>Some replicas are live, but no majority: writes fail.</summary>
+    /// <summary>Some replicas are live, but they are not a majority, so writes fail.</summary>
     NoMajority,
 
     /// <summary>No replica is live.</summary>

@@ -4,5 +4,5 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="Severity">How serious the violation is.</param>
 /// <param name="Problem">What is wrong, as a sentence without a full stop.</param>
 /// <param name="Advice">What an operator can do.</param>
-/// <param name="Degrades">Whether this violation degrades the cluster even if <see cref="Checker.Degrades"/> is false.</param>
-internal sealed record Violation(Severity Severity, string Problem, string Advice, bool Degrades = false);
+/// <param name="DegradesCluster">Whether this violation degrades the cluster even if <see cref="Checker.DegradesCluster"/> is false.</param>
+internal sealed record Violation(Severity Severity, string Problem, string Advice, bool DegradesCluster = false);

@@ -5,17 +5,17 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Why a checker planned no move for a shard. <see cref="WaitSentences"/> turns the reason into a message.
+/// Why a checker planned no move for a shard. <see cref="WaitExplainer"/> turns the reason into a message.
 /// </summary>
 /// <param name="Reason">The reason.</param>
 /// <param name="Shard">The shard.</param>
-/// <param name="WorkerId">The worker whose replica would leave, or that the shard waits for; 0 for none.</param>
+/// <param name="WorkerId">The move's source worker, or the worker that the shard is waiting for; 0 for none.</param>
 /// <param name="Kind">The kind of move that is wanted.</param>
 internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong WorkerId = 0, MoveKind Kind = MoveKind.Repair)
 {
     /// <summary>
-    /// For <see cref="WaitReason.NoTarget"/>: the target's zone and rack must hold fewer of the shard's other
-    /// replicas than this.
+    /// For <see cref="WaitReason.NoTarget"/>: the exclusive upper limit on how many of the shard's other replicas may
+    /// be in the target's zone and rack.
     /// </summary>
     public (int InZone, int InRack)? NeighbourLimit { get; init; }
 }

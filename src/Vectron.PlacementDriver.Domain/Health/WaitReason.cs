@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>Why no move can fix a shard now.</summary>
 internal enum WaitReason
 {
-    /// <summary>No move may start in the shard at all, see <see cref="MoveStartRule"/>.</summary>
+    /// <summary>The shard cannot start any move now, see <see cref="MoveStartRule"/>.</summary>
     Busy,
 
     /// <summary>Too many moves are in progress.</summary>
@@ -24,13 +24,13 @@ internal enum WaitReason
     /// <summary>The shard has only just regained its majority, see <see cref="GracePeriod"/>.</summary>
     GracePeriod,
 
-    /// <summary>The shard needs a repair or a change in its replica count first.</summary>
+    /// <summary>The shard must first be repaired, or gain or lose a replica.</summary>
     NotIntact,
 
-    /// <summary>The replica runs, but hangs or may lack vectors. Such replicas are not replaced automatically.</summary>
+    /// <summary>The replica is running, but hangs or may lack vectors. Such replicas are not replaced automatically.</summary>
     NeedsOperator,
 
-    /// <summary>The new replica might be empty, see <see cref="CopyRule"/>.</summary>
+    /// <summary>The existing copy is kept because its replacement might be empty, see <see cref="CopyRule"/>.</summary>
     CopyKept,
 
     /// <summary>The deciders reject every worker that would help.</summary>

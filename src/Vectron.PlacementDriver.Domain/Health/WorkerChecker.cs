@@ -5,10 +5,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>A checker of single workers. It fixes a violation by moving replicas off the worker.</summary>
+/// <summary>
+/// Base class for checkers that examine one worker at a time. A violation is fixed by moving replicas off the worker.
+/// </summary>
 internal abstract class WorkerChecker : Checker
 {
-    /// <summary>Checks a worker; null if it is fine.</summary>
+    /// <summary>Checks a worker. Returns null if there is no violation.</summary>
     public abstract Violation? Check(HealthContext context, Worker worker);
 
     /// <summary>The shards that may have to leave a worker, in the order in which they are tried.</summary>
@@ -16,7 +18,7 @@ internal abstract class WorkerChecker : Checker
 
     /// <summary>Plans to move one of the shards from <see cref="FindShardsToMove"/> off the worker.</summary>
     /// <returns>Why the shard cannot move now; null if a move was planned or none is needed.</returns>
-    public virtual Wait? Mend(MovePlanning planning, Worker worker, Shard shard) => null;
+    public virtual Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) => null;
 
     /// <inheritdoc/>
     public sealed override void Plan(MovePlanning planning)
@@ -25,16 +27,16 @@ internal abstract class WorkerChecker : Checker
         {
             foreach (var shard in FindShardsToMove(planning, worker))
             {
-                if (planning.IsFull)
+                if (planning.IsMoveLimitReached)
                 {
                     return;
                 }
 
-                Mend(planning, worker, shard);
+                PlanFix(planning, worker, shard);
             }
         }
     }
 
-    /// <summary>Names a worker in a finding.</summary>
-    protected static string NameOf(Worker worker) => Sentence.Of($"worker {worker.Id} at {worker.RaftAddress}");
+    /// <summary>Formats a worker's id and address for a finding.</summary>
+    protected static string DescribeWorker(Worker worker) => InvariantText.Of($"worker {worker.Id} at {worker.RaftAddress}");
 }

@@ -3,15 +3,15 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>The health of a worker. Draining and maintenance are set by an operator and do not affect health.</summary>
 public enum WorkerHealth
 {
-    /// <summary>The worker sends heartbeats and serves.</summary>
+    /// <summary>The worker sends heartbeats and serves its shards.</summary>
     Up,
 
     /// <summary>The worker has registered, and its first heartbeat has not arrived yet.</summary>
     Joining,
 
     /// <summary>
-    /// The worker sends heartbeats, but some replicas hang, or it gets empty lists because its disk does not match the
-    /// state.
+    /// The worker sends heartbeats, but has one of two problems: some of its replicas hang, or it gets an empty
+    /// assignment list because the data on its disk does not match the driver's state.
     /// </summary>
     Impaired,
 

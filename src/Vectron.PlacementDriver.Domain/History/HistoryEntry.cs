@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Domain.History;
 /// <param name="Revision">The revision of the event. All entries of one command share it.</param>
 /// <param name="UnixMs">When the event happened, by the cluster clock.</param>
 /// <param name="Subject">The kind of entity that the event concerns.</param>
-/// <param name="WorkerId">The worker concerned; 0 for none.</param>
-/// <param name="ShardId">The shard concerned; 0 for none.</param>
-/// <param name="Collection">The collection concerned; empty for none.</param>
+/// <param name="WorkerId">The affected worker; 0 for none.</param>
+/// <param name="ShardId">The affected shard; 0 for none.</param>
+/// <param name="Collection">The affected collection; empty for none.</param>
 /// <param name="Text">The description of the event.</param>
 public sealed record HistoryEntry(
     long Revision, long UnixMs, HistorySubject Subject, ulong WorkerId, ulong ShardId, string Collection, CodedMessage Text);

@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain.History;
 
-/// <summary>The most recent events, limited in number. Immutable.</summary>
+/// <summary>A bounded list of the cluster's most recent events. Immutable.</summary>
 /// <remarks>
-/// Part of the replicated state: decisions and their reasons survive restarts and leader changes, and every node shows
-/// the same history.
+/// The ledger is part of the replicated state, so it survives restarts and leader changes, and every node shows the
+/// same history.
 /// </remarks>
 public sealed record HistoryLedger
 {
     /// <summary>A ledger without entries.</summary>
     public static HistoryLedger Empty { get; } = new();
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>The entries, oldest first.</summary>
     public ImmutableQueue<HistoryEntry> Entries { get; private init; } = [];
 
     /// <summary>The number of entries.</summary>

@@ -18,13 +18,13 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
 
     private CodedMessage(string text) => Text = text;
 
-    /// <summary>No message.</summary>
+    /// <summary>The empty message.</summary>
     public static CodedMessage Empty { get; } = new("");
 
     /// <summary>Whether the message is empty.</summary>
     public bool IsEmpty => Code is null && Text.Length == 0;
 
-    /// <summary>Null for plain text.</summary>
+    /// <summary>The message's code; null for a plain-text message.</summary>
     internal MessageCode? Code { get; }
 
     internal ImmutableArray<MessageArgument> Arguments { get; } = [];
@@ -35,10 +35,10 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// <summary>
     /// Creates a message from plain text, such as an operator's comment or a message that an earlier version stored.
     /// </summary>
-    public static CodedMessage OfText(string text) => text.Length == 0 ? Empty : new(text);
+    public static CodedMessage FromText(string text) => text.Length == 0 ? Empty : new(text);
 
     /// <summary>Whether the message says that a move, a split or a merge was completed.</summary>
-    internal bool SaysCompleted => Code is null
+    internal bool IndicatesCompletion => Code is null
         ? Level1Messages.SaysCompleted(Text)
         : Code is MessageCode.MoveCompleted or MessageCode.ReshapeCompleted;
 
@@ -65,20 +65,20 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     internal string? Validate(string field, int maxBytes) => Code is null ? TextRule.Validate(field, Text, maxBytes) : null;
 
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
-    internal bool Is(MessageCode code) => Code is null ? Text == Level1Messages.Table.Find(code) : Code == code;
+    internal bool HasCode(MessageCode code) => Code is null ? Text == Level1Messages.Table.FindTemplate(code) : Code == code;
 
     /// <summary>
     /// Converts the message to the form that is stored at the given feature level: plain text if that level does not
     /// know its code.
     /// </summary>
-    internal CodedMessage At(int featureLevel) =>
+    internal CodedMessage ToFeatureLevel(int featureLevel) =>
         Code is null ? this
-        : featureLevel < FeatureLevels.CodedMessages ? OfText(Level1Messages.Table.Render(this))
-        : featureLevel < FeatureLevels.MarkedCopies && UsesCodeFrom(MessageCode.CopiesMarked) ? OfText(ToString())
+        : featureLevel < FeatureLevels.CodedMessages ? FromText(Level1Messages.Table.Render(this))
+        : featureLevel < FeatureLevels.MarkedCopies && UsesCodeAtOrAbove(MessageCode.CopiesMarked) ? FromText(ToString())
         : this;
 
-    private bool UsesCodeFrom(MessageCode firstCode) => Code >= firstCode || Arguments.Any(argument => UsesCodeFrom(argument, firstCode));
+    private bool UsesCodeAtOrAbove(MessageCode firstCode) => Code >= firstCode || Arguments.Any(argument => UsesCodeAtOrAbove(argument, firstCode));
 
-    private static bool UsesCodeFrom(MessageArgument argument, MessageCode firstCode) =>
-        argument.Message?.UsesCodeFrom(firstCode) ?? (!argument.List.IsDefault && argument.List.Any(item => UsesCodeFrom(item, firstCode)));
+    private static bool UsesCodeAtOrAbove(MessageArgument argument, MessageCode firstCode) =>
+        argument.Message?.UsesCodeAtOrAbove(firstCode) ?? (!argument.List.IsDefault && argument.List.Any(item => UsesCodeAtOrAbove(item, firstCode)));
 }

@@ -4,17 +4,17 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 internal static partial class EnglishMessages
 {
     /// <summary>Points operators to the manual when a new replica might be empty.</summary>
-    public const string FutureCopiesAdvice = "See docs/vectron-workers.md";
+    public const string EmptyReplicaAdvice = "See docs/vectron-workers.md";
 
-    private const string WhyEmpty = "the workers do not announce full_snapshots, or no replica is known to be complete";
+    private const string EmptyReplicaReason = "the workers do not announce full_snapshots, or no replica is known to be complete";
 
     private static (MessageCode Code, string Template)[] Copies =>
     [
         (MessageCode.WorkersWithoutCopy, "whose copy might be empty"),
         (MessageCode.DeciderCopy,
             "a new copy of shard {1} on worker {0} might be empty, so it cannot replace a complete one"),
-        (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + WhyEmpty + ". " + FutureCopiesAdvice),
-        (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + WhyEmpty + ". " + FutureCopiesAdvice),
+        (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
+        (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
         (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
         (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and the new shards might copy from it. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
         (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, so the other copies cannot be removed. Refill the worker, then run vectron-pd worker confirm {0}"),

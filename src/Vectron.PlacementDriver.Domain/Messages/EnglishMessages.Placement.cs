@@ -40,7 +40,7 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderDisk, "the disk of worker {0} is {1} % full and must be below {2} %"),
         (MessageCode.DeciderStartsWell, "no shard failed to start on worker {0} recently"),
         (MessageCode.DeciderStartFailed,
-            "a shard failed to start on worker {0} recently, so the worker gets no balancing moves for {3} min. If it was shard {1}, that shard is not retried there for {2} min"),
+            "a shard failed to start on worker {0} recently, so the worker gets no balancing moves for {3} min. If the failed shard was shard {1}, it is not retried on that worker for {2} min"),
         (MessageCode.DeciderNeverMember, "worker {0} was never a member of shard {1}"),
         (MessageCode.DeciderFormerMember,
             "worker {0} at {1} was a member of shard {2} before, and a removed member cannot rejoin. It could join with an empty disk and a new id: vectron-pd worker disk-lost {0}"),

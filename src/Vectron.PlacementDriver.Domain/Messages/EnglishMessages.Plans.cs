@@ -1,13 +1,13 @@
 namespace Vectron.PlacementDriver.Domain.Messages;
 
-/// <summary>Why the planners want moves, splits and merges.</summary>
+/// <summary>Messages that give the planners' reasons for moves, splits and merges.</summary>
 internal static partial class EnglishMessages
 {
     private static (MessageCode Code, string Template)[] Plans =>
     [
         (MessageCode.PlanManyReplicas, "worker {0} has {1} replicas"),
         (MessageCode.PlanDeadReplica, "the replica on worker {0} is dead, {1} of {2} are live"),
-        (MessageCode.PlanMoreDead, "{0}; {1} are dead, and no replica is added while a member is down"),
+        (MessageCode.PlanMoreDead, "{0}; {1} replicas are dead, and no replica is added while a member is down"),
         (MessageCode.PlanFewerWanted, "{0}; the replication factor is {1}"),
         (MessageCode.PlanReplicasWanted, "shard {0} has {1} replicas and should have {2}"),
         (MessageCode.PlanLack, "worker {0} lacks {1}"),

@@ -19,34 +19,35 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
 
     internal ulong? Number => value as ulong?;
 
-    internal long? Negative => value as long?;
+    internal long? NegativeNumber => value as long?;
 
-    /// <summary>Text, as received.</summary>
+    /// <summary>Converts text, which is stored unchanged.</summary>
     public static implicit operator MessageArgument(string text) => new(text);
 
-    /// <summary>A number, such as an id or a count.</summary>
+    /// <summary>Converts a number, such as an id or a count.</summary>
     public static implicit operator MessageArgument(ulong number) => new(number);
 
-    /// <summary>A number, such as a duration.</summary>
+    /// <summary>Converts a number, such as a duration.</summary>
     public static implicit operator MessageArgument(long number) => number < 0 ? new(number) : new((ulong)number);
 
-    /// <summary>A number, such as a count.</summary>
+    /// <summary>Converts a number, such as a count.</summary>
     public static implicit operator MessageArgument(int number) => (long)number;
 
     /// <summary>
-    /// A nested message. A plain-text message becomes a text argument, because that is how it is deserialized.
+    /// Converts a nested message. A plain-text message becomes a text argument, because deserialization would also
+    /// produce a text argument.
     /// </summary>
     public static implicit operator MessageArgument(CodedMessage message) => message.Code is null ? new(message.Text) : new(message);
 
-    /// <summary>Ids.</summary>
+    /// <summary>Converts a list of ids.</summary>
     public static implicit operator MessageArgument(ImmutableArray<ulong> numbers) =>
         new(ImmutableArray.CreateRange(numbers, number => (MessageArgument)number));
 
-    /// <summary>Names.</summary>
+    /// <summary>Converts a list of names.</summary>
     public static implicit operator MessageArgument(ImmutableArray<string> texts) =>
         new(ImmutableArray.CreateRange(texts, text => (MessageArgument)text));
 
-    /// <summary>Any arguments.</summary>
+    /// <summary>Converts a list of arguments of any kind.</summary>
     public static implicit operator MessageArgument(ImmutableArray<MessageArgument> list) => new(list);
 
     /// <inheritdoc/>

@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>
-/// The meaning of a message, independent of its wording. Persisted by name from
-/// <see cref="Upgrades.FeatureLevels.CodedMessages"/> on: never rename a member or change the meaning of its arguments.
-/// The texts are in <see cref="EnglishMessages"/>.
+/// Identifies a message, independently of its wording. To see what a code means, look up its text in
+/// <see cref="EnglishMessages"/>. Codes are persisted by name since <see cref="Upgrades.FeatureLevels.CodedMessages"/>,
+/// so never rename a member or change the meaning of its arguments.
 /// </summary>
 internal enum MessageCode
 {
@@ -12,13 +12,13 @@ internal enum MessageCode
     MoveOfShard, MoveFrom, MoveTo, MoveFromTo, SplitOfShard, MergeOfShards, ReshapeCopying, ReshapeSealing, OneShard,
     TwoShards,
 
-    // Why workers cannot get a replica. Each text follows a count of workers. Drain rejections list the reasons in this
-    // order.
+    // Why workers cannot get a replica. Each text is printed after a number of workers, as in "2 unhealthy". When a
+    // drain is rejected, the reasons are listed in this order.
     WorkersAgainstRules, WorkersBusy, WorkersStaying, WorkersThatFailed, WorkersFormerMembers, WorkersHavingShard,
     WorkersJoining, WorkersInReserve, WorkersOfAnotherHistory, WorkersSearchOnly, WorkersTooClose, WorkersUnhealthy,
     WorkersWithFullDisk,
 
-    // What each decider says about a worker.
+    // Each decider's reason for accepting or rejecting a worker.
     DeciderAlive, DeciderSilent, DeciderDisk, DeciderStartsWell, DeciderStartFailed, DeciderNeverMember,
     DeciderFormerMember, DeciderAddressInUse, DeciderOwnHistory, DeciderStrangeShard, DeciderNotHeardYet, DeciderJoined,
     DeciderNothingOfShard, DeciderHasShard, DeciderMovesInFlight, TooManyMovesIntoZone, DeciderSearchOnly,
@@ -96,12 +96,12 @@ internal enum MessageCode
     // Shards.
     LeadersNotMoved, ShardsNotReplaced, NoWorkerForShards, UnledShardReplaced,
 
-    // Why planners want moves, splits and merges.
+    // The planners' reasons for moves, splits and merges.
     PlanManyReplicas, PlanDeadReplica, PlanMoreDead, PlanFewerWanted, PlanReplicasWanted, PlanLack, PlanTarget,
     PlanBytes, PlanQueries, PlanHotShard, PlanLightTarget, PlanExchange, PlanReturn, PlanSplitByVectors,
     PlanSplitByBytes, PlanSplitByQueries, PlanMerge, SizeInKib, SizeInMib, SizeInGib, SizeInTib, QueryRate,
 
-    // Feature level 3, see CodedMessage.At. New codes go at the end.
+    // Codes added at feature level 3, see CodedMessage.ToFeatureLevel. New codes go at the end.
     CopiesMarked, CopiesConfirmed, ShardHasMarkedReplica, CannotDrainBecause, ConfirmedWorkerChanged, ConfirmedWorkerUnknown,
     ConfirmedWorkerNotServing, ConfirmedShardChanged, ConfirmedShardUnchecked, ConfirmedShardStopped, BasicWorkerInShard,
     WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare, CollectionProtected, CollectionUnprotected, CollectionIsProtected,

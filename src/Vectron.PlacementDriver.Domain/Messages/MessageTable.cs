@@ -25,7 +25,7 @@ internal sealed class MessageTable
     }
 
     /// <summary>Finds the template of a code; null if the table has no template for the code.</summary>
-    public string? Find(MessageCode code) => templates[(int)code];
+    public string? FindTemplate(MessageCode code) => templates[(int)code];
 
     /// <summary>How many arguments a code's template needs.</summary>
     public int CountArguments(MessageCode code)
@@ -49,7 +49,7 @@ internal sealed class MessageTable
         }
 
         // If this table has no template for the code, the code was added at a later feature level.
-        var template = Find(code) ?? EnglishMessages.Table.Find(code) ?? code.ToString();
+        var template = FindTemplate(code) ?? EnglishMessages.Table.FindTemplate(code) ?? code.ToString();
         var text = new StringBuilder(template.Length + 32);
         for (var i = 0; i < template.Length; i++)
         {

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Cancels a shard's move at an operator's request. If the group has not changed yet, the move ends at once. If the
-/// target has already joined, it is removed again and can never rejoin the shard; the outcome is then the target's id.
+/// Cancels a shard's move at an operator's request. If the shard's Raft group has not changed yet, the move ends at
+/// once. If the target worker has already joined the group, it is removed again and can never rejoin. In that case the
+/// command returns the target's id.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard. Rejected with
@@ -17,7 +18,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public sealed record CancelMove(ulong ShardId) : Command
 {
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => FeatureLevels.ManualMoves;
+    public override int GetRequiredFeatureLevel() => FeatureLevels.ManualMoves;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -28,7 +29,7 @@ public sealed record CancelMove(ulong ShardId) : Command
 
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.MovesNotReviewed.With());
+            return freeze.Reject(MessageCode.MovesNotReviewed.With());
         }
 
         if (FindRefusal(draft, shard) is { } refusal)
@@ -46,10 +47,10 @@ public sealed record CancelMove(ulong ShardId) : Command
         // Ending a move records a failed start on the target. Undo that, because a cancellation is not the target's
         // fault.
         var startFailedUnixMs = draft.FindWorker(targetId)?.StartFailedUnixMs;
-        MoveSteps.End(draft, shard, completed: false, MessageCode.CancelledByOperator.With());
-        if (startFailedUnixMs is { } before)
+        MoveSteps.End(draft, shard, isCompleted: false, MessageCode.CancelledByOperator.With());
+        if (startFailedUnixMs is { } previousUnixMs)
         {
-            draft.Put(draft.FindWorker(targetId)! with { StartFailedUnixMs = before });
+            draft.Put(draft.FindWorker(targetId)! with { StartFailedUnixMs = previousUnixMs });
         }
 
         return CommandOutcome.Accepted();

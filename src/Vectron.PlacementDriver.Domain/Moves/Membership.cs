@@ -4,5 +4,5 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>The replicas of a shard at one of its epochs.</summary>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="Replicas">Worker ids.</param>
+/// <param name="Replicas">The ids of the workers that hold the replicas.</param>
 public sealed record Membership(ulong Epoch, ImmutableArray<ulong> Replicas);

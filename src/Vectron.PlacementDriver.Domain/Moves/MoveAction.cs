@@ -9,12 +9,12 @@ public enum MoveAction
     /// <summary>Extend the deadline, doubling the timeout.</summary>
     Retry,
 
-    /// <summary>Abort the move. The group has not changed.</summary>
+    /// <summary>Abort the move. The shard's Raft group has not changed.</summary>
     GiveUp,
 
     /// <summary>Remove the target, which may already have joined the group.</summary>
     RollBack,
 
-    /// <summary>Keep the live source, and remove a replica that has died instead.</summary>
+    /// <summary>Remove a replica that has died, instead of the move's source, which is still live.</summary>
     RemoveInstead,
 }

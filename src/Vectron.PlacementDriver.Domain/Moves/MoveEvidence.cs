@@ -8,18 +8,22 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Advances moves based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// <para>Leaders report their members every 15 s. A worker collects the member list before the progress data of the
-/// same heartbeat, so the list may predate a change that the progress data shows. A member list therefore proves a
-/// change only if the worker reported the change's epoch in an earlier heartbeat. A report with an older configuration
-/// change id is ignored, because it may come from a deposed leader.</para> <para>A membership change is issued only
-/// while a heartbeat from the shard's leader is being applied, because the response to that heartbeat delivers the change. So
-/// the state cannot change between deciding and sending, and every issued change is actually sent. An issued removal
-/// cannot be undone.</para>
+/// <para>
+/// Shard leaders report their Raft group's members every 15 s. When a worker builds a heartbeat, it reads the member
+/// list first and the shard's epoch afterwards, so the list may be older than the epoch. A member list therefore
+/// confirms a membership change only if the worker already reported the change's epoch in an earlier heartbeat. A list
+/// with an older configuration change id is ignored, because it may come from a former leader.
+/// </para>
+/// <para>
+/// The driver starts a membership change only while it applies a heartbeat from the shard's leader, and the response to
+/// that heartbeat delivers the change. As a result, the state cannot change between the decision and its delivery, and
+/// every started change is actually sent. A removal cannot be undone once it has started.
+/// </para>
 /// </remarks>
 internal static class MoveEvidence
 {
     /// <summary>
-    /// Applies a heartbeat to the worker's moving shards. The leaders in the heartbeat must be recorded first.
+    /// Applies a heartbeat to the worker's moving shards. The caller must first record the heartbeat's shard leaders.
     /// </summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
@@ -33,7 +37,7 @@ internal static class MoveEvidence
     }
 
     /// <summary>Discards what a worker's previous process reported, because the worker has restarted.</summary>
-    public static void Forget(PlacementDraft draft, Worker worker)
+    public static void ClearEvidence(PlacementDraft draft, Worker worker)
     {
         foreach (var id in worker.MovingShards)
         {
@@ -41,7 +45,7 @@ internal static class MoveEvidence
             {
                 draft.Put(shard with
                 {
-                    Move = move.With(new ReplicaEvidence(worker.Id, 0, 0, 0)) with
+                    Move = move.WithEvidence(new ReplicaEvidence(worker.Id, 0, 0, 0)) with
                     {
                         ServedLeaderId = move.ServedLeaderId == worker.Id ? 0 : move.ServedLeaderId,
                     },
@@ -52,16 +56,16 @@ internal static class MoveEvidence
 
     private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
     {
-        var isLeader = shard.LeaderId == worker.Id && shard.LeaderViewOf(worker.Id) == worker.Id;
+        var isLeader = shard.LeaderId == worker.Id && shard.GetLeaderView(worker.Id) == worker.Id;
         if (isLeader && report.Membership is { } membership && ConfirmsCurrentMembers(shard, worker.Id, membership))
         {
             ApplyMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);
         }
 
         RecordEvidence(draft, shard.Id, worker.Id, report, isLeader);
-        if (report.Runs && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } joined && joined.Move.TargetId == worker.Id)
+        if (report.IsRunning && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } currentShard && currentShard.Move.TargetId == worker.Id)
         {
-            EvaluateCatchUp(draft, joined, joined.Move);
+            EvaluateCatchUp(draft, currentShard, currentShard.Move);
         }
 
         Advance(draft, shard.Id, worker, isLeader);
@@ -71,7 +75,7 @@ internal static class MoveEvidence
     private static bool ConfirmsCurrentMembers(Shard shard, ulong leaderId, ShardMembershipReport membership)
     {
         if (membership.ConfigChangeId < shard.ConfigChangeId
-            || shard.Move!.EvidenceOf(leaderId).ShownEpoch < shard.Epoch)
+            || shard.Move!.GetEvidence(leaderId).ShownEpoch < shard.Epoch)
         {
             return false;
         }
@@ -94,7 +98,7 @@ internal static class MoveEvidence
         switch (move.Phase)
         {
             case MovePhase.Adding:
-                MoveSteps.Enter(draft, shard with { Move = move with { Earlier = [] } }, MovePhase.CatchingUp);
+                MoveSteps.EnterPhase(draft, shard with { Move = move with { Earlier = [] } }, MovePhase.CatchingUp);
                 break;
             case MovePhase.Removing when leaderId != move.SourceId && !membership.Members.Contains(move.SourceId):
                 MoveSteps.ReleaseSource(draft, shard);
@@ -112,21 +116,22 @@ internal static class MoveEvidence
             return;
         }
 
-        var known = move.EvidenceOf(workerId);
-        var since = known.RunningSinceUnixMs == 0 ? draft.ClockUnixMs : known.RunningSinceUnixMs;
-        var observed = shard with
+        var previous = move.GetEvidence(workerId);
+        var runningSinceUnixMs = previous.RunningSinceUnixMs == 0 ? draft.ClockUnixMs : previous.RunningSinceUnixMs;
+        var updated = shard with
         {
-            Move = move.With(new ReplicaEvidence(
+            Move = move.WithEvidence(new ReplicaEvidence(
                 workerId,
-                Math.Max(known.ShownEpoch, report.Progress.ShardEpoch),
-                report.Progress.AppliedIndex == 0 ? known.AppliedIndex : report.Progress.AppliedIndex,
-                report.Runs ? since : 0)),
+                Math.Max(previous.ShownEpoch, report.Progress.ShardEpoch),
+                report.Progress.AppliedIndex == 0 ? previous.AppliedIndex : report.Progress.AppliedIndex,
+                report.IsRunning ? runningSinceUnixMs : 0)),
         };
-        draft.Put(isLeader ? PublishEpoch(observed, workerId, report.Progress.ShardEpoch) : observed);
+        draft.Put(isLeader ? PublishEpoch(updated, workerId, report.Progress.ShardEpoch) : updated);
     }
 
-    // Publish the newest epoch at once, because the response to this heartbeat delivers the epoch to the leader. If the
-    // next heartbeat shows that the response was lost, fall back to the epoch that the leader knows.
+    // Publishes the newest epoch to gateways at once, because the response to this heartbeat delivers that epoch to the
+    // shard's leader. If the next heartbeat shows that the response was lost, the epoch that the leader knows is
+    // published instead. A null Shard.Published means that the newest epoch is published.
     private static Shard PublishEpoch(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
@@ -153,20 +158,20 @@ internal static class MoveEvidence
 
     private static void EvaluateCatchUp(PlacementDraft draft, Shard shard, ShardMove move)
     {
-        var target = move.EvidenceOf(move.TargetId);
-        var highest = move.HighestMemberIndex();
-        var quietSince = highest > move.CatchUpGoal ? draft.ClockUnixMs : move.QuietSinceUnixMs;
-        var waitedMs = draft.ClockUnixMs - Math.Max(move.PhaseSinceUnixMs, target.RunningSinceUnixMs);
-        var quietMs = Math.Min(waitedMs, draft.ClockUnixMs - quietSince);
-        var hasCaughtUp = highest == 0
+        var targetEvidence = move.GetEvidence(move.TargetId);
+        var highestMemberIndex = move.GetHighestMemberIndex();
+        var quietSinceUnixMs = highestMemberIndex > move.CatchUpGoal ? draft.ClockUnixMs : move.QuietSinceUnixMs;
+        var waitedMs = draft.ClockUnixMs - Math.Max(move.PhaseSinceUnixMs, targetEvidence.RunningSinceUnixMs);
+        var quietMs = Math.Min(waitedMs, draft.ClockUnixMs - quietSinceUnixMs);
+        var hasCaughtUp = highestMemberIndex == 0
             ? waitedMs >= draft.Settings.CatchUpWaitMs
-            : target.AppliedIndex > 0
-                ? move.HasReachedGoal(move.TargetId)
+            : targetEvidence.AppliedIndex > 0
+                ? move.HasReachedCatchUpGoal(move.TargetId)
                 : quietMs >= draft.Settings.CatchUpIdleMs;
-        var updated = shard with { Move = move with { CatchUpGoal = highest, QuietSinceUnixMs = quietSince } };
+        var updated = shard with { Move = move with { CatchUpGoal = highestMemberIndex, QuietSinceUnixMs = quietSinceUnixMs } };
         if (hasCaughtUp)
         {
-            MoveSteps.CaughtUp(draft, updated);
+            MoveSteps.CompleteCatchUp(draft, updated);
         }
         else
         {
@@ -185,15 +190,15 @@ internal static class MoveEvidence
             && move.SourceId == worker.Id
             && draft.IsLive(shard, worker.Id))
         {
-            MoveSteps.End(draft, shard, completed: false, MessageCode.ReplacedWorkerBack.With());
+            MoveSteps.End(draft, shard, isCompleted: false, MessageCode.ReplacedWorkerBack.With());
         }
         else if (isLeader && move.Phase == MovePhase.Starting && MoveObstacle.Find(draft, shard) is null)
         {
-            MoveSteps.Add(draft, shard);
+            MoveSteps.AddTarget(draft, shard);
         }
         else if (isLeader && move.Phase == MovePhase.RemovalDue && MoveObstacle.Find(draft, shard) is null)
         {
-            MoveSteps.Remove(draft, shard);
+            MoveSteps.RemoveSource(draft, shard);
         }
     }
 }

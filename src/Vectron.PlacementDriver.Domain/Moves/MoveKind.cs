@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public enum MoveKind
 {
     /// <summary>
-    /// A dead replica is replaced. If a shard has several dead replicas, all but one are just removed.
+    /// A dead replica is replaced. If a shard has several dead replicas, only one is replaced and the others are removed.
     /// </summary>
     Repair,
 
@@ -20,6 +20,6 @@ public enum MoveKind
     /// <summary>A shard with too many replicas loses a replica.</summary>
     Trim,
 
-    /// <summary>A replica goes to a worker with less load for its capacity.</summary>
+    /// <summary>A replica moves to a worker with less load relative to its capacity.</summary>
     Rebalance,
 }

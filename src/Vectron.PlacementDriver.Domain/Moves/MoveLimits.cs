@@ -7,10 +7,10 @@ public static class MoveLimits
     public const int MaxStartAttempts = 3;
 
     /// <summary>
-    /// How many times the deadline for a reversible membership change is extended. The limit is high because undoing an
-    /// addition bars the target from the group permanently.
+    /// How many times the deadline for a reversible membership change is extended. The limit is high because a target
+    /// that is added and then removed can never rejoin the shard's Raft group.
     /// </summary>
-    public const int MaxChangeAttempts = 6;
+    public const int MaxMembershipChangeAttempts = 6;
 
     /// <summary>
     /// Cooldown in milliseconds: a worker that failed to start a shard gets no replica of that shard for this long.
@@ -22,10 +22,10 @@ public static class MoveLimits
     /// </summary>
     public const long BalancingCooldownMs = 3_600_000;
 
-    /// <summary>The time limit doubles at most this many times.</summary>
-    private const int MaxDoublings = 6;
+    /// <summary>The timeout doubles at most this many times.</summary>
+    private const int MaxTimeoutDoublings = 6;
 
-    /// <summary>The time limit of a phase after the given number of attempts, in milliseconds.</summary>
-    public static long TimeoutMs(IPlacementState state, int attempts) =>
-        state.Settings.MovePatienceMs << Math.Min(attempts, MaxDoublings);
+    /// <summary>The timeout of a move phase after the given number of attempts, in milliseconds.</summary>
+    public static long GetPhaseTimeoutMs(IPlacementState state, int attempts) =>
+        state.Settings.MovePatienceMs << Math.Min(attempts, MaxTimeoutDoublings);
 }

@@ -5,10 +5,10 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>Readable names of moves.</summary>
 public static class MoveName
 {
-    /// <summary>The name of a kind.</summary>
-    public static string Of(MoveKind kind) => CodeOf(kind).With();
+    /// <summary>The name of a move kind.</summary>
+    public static string Of(MoveKind kind) => ToMessageCode(kind).With();
 
-    /// <summary>The name of a phase.</summary>
+    /// <summary>The name of a move phase.</summary>
     public static string Of(MovePhase phase) => phase switch
     {
         MovePhase.Starting => "starting",
@@ -24,7 +24,7 @@ public static class MoveName
     /// <summary>Names a move.</summary>
     public static CodedMessage Of(ulong shardId, MoveKind kind, ulong sourceId, ulong targetId)
     {
-        var name = CodeOf(kind).With();
+        var name = ToMessageCode(kind).With();
         return (sourceId, targetId) switch
         {
             (0, 0) => MessageCode.MoveOfShard.With(name, shardId),
@@ -34,7 +34,7 @@ public static class MoveName
         };
     }
 
-    private static MessageCode CodeOf(MoveKind kind) => kind switch
+    private static MessageCode ToMessageCode(MoveKind kind) => kind switch
     {
         MoveKind.Repair => MessageCode.MoveKindRepair,
         MoveKind.FillUp => MessageCode.MoveKindFillUp,

@@ -34,7 +34,7 @@ public static class MoveObstacle
     /// <returns>
     /// The live replica's worker; 0 if there is none, or if the worker is not silent or has lost its disk.
     /// </returns>
-    internal static ulong FindWitness(IPlacementState state, ulong workerId)
+    internal static ulong FindLivenessWitness(IPlacementState state, ulong workerId)
     {
         if (state.FindWorker(workerId) is not { Healthy: false, IsRetired: false } worker)
         {
@@ -45,24 +45,24 @@ public static class MoveObstacle
         {
             if (state.FindShard(id) is { } shard
                 && shard.LeaderId == workerId
-                && FindWitness(state, shard, workerId) is var witness and not 0)
+                && FindLivenessWitness(state, shard, workerId) is var witnessId and not 0)
             {
-                return witness;
+                return witnessId;
             }
         }
 
         return 0;
     }
 
-    private static ulong FindWitness(IPlacementState state, Shard shard, ulong workerId)
+    private static ulong FindLivenessWitness(IPlacementState state, Shard shard, ulong workerId)
     {
-        foreach (var replica in shard.Replicas)
+        foreach (var replicaId in shard.Replicas)
         {
-            if (replica != workerId
-                && state.IsLive(shard, replica)
-                && shard.LeaderViewOf(replica) == workerId)
+            if (replicaId != workerId
+                && state.IsLive(shard, replicaId)
+                && shard.GetLeaderView(replicaId) == workerId)
             {
-                return replica;
+                return replicaId;
             }
         }
 
@@ -76,16 +76,16 @@ public static class MoveObstacle
             return MessageCode.TargetSilent.With(move.TargetId);
         }
 
-        if (move.EvidenceOf(move.TargetId).RunningSinceUnixMs == 0)
+        if (move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0)
         {
             return MessageCode.TargetNotRunning.With(move.TargetId);
         }
 
-        foreach (var replica in shard.Replicas)
+        foreach (var replicaId in shard.Replicas)
         {
-            if (!HasRecentHeartbeat(state, shard, replica) || move.EvidenceOf(replica).RunningSinceUnixMs == 0)
+            if (!HasRecentHeartbeat(state, shard, replicaId) || move.GetEvidence(replicaId).RunningSinceUnixMs == 0)
             {
-                return MessageCode.ReplicaSilent.With(replica);
+                return MessageCode.ReplicaSilent.With(replicaId);
             }
         }
 
@@ -100,58 +100,58 @@ public static class MoveObstacle
             return MessageCode.NoReplicaToSpare.With(move.SourceId);
         }
 
-        var sourceIsLive = state.IsLive(shard, move.SourceId);
+        var isSourceLive = state.IsLive(shard, move.SourceId);
         if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
         {
-            return sourceIsLive
+            return isSourceLive
                 ? MessageCode.SourceBack.With(move.SourceId)
                 : MessageCode.SourceNotDown.With(move.SourceId);
         }
 
-        if (!sourceIsLive && FindWitness(state, move.SourceId) is var witness and not 0)
+        if (!isSourceLive && FindLivenessWitness(state, move.SourceId) is var witnessId and not 0)
         {
-            return MessageCode.SourceCutOff.With(witness, move.SourceId);
+            return MessageCode.SourceCutOff.With(witnessId, move.SourceId);
         }
 
-        var otherLive = 0;
+        var otherLiveCount = 0;
         foreach (var id in replicas)
         {
-            otherLive += id != move.SourceId && HasRecentHeartbeat(state, shard, id) ? 1 : 0;
+            otherLiveCount += id != move.SourceId && HasRecentHeartbeat(state, shard, id) ? 1 : 0;
         }
 
-        var live = otherLive + (sourceIsLive ? 1 : 0);
-        if (live <= replicas.Length / 2 || otherLive <= (replicas.Length - 1) / 2)
+        var liveCount = otherLiveCount + (isSourceLive ? 1 : 0);
+        if (liveCount <= replicas.Length / 2 || otherLiveCount <= (replicas.Length - 1) / 2)
         {
-            return MessageCode.NoLiveMajority.With(replicas.Length, live);
+            return MessageCode.NoLiveMajority.With(replicas.Length, liveCount);
         }
 
-        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } incomplete)
+        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle)
         {
-            return incomplete;
+            return copyObstacle;
         }
 
-        if (!sourceIsLive)
+        if (!isSourceLive)
         {
             return FindLeaderObstacle(state, shard);
         }
 
-        var needed = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
-        return otherLive < needed
-            ? MessageCode.TooFewWithoutSource.With(move.SourceId, otherLive, needed)
-            : FindRecentRestart(state, shard, move) ?? FindLeaderObstacle(state, shard);
+        var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
+        return otherLiveCount < requiredLiveCount
+            ? MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount)
+            : FindRecentRestartObstacle(state, shard, move) ?? FindLeaderObstacle(state, shard);
     }
 
-    // Membership changes need a recent heartbeat. A silent worker can still be marked healthy, if the driver's leader
-    // was elected too recently to have noticed the silence.
+    // A membership change needs a recent heartbeat, because the Healthy flag can be outdated: a newly elected driver
+    // leader may not have noticed yet that a worker is silent.
     private static bool HasRecentHeartbeat(IPlacementState state, Shard shard, ulong workerId) =>
         state.IsLive(shard, workerId)
         && state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs <= state.Settings.UnhealthyAfterMs;
 
-    // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no good replica is
+    // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no live replica is
     // removed until that worker has caught up or enough time has passed.
-    private static CodedMessage? FindRecentRestart(IPlacementState state, Shard shard, ShardMove move)
+    private static CodedMessage? FindRecentRestartObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
-        var neededMs = move.HighestMemberIndex() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;
+        var requiredUptimeMs = move.GetHighestMemberIndex() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;
         foreach (var id in shard.Replicas)
         {
             if (id == move.SourceId || state.FindWorker(id) is not { } worker)
@@ -159,10 +159,10 @@ public static class MoveObstacle
                 continue;
             }
 
-            var ageMs = state.ClockUnixMs - worker.RegisteredUnixMs;
-            if (ageMs < neededMs && !move.HasReachedGoal(id))
+            var uptimeMs = state.ClockUnixMs - worker.RegisteredUnixMs;
+            if (uptimeMs < requiredUptimeMs && !move.HasReachedCatchUpGoal(id))
             {
-                return MessageCode.NewcomerUnproven.With(id, ageMs / 1000);
+                return MessageCode.NewcomerUnproven.With(id, uptimeMs / 1000);
             }
         }
 
@@ -205,11 +205,11 @@ public static class MoveObstacle
 
     private static CodedMessage DescribeCatchUp(ShardMove move)
     {
-        var target = move.EvidenceOf(move.TargetId);
-        return target.RunningSinceUnixMs == 0
+        var targetEvidence = move.GetEvidence(move.TargetId);
+        return targetEvidence.RunningSinceUnixMs == 0
             ? MessageCode.CatchUpNotRunning.With(move.TargetId)
             : move.CatchUpGoal == 0
                 ? MessageCode.CatchUpByTime.With(move.TargetId)
-                : MessageCode.CatchUpProgress.With(move.TargetId, target.AppliedIndex, move.CatchUpGoal);
+                : MessageCode.CatchUpProgress.With(move.TargetId, targetEvidence.AppliedIndex, move.CatchUpGoal);
     }
 }

@@ -7,25 +7,28 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public enum MovePhase
 {
     /// <summary>
-    /// The shard is in the target's list, but the target is not a replica yet. Waits until the target runs the shard
-    /// and the shard's leader sends a heartbeat.
+    /// The shard is in the target worker's assignment list, but the target is not a replica yet. The move waits until
+    /// the target runs the shard and the shard's leader sends a heartbeat.
     /// </summary>
     Starting,
 
     /// <summary>
-    /// The target is among the replicas. Waits until the leader reports the target as a member of the group.
+    /// The target is among the replicas. The move waits until the shard's leader reports the target as a member of
+    /// the Raft group.
     /// </summary>
     Adding,
 
-    /// <summary>The target is a member. Waits until the target has caught up with the other members.</summary>
+    /// <summary>The target is a member. The move waits until it has caught up with the other members.</summary>
     CatchingUp,
 
-    /// <summary>A replica must be removed. Waits until that is safe and the shard's leader sends a heartbeat.</summary>
+    /// <summary>
+    /// A replica must be removed. The move waits until the removal is safe and the shard's leader sends a heartbeat.
+    /// </summary>
     RemovalDue,
 
     /// <summary>
-    /// The source is no longer a replica. Waits until a leader other than the source reports that the source has left
-    /// the group. Only then does the shard leave the source's list.
+    /// The source is no longer a replica. The move waits until a leader other than the source reports that the source
+    /// has left the group. After that, the shard is removed from the source's assignment list.
     /// </summary>
     Removing,
 }

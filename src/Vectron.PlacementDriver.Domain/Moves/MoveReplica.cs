@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
 /// Moves one replica at an operator's request. The move counts as a balancing move, or as a drain if the source is
-/// draining, and follows the rules for that kind. Scheduling pauses do not apply.
+/// draining, and follows the rules for that kind. The move starts even if scheduling is paused.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard or worker, and with
@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) : Command
 {
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => FeatureLevels.ManualMoves;
+    public override int GetRequiredFeatureLevel() => FeatureLevels.ManualMoves;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -32,17 +32,17 @@ public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) 
 
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.NothingMoved.With());
+            return freeze.Reject(MessageCode.NothingMoved.With());
         }
 
         var kind = source.IsDraining ? MoveKind.Drain : MoveKind.Rebalance;
-        var start = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, MessageCode.RequestedByOperator.With());
-        if ((StartMoves.FindRefusal(draft, new PlacementContext(draft), start) ?? MoveStartRule.ExplainIfNotIntact(draft, shard)) is { } refusal)
+        var plannedMove = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, MessageCode.RequestedByOperator.With());
+        if ((StartMoves.FindRefusal(draft, new PlacementContext(draft), plannedMove) ?? MoveStartRule.ExplainIfNotIntact(draft, shard)) is { } refusal)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
         }
 
-        MoveSteps.Begin(draft, shard, start);
+        MoveSteps.Begin(draft, shard, plannedMove);
         return CommandOutcome.Accepted();
     }
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>The conditions that a shard must meet before any move can start.</summary>
 public static class MoveStartRule
 {
-    /// <summary>Finds what prevents a move from starting in a shard.</summary>
+    /// <summary>Finds the reason why a shard cannot start a move.</summary>
     /// <returns>The reason; null if a move may start.</returns>
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard) => shard switch
     {
@@ -21,10 +21,10 @@ public static class MoveStartRule
 
     /// <summary>Whether a shard has as many replicas as it should, all of them live. Only intact shards can be balanced or moved manually.</summary>
     internal static bool IsIntact(IPlacementState state, Shard shard) =>
-        shard.Replicas.Length == shard.ReplicationFactor && state.CountLive(shard) == shard.Replicas.Length;
+        shard.Replicas.Length == shard.ReplicationFactor && state.CountLiveReplicas(shard) == shard.Replicas.Length;
 
     /// <summary>Explains why a shard is not intact; null if the shard is intact.</summary>
     internal static CodedMessage? ExplainIfNotIntact(IPlacementState state, Shard shard) => IsIntact(state, shard)
         ? null
-        : MessageCode.ShardNotIntact.With(shard.Id, state.CountLive(shard), shard.Replicas.Length, shard.ReplicationFactor);
+        : MessageCode.ShardNotIntact.With(shard.Id, state.CountLiveReplicas(shard), shard.Replicas.Length, shard.ReplicationFactor);
 }

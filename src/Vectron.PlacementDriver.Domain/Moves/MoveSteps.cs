@@ -26,11 +26,11 @@ internal static class MoveSteps
                 SourceId = start.SourceId,
                 TargetId = start.TargetId,
                 RemovesFirst = removesFirst,
-                Reason = draft.Keep(start.Reason),
-                LiveAtStart = draft.CountLive(shard),
+                Reason = draft.ToStoredForm(start.Reason),
+                LiveAtStart = draft.CountLiveReplicas(shard),
                 StartedUnixMs = draft.ClockUnixMs,
                 PhaseSinceUnixMs = draft.ClockUnixMs,
-                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.TimeoutMs(draft, 0),
+                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, 0),
             },
         });
         if (phase == MovePhase.Starting)
@@ -38,15 +38,15 @@ internal static class MoveSteps
             draft.MarkListChanged(start.TargetId);
         }
 
-        Note(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, draft.FindShard(shard.Id)!.Move!), start.Reason));
+        AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, draft.FindShard(shard.Id)!.Move!), start.Reason));
     }
 
     /// <summary>Enters another phase.</summary>
-    public static void Enter(PlacementDraft draft, Shard shard, MovePhase phase) =>
+    public static void EnterPhase(PlacementDraft draft, Shard shard, MovePhase phase) =>
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
-    public static void Add(PlacementDraft draft, Shard shard) => ChangeMembership(draft, shard with
+    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, shard with
     {
         LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.Add(0),
         Move = draft.FeatureLevel < FeatureLevels.CompleteCopies
@@ -55,42 +55,42 @@ internal static class MoveSteps
             {
                 // The target must already support full snapshots: otherwise it could receive an empty snapshot before
                 // it is upgraded.
-                SentVectors = CopyProof.SendsVectors(draft, shard, shard.LeaderId)
+                SentVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
                     && draft.FindWorker(shard.Move.TargetId) is { HasFullSnapshots: true },
             },
     }, shard.Replicas.Add(shard.Move!.TargetId), MovePhase.Adding);
 
     /// <summary>Removes the source from the replicas. This cannot be undone.</summary>
-    public static void Remove(PlacementDraft draft, Shard shard)
+    public static void RemoveSource(PlacementDraft draft, Shard shard)
     {
-        var leaving = shard.Move!.SourceId;
-        var position = shard.Replicas.IndexOf(leaving);
-        var views = shard.LeaderViews;
-        ChangeMembership(draft, shard.WithMark(leaving, isMarked: false) with
+        var sourceId = shard.Move!.SourceId;
+        var position = shard.Replicas.IndexOf(sourceId);
+        var leaderViews = shard.LeaderViews;
+        ChangeMembership(draft, shard.WithMark(sourceId, isMarked: false) with
         {
-            LeaderViews = views.IsEmpty ? [] : views.RemoveAt(position).Add(views[position]),
-            CompleteCopies = shard.CompleteCopies?.Remove(leaving),
+            LeaderViews = leaderViews.IsEmpty ? [] : leaderViews.RemoveAt(position).Add(leaderViews[position]),
+            CompleteCopies = shard.CompleteCopies?.Remove(sourceId),
         }, shard.Replicas.RemoveAt(position), MovePhase.Removing);
     }
 
     /// <summary>
     /// Continues after the target has caught up: either the source is removed next, or the move is complete.
     /// </summary>
-    public static void CaughtUp(PlacementDraft draft, Shard shard)
+    public static void CompleteCatchUp(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        shard = CopyProof.Prove(draft, shard, move.TargetId);
+        shard = CopyProof.MarkCompleteIfProven(draft, shard, move.TargetId);
         if (move.SourceId != 0 && shard.Replicas.Contains(move.SourceId))
         {
-            Enter(draft, shard, MovePhase.RemovalDue);
+            EnterPhase(draft, shard, MovePhase.RemovalDue);
         }
         else
         {
-            End(draft, shard, completed: true, MessageCode.NewReplicaCaughtUp.With());
+            End(draft, shard, isCompleted: true, MessageCode.NewReplicaCaughtUp.With());
         }
     }
 
-    /// <summary>Removes the shard from the source's list, after the source has left the group.</summary>
+    /// <summary>Removes the shard from the source's assignment list, after the source has left the group.</summary>
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
@@ -103,70 +103,71 @@ internal static class MoveSteps
         {
             End(draft, withoutSource, !move.IsRollBack, MessageCode.ReplicaLeft.With());
         }
-        else if (MoveTimeouts.FindRefusal(draft, move.TargetId) is { } refusal)
+        else if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
         {
             // The target does not hold the shard yet, so it may have been removed or become search-only in the
             // meantime.
-            End(draft, withoutSource, completed: false, MessageCode.ReplicaLeftBut.With(refusal));
+            End(draft, withoutSource, isCompleted: false, MessageCode.ReplicaLeftBut.With(refusal));
         }
         else
         {
-            Enter(draft, withoutSource, MovePhase.Starting);
+            EnterPhase(draft, withoutSource, MovePhase.Starting);
             draft.MarkListChanged(move.TargetId);
         }
     }
 
     /// <summary>
-    /// Ends a move. If the target never became a replica, the shard is removed from the target's list.
+    /// Ends a move. If the target never became a replica, the shard is removed from the target's assignment list.
     /// </summary>
-    public static void End(PlacementDraft draft, Shard shard, bool completed, CodedMessage reason)
+    public static void End(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason)
     {
         var move = shard.Move!;
-        var updated = shard.JoiningId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
+        var updated = shard.JoiningWorkerId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
         draft.Put(updated with { Move = null, Published = null });
-        RecordStartResult(draft, move, completed);
+        RecordStartResult(draft, move, isCompleted);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
-        var code = completed ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
-        Note(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
+        var code = isCompleted ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
+        AddHistoryEntry(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
     }
 
     /// <summary>Starts to remove the target, which may already be a member.</summary>
     public static void RollBack(PlacementDraft draft, Shard shard, CodedMessage cause)
     {
         var move = shard.Move!;
-        Note(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), cause));
-        Enter(draft, shard with
+        AddHistoryEntry(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), cause));
+        EnterPhase(draft, shard with
         {
-            CopyFailedUnixMs = CopyRule.HasFailed(draft, shard, move) ? draft.ClockUnixMs : shard.CopyFailedUnixMs,
+            CopyFailedUnixMs = CopyRule.HasCopyFailed(draft, shard, move) ? draft.ClockUnixMs : shard.CopyFailedUnixMs,
             Move = move with
             {
                 SourceId = move.TargetId,
                 TargetId = 0,
                 RemovesFirst = false,
                 IsRollBack = true,
-                Reason = draft.Keep(MessageCode.ReasonRolledBack.With(move.Reason, cause)),
+                Reason = draft.ToStoredForm(MessageCode.ReasonRolledBack.With(move.Reason, cause)),
             },
         }, MovePhase.RemovalDue);
     }
 
     /// <summary>Switches the move to remove a replica that died in the meantime, instead of the live source.</summary>
-    public static void RemoveInstead(PlacementDraft draft, Shard shard, ulong deadId, CodedMessage cause)
+    public static void RemoveDeadReplicaInstead(PlacementDraft draft, Shard shard, ulong deadWorkerId, CodedMessage cause)
     {
-        Note(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), cause));
-        Enter(draft, shard with
+        AddHistoryEntry(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), cause));
+        EnterPhase(draft, shard with
         {
             Move = shard.Move! with
             {
                 Kind = MoveKind.Repair,
-                SourceId = deadId,
-                // The replica that is removed now may be complete, so the usual checks must apply to it.
+                SourceId = deadWorkerId,
+                // A rollback skips the checks that protect complete copies. The dead replica's copy may be complete,
+                // so the move no longer counts as a rollback.
                 IsRollBack = shard.Move.IsRollBack && draft.FeatureLevel < FeatureLevels.CompleteCopies,
-                Reason = draft.Keep(MessageCode.ReasonChanged.With(shard.Move.Reason, cause)),
+                Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(shard.Move.Reason, cause)),
             },
         }, MovePhase.RemovalDue);
     }
 
-    /// <summary>Doubles the time limit after it has expired.</summary>
+    /// <summary>Extends an expired deadline, doubling the timeout.</summary>
     public static void Retry(PlacementDraft draft, Shard shard)
     {
         var attempts = shard.Move!.Attempts + 1;
@@ -175,58 +176,58 @@ internal static class MoveSteps
             Move = shard.Move with
             {
                 Attempts = attempts,
-                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.TimeoutMs(draft, attempts),
+                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts),
             },
         });
     }
 
     private static Shard WithPhase(PlacementDraft draft, Shard shard, MovePhase phase) => shard with
     {
-        Move = shard.Move!.Enter(phase, draft.ClockUnixMs, MoveLimits.TimeoutMs(draft, 0)),
+        Move = shard.Move!.WithPhase(phase, draft.ClockUnixMs, MoveLimits.GetPhaseTimeoutMs(draft, 0)),
     };
 
     private static void ChangeMembership(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
     {
-        var entered = WithPhase(draft, shard, phase);
-        var changed = entered with
+        var shardInNewPhase = WithPhase(draft, shard, phase);
+        var changed = shardInNewPhase with
         {
             Epoch = shard.Epoch + 1,
             PreferredLeaderId = 0,
             Replicas = replicas,
             Published = null,
-            Move = entered.Move! with
+            Move = shardInNewPhase.Move! with
             {
                 ServedLeaderId = shard.LeaderId,
-                Earlier = entered.Move.Earlier.Add(new Membership(shard.Epoch, shard.Replicas)),
+                Earlier = shardInNewPhase.Move.Earlier.Add(new Membership(shard.Epoch, shard.Replicas)),
             },
         };
         draft.Put(changed);
-        draft.MarkListsChanged(changed, instructions: true);
+        draft.MarkListsChanged(changed, requiresAction: true);
     }
 
-    private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool completed)
+    private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool isCompleted)
     {
-        var failed = move.Phase == MovePhase.Starting && move.EvidenceOf(move.TargetId).RunningSinceUnixMs == 0;
-        if (draft.FindWorker(move.TargetId) is { } target && (failed || completed))
+        var hasFailedToStart = move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0;
+        if (draft.FindWorker(move.TargetId) is { } target && (hasFailedToStart || isCompleted))
         {
-            draft.Put(target with { StartFailedUnixMs = failed ? draft.ClockUnixMs : 0 });
+            draft.Put(target with { StartFailedUnixMs = hasFailedToStart ? draft.ClockUnixMs : 0 });
         }
     }
 
-    private static void Note(PlacementDraft draft, Shard shard, CodedMessage text) =>
-        draft.Note(HistorySubject.Move, text, shardId: shard.Id, collection: shard.Collection);
+    private static void AddHistoryEntry(PlacementDraft draft, Shard shard, CodedMessage text) =>
+        draft.AddHistoryEntry(HistorySubject.Move, text, shardId: shard.Id, collection: shard.Collection);
 
     private static Shard RecordFormerHost(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
     {
         draft.MarkListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
-        // A worker that never starts the shard is retried many times. Keep only the last attempt.
-        var others = draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts
-            ? shard.FormerHosts.RemoveAll(former => former.WorkerId == workerId && !former.WasMember)
+        // A worker that fails to start the shard may be tried many times. Keep only the entry for its last attempt.
+        var retainedHosts = draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts
+            ? shard.FormerHosts.RemoveAll(formerHost => formerHost.WorkerId == workerId && !formerHost.WasMember)
             : shard.FormerHosts;
         return shard with
         {
-            FormerHosts = others.Add(new FormerHost(workerId, address, wasMember, draft.ClockUnixMs)),
+            FormerHosts = retainedHosts.Add(new FormerHost(workerId, address, wasMember, draft.ClockUnixMs)),
         };
     }
 }

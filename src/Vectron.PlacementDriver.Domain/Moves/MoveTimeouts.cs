@@ -12,89 +12,90 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Decides what to do with moves that are overdue or can no longer succeed. Has no side effects.</summary>
 /// <remarks>
-/// Retrying is preferred to undoing. A retry is free, because lists are resent with every heartbeat, while undoing an
-/// addition bars the target from the group permanently. A removal is never undone once it was sent to the shard's
-/// leader.
+/// A retry is preferred to a rollback. A retry costs nothing, because assignment lists are resent in every heartbeat
+/// response. After a rollback, the target worker can never rejoin the shard's Raft group. A removal is never undone
+/// once it has been sent to the shard's leader.
 /// </remarks>
 public static class MoveTimeouts
 {
     /// <summary>
     /// The shards whose moves need a decision now, ascending. The cost depends on the number of moves in progress.
     /// </summary>
-    public static ImmutableArray<ulong> FindDue(PlacementSnapshot snapshot, long nowUnixMs)
+    public static ImmutableArray<ulong> FindShardsToReview(PlacementSnapshot snapshot, long nowUnixMs)
     {
-        var due = ImmutableArray.CreateBuilder<ulong>();
+        var shardIds = ImmutableArray.CreateBuilder<ulong>();
         foreach (var id in snapshot.MovingShards)
         {
             if (Evaluate(snapshot, snapshot.Shards[id], nowUnixMs).Action != MoveAction.Wait)
             {
-                due.Add(id);
+                shardIds.Add(id);
             }
         }
 
-        return due.ToImmutable();
+        return shardIds.ToImmutable();
     }
 
     /// <summary>Decides what to do with a move.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state with a move in progress.</param>
-    /// <param name="nowUnixMs">Unix milliseconds, cluster clock.</param>
+    /// <param name="nowUnixMs">The current time by the cluster clock, in Unix milliseconds.</param>
     public static MoveVerdict Evaluate(IPlacementState state, Shard shard, long nowUnixMs) => shard.Move switch
     {
         { Phase: MovePhase.Starting } move => EvaluateStarting(state, shard, move, nowUnixMs),
-        { Phase: MovePhase.Adding or MovePhase.CatchingUp } move => EvaluateAdded(state, shard, move, nowUnixMs),
+        { Phase: MovePhase.Adding or MovePhase.CatchingUp } move => EvaluateAddingOrCatchingUp(state, shard, move, nowUnixMs),
         { Phase: MovePhase.RemovalDue } move => EvaluateRemoval(state, shard, move, nowUnixMs),
-        { Phase: MovePhase.Removing } move => RetryWhenDue(move, nowUnixMs),
+        { Phase: MovePhase.Removing } move => RetryIfOverdue(move, nowUnixMs),
         _ => new MoveVerdict(MoveAction.Wait),
     };
 
     private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        // A basic worker is recognized only once it runs its first replica, which may be the replica of this move.
-        if ((FindRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
+        // Check again for basic workers, which cannot report membership changes. The driver recognizes a basic worker
+        // only once it runs its first replica, which may be the replica of this move.
+        if ((FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);
         }
 
-        foreach (var replica in shard.Replicas)
+        foreach (var replicaId in shard.Replicas)
         {
-            if (state.IsDead(shard, replica))
+            if (state.IsDead(shard, replicaId))
             {
                 return new MoveVerdict(
-                    MoveAction.GiveUp, MessageCode.ReplicaDiedFirst.With(replica));
+                    MoveAction.GiveUp, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
         }
 
         return nowUnixMs >= move.DeadlineUnixMs && move.Attempts >= MoveLimits.MaxStartAttempts
             ? new MoveVerdict(MoveAction.GiveUp, MoveObstacle.Find(state, shard) ?? MessageCode.LeaderDidNotReport.With())
-            : RetryWhenDue(move, nowUnixMs);
+            : RetryIfOverdue(move, nowUnixMs);
     }
 
-    private static MoveVerdict EvaluateAdded(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
+    private static MoveVerdict EvaluateAddingOrCatchingUp(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         if (state.IsDead(shard, move.TargetId))
         {
             return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(move.TargetId));
         }
 
-        if (nowUnixMs < move.DeadlineUnixMs || move.Attempts < MoveLimits.MaxChangeAttempts)
+        if (nowUnixMs < move.DeadlineUnixMs || move.Attempts < MoveLimits.MaxMembershipChangeAttempts)
         {
-            return RetryWhenDue(move, nowUnixMs);
+            return RetryIfOverdue(move, nowUnixMs);
         }
 
         return move.Phase == MovePhase.Adding
             ? new MoveVerdict(MoveAction.RollBack, MessageCode.MemberNotReported.With(move.TargetId, move.Attempts))
-            : state.FindWorker(move.TargetId)!.IsHungOn(shard.Id) && CanAnotherJoin(state, shard)
+            : state.FindWorker(move.TargetId)!.IsHungOn(shard.Id) && CanAnotherWorkerJoin(state, shard)
                 ? new MoveVerdict(MoveAction.RollBack, MessageCode.TargetHangs.With(move.TargetId))
-                : RetryWhenDue(move, nowUnixMs);
+                : RetryIfOverdue(move, nowUnixMs);
     }
 
-    // Roll back only if another worker can take the replica. Otherwise wait for a restart, because a removed member
-    // cannot rejoin.
-    private static bool CanAnotherJoin(IPlacementState state, Shard shard)
+    // Roll back only if another worker can take the replica. Otherwise wait for the hung target to restart, because a
+    // removed member cannot rejoin.
+    private static bool CanAnotherWorkerJoin(IPlacementState state, Shard shard)
     {
         var context = new PlacementContext(state);
-        return state.AllWorkers.Any(worker => DeciderChain.Evaluate(new PlacementQuestion(context, worker, shard, shard.Move!.Kind)) == Verdict.Yes);
+        return state.AllWorkers.Any(worker => DeciderChain.Evaluate(new PlacementRequest(context, worker, shard, shard.Move!.Kind)) == Verdict.Yes);
     }
 
     private static MoveVerdict EvaluateRemoval(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
@@ -103,55 +104,55 @@ public static class MoveTimeouts
         {
             return state.IsLive(shard, move.SourceId)
                 ? new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId))
-                : move.TargetId != 0 && FindRefusal(state, move.TargetId) is { } refusal
+                : move.TargetId != 0 && FindTargetRefusal(state, move.TargetId) is { } refusal
                     ? new MoveVerdict(MoveAction.GiveUp, refusal)
-                    : nowUnixMs >= move.DeadlineUnixMs && move.Attempts >= MoveLimits.MaxChangeAttempts
+                    : nowUnixMs >= move.DeadlineUnixMs && move.Attempts >= MoveLimits.MaxMembershipChangeAttempts
                         ? new MoveVerdict(
                             MoveAction.GiveUp, MoveObstacle.Find(state, shard) ?? MessageCode.LeaderDidNotReport.With())
-                        : RetryWhenDue(move, nowUnixMs);
+                        : RetryIfOverdue(move, nowUnixMs);
         }
 
         if (move.Kind == MoveKind.Trim
             && shard.Replicas.Length <= shard.ReplicationFactor
-            && state.FeatureLevel >= FeatureLevels.CancelUnneededTrims)
+            && state.FeatureLevel >= FeatureLevels.CancelUnneededRemovals)
         {
             return new MoveVerdict(
                 MoveAction.GiveUp,
                 MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
         }
 
-        foreach (var replica in shard.Replicas)
+        foreach (var replicaId in shard.Replicas)
         {
-            if (replica != move.SourceId
-                && state.IsDead(shard, replica)
+            if (replicaId != move.SourceId
+                && state.IsDead(shard, replicaId)
                 && !state.IsDead(shard, move.SourceId)
-                && GracePeriod.FindEnd(state, shard, replica) == 0
-                && (replica == move.TargetId || CopyRule.MayReplace(state, shard, MoveKind.Repair, replica, target: null)))
+                && GracePeriod.FindEndUnixMs(state, shard, replicaId) == 0
+                && (replicaId == move.TargetId || CopyRule.MayReplace(state, shard, MoveKind.Repair, replicaId, target: null)))
             {
-                return replica == move.TargetId
-                    ? new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(replica))
+                return replicaId == move.TargetId
+                    ? new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(replicaId))
                     : new MoveVerdict(
                         MoveAction.RemoveInstead,
-                        MessageCode.ReplicaDiedInstead.With(replica, move.SourceId),
-                        replica);
+                        MessageCode.ReplicaDiedInstead.With(replicaId, move.SourceId),
+                        replicaId);
             }
         }
 
         // Do not roll back a new replica that was complete before its worker restarted. It will be checked again soon,
         // and a removed member cannot rejoin.
         return nowUnixMs >= move.DeadlineUnixMs
-            && !CopyProof.WasProven(state, shard, move.TargetId)
-            && CopyRule.FindObstacleToLeaving(state, shard, move) is { } incomplete
-            ? new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, incomplete)
-            : RetryWhenDue(move, nowUnixMs);
+            && !CopyProof.WasProvenComplete(state, shard, move.TargetId)
+            && CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle
+            ? new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, copyObstacle)
+            : RetryIfOverdue(move, nowUnixMs);
     }
 
-    private static MoveVerdict RetryWhenDue(ShardMove move, long nowUnixMs) =>
+    private static MoveVerdict RetryIfOverdue(ShardMove move, long nowUnixMs) =>
         new(nowUnixMs >= move.DeadlineUnixMs ? MoveAction.Retry : MoveAction.Wait);
 
     /// <summary>Explains why the target of a move can no longer get the replica.</summary>
     /// <returns>The reason; null if the target can still get the replica.</returns>
-    internal static CodedMessage? FindRefusal(IPlacementState state, ulong targetId) => state.FindWorker(targetId) switch
+    internal static CodedMessage? FindTargetRefusal(IPlacementState state, ulong targetId) => state.FindWorker(targetId) switch
     {
         null => MessageCode.TargetGone.With(targetId),
         { IsDown: true } => MessageCode.TargetDied.With(targetId),

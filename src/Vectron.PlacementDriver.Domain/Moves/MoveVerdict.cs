@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>The decision about a move that is overdue or can no longer succeed.</summary>
 /// <param name="Action">What to do.</param>
-/// <param name="Why">
+/// <param name="Reason">
 /// The reason in one sentence; null for <see cref="MoveAction.Wait"/> and <see cref="MoveAction.Retry"/>.
 /// </param>
-/// <param name="WorkerId">The dead replica's worker for <see cref="MoveAction.RemoveInstead"/>; otherwise 0.</param>
-public readonly record struct MoveVerdict(MoveAction Action, CodedMessage? Why = null, ulong WorkerId = 0);
+/// <param name="DeadWorkerId">The dead replica's worker for <see cref="MoveAction.RemoveInstead"/>; otherwise 0.</param>
+public readonly record struct MoveVerdict(MoveAction Action, CodedMessage? Reason = null, ulong DeadWorkerId = 0);

@@ -10,9 +10,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public sealed class MovesInFlight
 {
     private readonly IPlacementState state;
-    private readonly SortedDictionary<ulong, Counts> byWorker = [];
-    private readonly SortedDictionary<ulong, int> byLeader = [];
-    private readonly SortedDictionary<WorkerLocation, int> intoZone = new(LocationOrder.ByZone);
+    private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
+    private readonly SortedDictionary<ulong, int> movesByLeader = [];
+    private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone = new(LocationComparer.ByZone);
 
     private MovesInFlight(IPlacementState state) => this.state = state;
 
@@ -27,7 +27,7 @@ public sealed class MovesInFlight
         {
             if (state.FindShard(id) is { Move: { } move } shard)
             {
-                moves.Count(
+                moves.AddToCounts(
                     shard,
                     move.SourceId,
                     move.TargetId,
@@ -40,33 +40,33 @@ public sealed class MovesInFlight
     }
 
     /// <summary>The number of moves to or from a worker. Moves away from an unhealthy worker do not count.</summary>
-    public int CountForWorker(ulong workerId) => byWorker.GetValueOrDefault(workerId).Moves;
+    public int CountForWorker(ulong workerId) => countsByWorker.GetValueOrDefault(workerId).Moves;
 
-    /// <summary>The number of replicas that will move to a worker but are not in its list yet.</summary>
-    public int ArrivingAt(ulong workerId) => byWorker.GetValueOrDefault(workerId).Arriving;
+    /// <summary>The number of replicas that will move to a worker but are not in its assignment list yet.</summary>
+    public int CountArrivingReplicas(ulong workerId) => countsByWorker.GetValueOrDefault(workerId).Arriving;
 
-    /// <summary>Moves of shards that a worker leads.</summary>
-    public int CountForLeader(ulong workerId) => byLeader.GetValueOrDefault(workerId);
+    /// <summary>The number of moves of shards that a worker leads.</summary>
+    public int CountForLeader(ulong workerId) => movesByLeader.GetValueOrDefault(workerId);
 
-    /// <summary>Moves into a zone.</summary>
-    public int CountIntoZone(WorkerLocation location) => intoZone.GetValueOrDefault(location);
+    /// <summary>The number of moves into a zone.</summary>
+    public int CountIntoZone(WorkerLocation location) => movesByTargetZone.GetValueOrDefault(location);
 
     /// <summary>
-    /// The number of replicas that a worker will hold once all moves are complete. It counts the worker's list, minus
-    /// retiring and leaving replicas, plus arriving ones.
+    /// The number of replicas that a worker will hold once all moves are complete. This is the length of its assignment
+    /// list, minus retiring and leaving replicas, plus arriving replicas.
     /// </summary>
-    public int ReplicasOf(Worker worker)
+    public int GetProjectedReplicaCount(Worker worker)
     {
-        var counts = byWorker.GetValueOrDefault(worker.Id);
+        var counts = countsByWorker.GetValueOrDefault(worker.Id);
         return worker.Shards.Count - worker.RetiringShards.Count - counts.Leaving + counts.Arriving;
     }
 
     /// <summary>The size of all replicas that are being moved to a worker.</summary>
-    internal ReplicaSize IncomingAt(ulong workerId) => byWorker.GetValueOrDefault(workerId).Incoming;
+    internal ReplicaSize GetIncomingSize(ulong workerId) => countsByWorker.GetValueOrDefault(workerId).IncomingSize;
 
     /// <summary>Finds a move limit that has been reached. Limits that depend on the target are not checked.</summary>
     /// <returns>The limit that is reached; null if there is none.</returns>
-    internal CodedMessage? FindLimit(ClusterSettings settings, ulong leaderId, ulong sourceId) =>
+    internal CodedMessage? FindReachedLimit(ClusterSettings settings, ulong leaderId, ulong sourceId) =>
         Total >= settings.MaxMoves
             ? MessageCode.TooManyMoves.With(settings.MaxMoves)
             : leaderId != 0 && CountForLeader(leaderId) >= settings.MaxMovesPerLeader
@@ -77,17 +77,17 @@ public sealed class MovesInFlight
 
     /// <summary>Counts a move that is about to begin.</summary>
     internal void Add(Shard shard, ulong sourceId, ulong targetId) =>
-        Count(shard, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+        AddToCounts(shard, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
 
-    private void Count(Shard shard, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
+    private void AddToCounts(Shard shard, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
     {
         Total++;
-        byLeader[shard.LeaderId] = CountForLeader(shard.LeaderId) + 1;
+        movesByLeader[shard.LeaderId] = CountForLeader(shard.LeaderId) + 1;
         if (state.FindWorker(sourceId) is { } source)
         {
-            var counts = byWorker.GetValueOrDefault(sourceId);
+            var counts = countsByWorker.GetValueOrDefault(sourceId);
             // Replicas that leave a dead worker put no load on it.
-            byWorker[sourceId] = counts with
+            countsByWorker[sourceId] = counts with
             {
                 Moves = counts.Moves + (source.Healthy ? 1 : 0),
                 Leaving = counts.Leaving + (isLeaving ? 1 : 0),
@@ -96,16 +96,16 @@ public sealed class MovesInFlight
 
         if (state.FindWorker(targetId) is { } target)
         {
-            var counts = byWorker.GetValueOrDefault(targetId);
-            byWorker[targetId] = counts with
+            var counts = countsByWorker.GetValueOrDefault(targetId);
+            countsByWorker[targetId] = counts with
             {
                 Moves = counts.Moves + 1,
                 Arriving = counts.Arriving + (isArriving ? 1 : 0),
-                Incoming = target.Resources.DiskBytes > 0 ? counts.Incoming.Plus(ReplicaSize.Of(state, shard)) : default,
+                IncomingSize = target.Resources.DiskBytes > 0 ? counts.IncomingSize.Add(ReplicaSize.Of(state, shard)) : default,
             };
-            intoZone[target.Location] = CountIntoZone(target.Location) + 1;
+            movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;
         }
     }
 
-    private readonly record struct Counts(int Moves, int Leaving, int Arriving, ReplicaSize Incoming);
+    private readonly record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);
 }

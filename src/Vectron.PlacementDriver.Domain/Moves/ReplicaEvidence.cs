@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </summary>
 /// <param name="WorkerId">The worker.</param>
 /// <param name="ShownEpoch">The highest shard epoch that the worker reported; 0 for none.</param>
-/// <param name="AppliedIndex">The highest index that the worker reported; 0 for none.</param>
+/// <param name="AppliedIndex">The highest applied log index that the worker reported; 0 for none.</param>
 /// <param name="RunningSinceUnixMs">
 /// When the worker began to report the shard as running without interruption, by the cluster clock; 0 if the last
 /// heartbeat did not report the shard.

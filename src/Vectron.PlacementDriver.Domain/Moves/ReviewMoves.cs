@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Handles moves that the leader found overdue or unable to succeed. Each move is checked again against the current
-/// state, and continues if the problem is gone.
+/// Retries, changes or aborts moves that are overdue or can no longer succeed. The driver's leader proposes this command.
+/// Each move is checked again against the current state, and continues if the problem is gone.
 /// </summary>
 /// <param name="ShardIds">The shards whose moves are reviewed.</param>
 public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
@@ -17,7 +17,7 @@ public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
     {
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.MovesNotReviewed.With());
+            return freeze.Reject(MessageCode.MovesNotReviewed.With());
         }
 
         foreach (var id in ShardIds)
@@ -34,13 +34,13 @@ public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
                     MoveSteps.Retry(draft, shard);
                     break;
                 case MoveAction.GiveUp:
-                    MoveSteps.End(draft, shard, completed: false, verdict.Why!);
+                    MoveSteps.End(draft, shard, isCompleted: false, verdict.Reason!);
                     break;
                 case MoveAction.RollBack:
-                    MoveSteps.RollBack(draft, shard, verdict.Why!);
+                    MoveSteps.RollBack(draft, shard, verdict.Reason!);
                     break;
                 case MoveAction.RemoveInstead:
-                    MoveSteps.RemoveInstead(draft, shard, verdict.WorkerId, verdict.Why!);
+                    MoveSteps.RemoveDeadReplicaInstead(draft, shard, verdict.DeadWorkerId, verdict.Reason!);
                     break;
                 default:
                     break;

@@ -5,11 +5,11 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// A change of a shard's replicas in progress; at most one per shard. It is replicated state, so it continues when the driver's leader
-/// changes.
+/// An ongoing change of a shard's replicas. A shard has at most one move at a time. A move is part of the replicated
+/// state, so it continues when the driver's leader changes.
 /// </summary>
 /// <remarks>
-/// The move has no epoch of its own. Its current membership change has the shard's <see cref="Shards.Shard.Epoch"/>.
+/// The move has no epoch of its own. Its current membership change uses the shard's <see cref="Shards.Shard.Epoch"/>.
 /// </remarks>
 public sealed record ShardMove
 {
@@ -26,8 +26,8 @@ public sealed record ShardMove
     public ulong TargetId { get; init; }
 
     /// <summary>
-    /// Whether the source is dead and is removed before the target is added. Otherwise the new member would enlarge the quorum without
-    /// helping to reach it.
+    /// Whether the source is removed before the target is added. This order is used when the source is dead: adding the
+    /// target first would increase the quorum size before the target can help to reach the quorum.
     /// </summary>
     public bool RemovesFirst { get; init; }
 
@@ -56,22 +56,25 @@ public sealed record ShardMove
     public int Attempts { get; init; }
 
     /// <summary>
-    /// The highest index that a member other than the target had reported at the target's last heartbeat. The target has caught up when
-    /// it reports at least this index one heartbeat later.
+    /// The log index that the target must reach. It is the highest index that any other member had reported when the
+    /// target's last heartbeat arrived. The target has caught up if its next heartbeat reports at least this index.
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 
-    /// <summary>When a member last reported a higher index, by the cluster clock; 0 before the target joined.</summary>
+    /// <summary>
+    /// When the members' highest log index last increased, by the cluster clock; 0 before the target joins. The shard
+    /// has been idle since then.
+    /// </summary>
     public long QuietSinceUnixMs { get; init; }
 
     /// <summary>
-    /// Whether the target accepted full snapshots when it was added, and every leader since then has sent full
-    /// snapshots; null before the target is added.
+    /// Whether every snapshot sent to the target included the shard's vectors. True if the target supported full
+    /// snapshots when it was added, and every leader since then has sent full snapshots; null before the target is added.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public bool? SentVectors { get; init; }
 
-    /// <summary>The shard leader that was sent the newest epoch in a heartbeat response; 0 for none.</summary>
+    /// <summary>The shard leader to which the driver sent the newest epoch in a heartbeat response; 0 for none.</summary>
     public ulong ServedLeaderId { get; init; }
 
     /// <summary>Earlier memberships that the leader may still consider current, in order of epoch.</summary>
@@ -81,7 +84,7 @@ public sealed record ShardMove
     public ImmutableArray<ReplicaEvidence> Evidence { get; init; } = [];
 
     /// <summary>Returns what a worker has reported; all zeros if it has reported nothing.</summary>
-    public ReplicaEvidence EvidenceOf(ulong workerId)
+    public ReplicaEvidence GetEvidence(ulong workerId)
     {
         foreach (var evidence in Evidence)
         {
@@ -95,7 +98,7 @@ public sealed record ShardMove
     }
 
     /// <summary>Returns a copy of the move with new evidence about a worker.</summary>
-    internal ShardMove With(ReplicaEvidence evidence)
+    internal ShardMove WithEvidence(ReplicaEvidence evidence)
     {
         var position = 0;
         while (position < Evidence.Length && Evidence[position].WorkerId < evidence.WorkerId)
@@ -111,10 +114,10 @@ public sealed record ShardMove
     /// <summary>
     /// Whether a worker has reported an index of at least <see cref="CatchUpGoal"/> since it last registered.
     /// </summary>
-    internal bool HasReachedGoal(ulong workerId) => CatchUpGoal > 0 && EvidenceOf(workerId).AppliedIndex >= CatchUpGoal;
+    internal bool HasReachedCatchUpGoal(ulong workerId) => CatchUpGoal > 0 && GetEvidence(workerId).AppliedIndex >= CatchUpGoal;
 
     /// <summary>The highest index that a worker other than the target has reported; 0 for none.</summary>
-    internal ulong HighestMemberIndex()
+    internal ulong GetHighestMemberIndex()
     {
         ulong highest = 0;
         foreach (var evidence in Evidence)
@@ -126,7 +129,7 @@ public sealed record ShardMove
     }
 
     /// <summary>Returns a copy of the move in the given phase, with a new deadline.</summary>
-    internal ShardMove Enter(MovePhase phase, long unixMs, long timeoutMs) => this with
+    internal ShardMove WithPhase(MovePhase phase, long unixMs, long timeoutMs) => this with
     {
         Phase = phase,
         PhaseSinceUnixMs = unixMs,

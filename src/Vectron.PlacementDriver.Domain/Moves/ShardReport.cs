@@ -3,11 +3,11 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>What one heartbeat says about one shard.</summary>
-/// <param name="Runs">Whether the worker runs the shard.</param>
+/// <param name="IsRunning">Whether the worker runs the shard.</param>
 /// <param name="Progress">The replica's progress; zeros when not reported.</param>
-/// <param name="Membership">The group as its leader sees it; null when the worker sends none.</param>
+/// <param name="Membership">The Raft group's members as its leader sees them; null if not reported.</param>
 internal readonly record struct ShardReport(
-    bool Runs, ShardProgressReport Progress, ShardMembershipReport? Membership)
+    bool IsRunning, ShardProgressReport Progress, ShardMembershipReport? Membership)
 {
     // A log would need nine years at a million entries per second to reach this index. A higher index is an error, and
     // accepting it would make every later report look old.
@@ -18,7 +18,10 @@ internal readonly record struct ShardReport(
     /// </summary>
     public static bool IsPlausibleIndex(ulong index) => index <= MaxPlausibleIndex;
 
-    /// <summary>Collects the report. If a heartbeat reports the same thing several times, the most advanced report counts.</summary>
+    /// <summary>
+    /// Extracts one shard's report from a heartbeat. If the heartbeat lists the shard several times, the highest values
+    /// are used.
+    /// </summary>
     public static ShardReport Of(RecordHeartbeat heartbeat, ulong shardId)
     {
         var progress = new ShardProgressReport(shardId, 0, 0);

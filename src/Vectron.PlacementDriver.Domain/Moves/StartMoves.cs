@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
 /// Starts planned moves. Each move is checked again against the current state, and skipped if it is no longer allowed.
-/// The outcome is the number of moves started. If all moves are skipped, the command is rejected with
-/// <see cref="RejectionReason.Outdated"/> and the first reason. Rejected with
+/// The command returns the number of moves started. If all moves are skipped, it is rejected with
+/// <see cref="RejectionReason.Outdated"/> and the reason why the first move was skipped. It is rejected with
 /// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
 /// </summary>
 /// <param name="Moves">The requested moves, the most urgent first.</param>
@@ -31,7 +31,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
         {
             if (!Enum.IsDefined(move.Kind) || move.Reason.Validate("move reason", MaxReasonBytes) is not null)
             {
-                return Sentence.Of(
+                return InvariantText.Of(
                     $"move of shard {move.ShardId}: its kind must be a known one and its reason text of at most {MaxReasonBytes} bytes");
             }
         }
@@ -40,7 +40,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     }
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => !Moves.IsDefault && Moves.Any(start => start is { Reason.Code: not null })
+    public override int GetRequiredFeatureLevel() => !Moves.IsDefault && Moves.Any(start => start is { Reason.Code: not null })
         ? FeatureLevels.CodedMessages
         : FeatureLevels.First;
 
@@ -48,29 +48,29 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     {
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.NothingMoved.With());
+            return freeze.Reject(MessageCode.NothingMoved.With());
         }
 
-        ulong started = 0;
-        CodedMessage? refusal = null;
+        ulong startedCount = 0;
+        CodedMessage? firstRefusal = null;
         var context = new PlacementContext(draft);
         foreach (var start in Moves)
         {
             if (FindRefusal(draft, context, start) is { } reason)
             {
-                refusal ??= reason;
+                firstRefusal ??= reason;
                 continue;
             }
 
             var shard = draft.FindShard(start.ShardId)!;
             MoveSteps.Begin(draft, shard, start);
             context.InFlight.Add(shard, start.SourceId, start.TargetId);
-            started++;
+            startedCount++;
         }
 
-        return started == 0 && refusal is not null
-            ? CommandOutcome.Rejected(RejectionReason.Outdated, refusal)
-            : CommandOutcome.Accepted(started);
+        return startedCount == 0 && firstRefusal is not null
+            ? CommandOutcome.Rejected(RejectionReason.Outdated, firstRefusal)
+            : CommandOutcome.Accepted(startedCount);
     }
 
     /// <summary>Explains why a move may not start now; null when it may.</summary>
@@ -91,7 +91,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             : null);
 
     private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start) =>
-        context.InFlight.FindLimit(context.State.Settings, shard.LeaderId, start.SourceId)
+        context.InFlight.FindReachedLimit(context.State.Settings, shard.LeaderId, start.SourceId)
         ?? (CopyRule.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
             ? null
             : CopyRule.ExplainWhyKept(context.State, shard, start.SourceId));
@@ -104,7 +104,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return MessageCode.WorkerGone.With(start.TargetId);
         }
 
-        var question = new PlacementQuestion(context, target, shard, start.Kind, start.SourceId);
-        return DeciderChain.FindRefusal(question)?.Explain(question);
+        var question = new PlacementRequest(context, target, shard, start.Kind, start.SourceId);
+        return DeciderChain.FindObjectingDecider(question)?.Explain(question);
     }
 }

@@ -3,16 +3,16 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>A worker during replica placement.</summary>
+/// <summary>A worker that may receive replicas, with the counters that the placement algorithm needs.</summary>
 internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack rack)
 {
     /// <summary>
-    /// The number of recent replica sets that are remembered. Older sets are dropped: an estimate is enough, and the
-    /// cost stays bounded.
+    /// The maximum number of replica sets stored per candidate. A replica set lists the workers that hold one shard.
+    /// Older sets are dropped to bound the cost, because an estimate is enough.
     /// </summary>
-    public const int MaxSets = 128;
+    public const int MaxReplicaSets = 128;
 
-    private readonly Queue<ImmutableArray<ulong>> sets = [];
+    private readonly Queue<ImmutableArray<ulong>> replicaSets = [];
 
     public ulong Id => worker.Id;
 
@@ -24,33 +24,33 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public ulong Capacity => capacity;
 
     /// <summary>
-    /// Replicas that the candidate will hold when all moves are done, including the replicas placed so far.
+    /// The number of replicas that the candidate will hold when all moves are done, including the replicas placed so far.
     /// </summary>
     public int Load { get; private set; } = load;
 
     /// <summary>How many of the candidate's replicas belong to the collection that is being placed.</summary>
-    public int InCollection { get; private set; }
+    public int CollectionReplicaCount { get; private set; }
 
-    /// <summary>Whether the candidate's existing replica sets were added with <see cref="RememberSet"/>.</summary>
-    public bool HasLoadedSets { get; set; }
+    /// <summary>Whether the candidate's existing replica sets were added with <see cref="AddReplicaSet"/>.</summary>
+    public bool HasLoadedReplicaSets { get; set; }
 
-    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxSets"/>.</summary>
-    public IEnumerable<ImmutableArray<ulong>> Sets => sets;
+    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
+    public IEnumerable<ImmutableArray<ulong>> ReplicaSets => replicaSets;
 
-    /// <summary>Number of replica sets that the candidate shares with the members chosen so far.</summary>
-    public int SharedSetCount { get; set; }
+    /// <summary>Number of replica sets that the candidate shares with the workers chosen so far for a shard.</summary>
+    public int SharedReplicaSetCount { get; set; }
 
-    /// <summary>The number of <see cref="Sets"/> in which the candidate is the first replica.</summary>
+    /// <summary>The number of <see cref="ReplicaSets"/> in which the candidate is the first replica.</summary>
     public int FirstReplicaCount { get; private set; }
 
     /// <summary>Adds a replica set that contains the candidate.</summary>
-    public void RememberSet(ImmutableArray<ulong> set)
+    public void AddReplicaSet(ImmutableArray<ulong> replicaSet)
     {
-        FirstReplicaCount += set[0] == Id ? 1 : 0;
-        sets.Enqueue(set);
-        if (sets.Count > MaxSets)
+        FirstReplicaCount += replicaSet[0] == Id ? 1 : 0;
+        replicaSets.Enqueue(replicaSet);
+        if (replicaSets.Count > MaxReplicaSets)
         {
-            FirstReplicaCount -= sets.Dequeue()[0] == Id ? 1 : 0;
+            FirstReplicaCount -= replicaSets.Dequeue()[0] == Id ? 1 : 0;
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public void AddReplica()
     {
         Load++;
-        InCollection++;
+        CollectionReplicaCount++;
     }
 
     /// <summary>Removes one replica from the load. The caller must first remove the candidate from all sorted sets.</summary>
@@ -75,7 +75,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// <summary>Compares load relative to capacity, without division.</summary>
     public int CompareLoad(Candidate other)
     {
-        var load = ((UInt128)(uint)Load * other.Capacity).CompareTo((UInt128)(uint)other.Load * Capacity);
-        return load != 0 ? load : InCollection.CompareTo(other.InCollection);
+        var comparison = ((UInt128)(uint)Load * other.Capacity).CompareTo((UInt128)(uint)other.Load * Capacity);
+        return comparison != 0 ? comparison : CollectionReplicaCount.CompareTo(other.CollectionReplicaCount);
     }
 }

@@ -4,28 +4,28 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// All candidates by zone, rack and load. Each level is sorted by its best candidate, so the next choice is found
-/// without looking at all candidates.
+/// All candidates by zone, rack and load. Zones and racks are sorted by their least loaded candidate, so the best
+/// candidate is found without scanning all candidates.
 /// </summary>
 internal sealed class CandidatePool
 {
-    // Enough to find a candidate that shares no shard with the chosen workers. A higher limit would make large clusters
-    // slow.
-    private const int MaxTied = 64;
+    // Comparing this many equally loaded candidates is enough to find one that shares no shard with the chosen workers.
+    // A higher limit would slow down placement in large clusters.
+    private const int MaxTiedCandidates = 64;
 
-    private readonly SortedSet<Zone> zones = new(LoadOrder.Instance);
-    private readonly Candidate[] byId;
-    private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation = new(LocationOrder.ByZone);
-    private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation = new(LocationOrder.ByRack);
+    private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
+    private readonly Candidate[] candidatesById;
+    private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation = new(LocationComparer.ByZone);
+    private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation = new(LocationComparer.ByRack);
 
     /// <summary>Builds the pool from workers.</summary>
     /// <param name="workers">The workers that may get replicas, in any order.</param>
-    /// <param name="replicasOf">Returns how many replicas a worker will hold when all moves are done.</param>
+    /// <param name="getReplicaCount">Returns how many replicas a worker will hold when all moves are done.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
-    public CandidatePool(ImmutableArray<Worker> workers, Func<Worker, int> replicasOf, int featureLevel)
+    public CandidatePool(ImmutableArray<Worker> workers, Func<Worker, int> getReplicaCount, int featureLevel)
     {
-        var capacityOf = WorkerCapacity.MeasureFor(workers, featureLevel);
-        byId = new Candidate[workers.Length];
+        var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, featureLevel);
+        candidatesById = new Candidate[workers.Length];
         for (var i = 0; i < workers.Length; i++)
         {
             var location = workers[i].Location;
@@ -39,13 +39,13 @@ internal sealed class CandidatePool
                 racksByLocation.Add(location, rack = new Rack(zone));
             }
 
-            byId[i] = new Candidate(workers[i], replicasOf(workers[i]), capacityOf(workers[i]), rack);
+            candidatesById[i] = new Candidate(workers[i], getReplicaCount(workers[i]), getCapacity(workers[i]), rack);
         }
 
-        foreach (var inRack in byId.GroupBy(candidate => candidate.Rack))
+        foreach (var rackGroup in candidatesById.GroupBy(candidate => candidate.Rack))
         {
-            inRack.Key.Fill(inRack);
-            inRack.Key.Zone.Size += inRack.Key.Candidates.Count;
+            rackGroup.Key.SetCandidates(rackGroup);
+            rackGroup.Key.Zone.CandidateCount += rackGroup.Key.Candidates.Count;
         }
 
         foreach (var rack in racksByLocation.Values)
@@ -54,24 +54,24 @@ internal sealed class CandidatePool
         }
 
         zones.UnionWith(zonesByLocation.Values);
-        IsUniform = byId.All(candidate => candidate.Capacity == byId[0].Capacity);
-        Array.Sort(byId, (one, other) => one.Id.CompareTo(other.Id));
+        HasUniformCapacity = candidatesById.All(candidate => candidate.Capacity == candidatesById[0].Capacity);
+        Array.Sort(candidatesById, (one, other) => one.Id.CompareTo(other.Id));
     }
 
     /// <summary>The number of candidates.</summary>
-    public int Count => byId.Length;
+    public int Count => candidatesById.Length;
 
     /// <summary>A candidate by id; null when the worker is not a candidate.</summary>
-    public Candidate? Find(ulong id) => byId.AsSpan().BinarySearch(new CandidateById(id)) is >= 0 and var position ? byId[position] : null;
+    public Candidate? Find(ulong id) => candidatesById.AsSpan().BinarySearch(new CandidateById(id)) is >= 0 and var position ? candidatesById[position] : null;
 
     /// <summary>All candidates, in order of their ids.</summary>
-    public IReadOnlyList<Candidate> All => byId;
+    public IReadOnlyList<Candidate> All => candidatesById;
 
     /// <summary>Whether all candidates have the same capacity.</summary>
-    public bool IsUniform { get; }
+    public bool HasUniformCapacity { get; }
 
-    /// <summary>The candidate with the least load for its capacity. The pool must not be empty.</summary>
-    public Candidate LeastLoaded => zones.Min!.First;
+    /// <summary>The candidate with the least load relative to its capacity. The pool must not be empty.</summary>
+    public Candidate LeastLoaded => zones.Min!.LeastLoaded;
 
     /// <summary>
     /// Returns a candidate that represents the location of an existing replica, even if its worker is not eligible.
@@ -83,12 +83,12 @@ internal sealed class CandidatePool
         : null;
 
     /// <summary>Adds a replica to a candidate and re-sorts it.</summary>
-    public void AddReplica(Candidate candidate) => Change(candidate, static one => one.AddReplica());
+    public void AddReplica(Candidate candidate) => UpdateAndReorder(candidate, static one => one.AddReplica());
 
     /// <summary>Removes a replica from a candidate and re-sorts it.</summary>
-    public void RemoveReplica(Candidate candidate) => Change(candidate, static one => one.RemoveReplica());
+    public void RemoveReplica(Candidate candidate) => UpdateAndReorder(candidate, static one => one.RemoveReplica());
 
-    private void Change(Candidate candidate, Action<Candidate> change)
+    private void UpdateAndReorder(Candidate candidate, Action<Candidate> change)
     {
         var rack = candidate.Rack;
         var zone = rack.Zone;
@@ -102,7 +102,7 @@ internal sealed class CandidatePool
     }
 
     /// <summary>
-    /// Returns the equally good candidates for a shard's next replica, at most <see cref="MaxTied"/>. Zones without a
+    /// Returns the equally good candidates for a shard's next replica, at most <see cref="MaxTiedCandidates"/>. Zones without a
     /// replica of the shard come first, then racks without a replica. Within such a zone or rack, the least loaded
     /// workers win.
     /// </summary>
@@ -110,9 +110,9 @@ internal sealed class CandidatePool
     {
         foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
         {
-            if (FindBestAt(chosen, separation, donor: null, static _ => true) is { } best)
+            if (FindBestWithSeparation(chosen, separation, donor: null, static _ => true) is { } best)
             {
-                return FindTies(best, chosen, separation).Take(MaxTied);
+                return FindTies(best, chosen, separation).Take(MaxTiedCandidates);
             }
         }
 
@@ -126,16 +126,16 @@ internal sealed class CandidatePool
     /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Null
     /// to skip that check.
     /// </param>
-    /// <param name="accepts">
+    /// <param name="isAcceptable">
     /// Whether a candidate is acceptable. Called in order of load until a candidate is accepted.
     /// </param>
     /// <returns>Null when no candidate fits.</returns>
     public Candidate? FindBest(
-        IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> accepts)
+        IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
         for (var separation = Separation.Zone; separation <= minSeparation; separation++)
         {
-            if (FindBestAt(others, separation, donor, accepts) is { } best)
+            if (FindBestWithSeparation(others, separation, donor, isAcceptable) is { } best)
             {
                 return best;
             }
@@ -146,21 +146,21 @@ internal sealed class CandidatePool
 
     // Zones and racks are sorted by their best candidates, so the search can stop at the first zone or rack that is
     // worse than the current best.
-    private Candidate? FindBestAt(
-        IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> accepts)
+    private Candidate? FindBestWithSeparation(
+        IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
         Candidate? best = null;
         foreach (var zone in zones)
         {
-            if (best is not null && LoadOrder.Instance.Compare(best, zone.First) < 0)
+            if (best is not null && LoadComparer.Instance.Compare(best, zone.LeastLoaded) < 0)
             {
                 break;
             }
 
-            if (separation != Separation.Zone || IsFree(zone, chosen))
+            if (separation != Separation.Zone || HasNoChosenCandidate(zone, chosen))
             {
-                best = FindBestInZone(zone, chosen, separation, donor, accepts) is { } found
-                    && (best is null || LoadOrder.Instance.Compare(found, best) < 0) ? found : best;
+                best = FindBestInZone(zone, chosen, separation, donor, isAcceptable) is { } found
+                    && (best is null || LoadComparer.Instance.Compare(found, best) < 0) ? found : best;
             }
         }
 
@@ -168,30 +168,30 @@ internal sealed class CandidatePool
     }
 
     private static Candidate? FindBestInZone(
-        Zone zone, IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> accepts)
+        Zone zone, IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
         Candidate? best = null;
         foreach (var rack in zone.Racks)
         {
-            if (best is not null && LoadOrder.Instance.Compare(best, rack.First) < 0)
+            if (best is not null && LoadComparer.Instance.Compare(best, rack.LeastLoaded) < 0)
             {
                 break;
             }
 
-            if (separation == Separation.Rack && !IsFree(rack, chosen))
+            if (separation == Separation.Rack && !HasNoChosenCandidate(rack, chosen))
             {
                 continue;
             }
 
             foreach (var candidate in rack.Candidates)
             {
-                if ((best is not null && LoadOrder.Instance.Compare(best, candidate) < 0)
+                if ((best is not null && LoadComparer.Instance.Compare(best, candidate) < 0)
                     || (donor is not null && !donor.CanOffloadTo(candidate)))
                 {
                     break;
                 }
 
-                if (!chosen.Contains(candidate) && accepts(candidate))
+                if (!chosen.Contains(candidate) && isAcceptable(candidate))
                 {
                     best = candidate;
                     break;
@@ -206,24 +206,24 @@ internal sealed class CandidatePool
     {
         foreach (var zone in zones)
         {
-            if (separation == Separation.Zone && zone.First.CompareLoad(best) > 0)
+            if (separation == Separation.Zone && zone.LeastLoaded.CompareLoad(best) > 0)
             {
                 yield break;
             }
 
-            if (separation == Separation.Zone && !IsFree(zone, chosen))
+            if (separation == Separation.Zone && !HasNoChosenCandidate(zone, chosen))
             {
                 continue;
             }
 
             foreach (var rack in zone.Racks)
             {
-                if (separation != Separation.Worker && rack.First.CompareLoad(best) > 0)
+                if (separation != Separation.Worker && rack.LeastLoaded.CompareLoad(best) > 0)
                 {
                     break;
                 }
 
-                if (separation == Separation.Rack && !IsFree(rack, chosen))
+                if (separation == Separation.Rack && !HasNoChosenCandidate(rack, chosen))
                 {
                     continue;
                 }
@@ -244,10 +244,10 @@ internal sealed class CandidatePool
         }
     }
 
-    private static bool IsFree(Zone zone, IReadOnlyList<Candidate> chosen) =>
+    private static bool HasNoChosenCandidate(Zone zone, IReadOnlyList<Candidate> chosen) =>
         !chosen.Any(candidate => candidate.Rack.Zone == zone);
 
-    private static bool IsFree(Rack rack, IReadOnlyList<Candidate> chosen) =>
+    private static bool HasNoChosenCandidate(Rack rack, IReadOnlyList<Candidate> chosen) =>
         !chosen.Any(candidate => candidate.Rack == rack);
 
     private readonly struct CandidateById(ulong id) : IComparable<Candidate>

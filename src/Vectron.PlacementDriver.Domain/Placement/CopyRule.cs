@@ -13,11 +13,12 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 internal static class CopyRule
 {
-    // Lower than the compaction threshold, because the log keeps growing between the removal of a silent replica and
-    // the addition of its replacement.
+    // While a shard's log index is below this value, a new replica can still read the whole log. The value is lower
+    // than the compaction threshold, because the log keeps growing between the removal of a silent replica and the
+    // addition of its replacement.
     private const ulong SafeReplacementIndex = 50;
 
-    /// <summary>Whether a new replica might not count as complete.</summary>
+    /// <summary>Whether a new replica might lack vectors, or might never be proven complete.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
     /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
@@ -26,11 +27,11 @@ internal static class CopyRule
 
     // Whether a new replica might get a snapshot without vectors. Vector counts cannot help here: the replica does not
     // exist yet.
-    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactedFrom) =>
+    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactionIndex) =>
         CopyProof.IsRequired(state)
-        && !(CopyProof.HighestIndex(state, shard) is var highest && highest > 0 && highest < compactedFrom)
-        && !CopyProof.IsUnwritten(state, shard)
-        && !(CopyProof.SendsVectors(state, shard, shard.LeaderId) && target?.HasFullSnapshots != false);
+        && !(CopyProof.GetHighestAppliedIndex(state, shard) is var highestIndex && highestIndex > 0 && highestIndex < compactionIndex)
+        && !CopyProof.WasNeverWrittenTo(state, shard)
+        && !(CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && target?.HasFullSnapshots != false);
 
     /// <summary>Whether a replica may be replaced by one on another worker.</summary>
     /// <param name="state">The state.</param>
@@ -39,22 +40,22 @@ internal static class CopyRule
     /// <param name="sourceId">The worker that would lose its replica.</param>
     /// <param name="target">The worker that would get a replica; null for none.</param>
     public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
-        sourceId == 0 || (CopyMarks.MayLeave(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target));
+        sourceId == 0 || (CopyMarks.CanRemoveReplica(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target));
 
-    /// <summary>Explains why <see cref="MayReplace"/> keeps a replica.</summary>
+    /// <summary>Explains why <see cref="MayReplace"/> does not allow a replica to be replaced.</summary>
     public static CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId) =>
-        CopyMarks.FindObstacleToLeaving(state, shard, workerId) ?? MessageCode.CopyUnproven.With(shard.Id);
+        CopyMarks.FindObstacleToRemoval(state, shard, workerId) ?? MessageCode.CopyUnproven.With(shard.Id);
 
     /// <summary>
     /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
     /// </summary>
     public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) =>
-        !CopyMarks.MayLeave(state, shard, workerId) || (!IsExpendable(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex));
+        !CopyMarks.CanRemoveReplica(state, shard, workerId) || (!IsSafeToRemove(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex));
 
-    /// <summary>Finds the reason why the source of a move must not leave its group yet; null when it may.</summary>
+    /// <summary>Finds the reason why the source of a move must not leave the shard yet; null if it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (!move.IsRollBack && CopyMarks.FindObstacleToLeaving(state, shard, move.SourceId) is { } obstacle)
+        if (!move.IsRollBack && CopyMarks.FindObstacleToRemoval(state, shard, move.SourceId) is { } obstacle)
         {
             return obstacle;
         }
@@ -64,7 +65,7 @@ internal static class CopyRule
             return move.TargetId != 0 ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id) : MessageCode.CopyUnproven.With(shard.Id);
         }
 
-        if (!CopyProof.IsRequired(state) || move.IsRollBack || IsExpendable(state, shard, move.SourceId)
+        if (!CopyProof.IsRequired(state) || move.IsRollBack || IsSafeToRemove(state, shard, move.SourceId)
             || (shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId)))
         {
             return null;
@@ -76,18 +77,18 @@ internal static class CopyRule
     }
 
     /// <summary>Whether the target of a move that is being rolled back had caught up, but could not be proven complete.</summary>
-    public static bool HasFailed(IPlacementState state, Shard shard, ShardMove move) =>
+    public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
         CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !shard.IsCompleteOn(move.TargetId);
 
     private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
-        (kind is MoveKind.Repair or MoveKind.Trim && IsExpendable(state, shard, sourceId))
+        (kind is MoveKind.Repair or MoveKind.Trim && IsSafeToRemove(state, shard, sourceId))
         || (!(kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
             && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex)));
 
     // A replica can be removed if its disk is lost, if it is incomplete and another replica is complete, or if enough
     // complete replicas remain. An incomplete initial member that is offline is kept: even if it started late, it may
     // have received the whole log.
-    private static bool IsExpendable(IPlacementState state, Shard shard, ulong workerId)
+    private static bool IsSafeToRemove(IPlacementState state, Shard shard, ulong workerId)
     {
         var otherCompleteCount = 0;
         foreach (var id in shard.Replicas)
@@ -96,17 +97,17 @@ internal static class CopyRule
         }
 
         return state.FindWorker(workerId) is not { IsRetired: false }
-            || (otherCompleteCount > 0 && !CopyProof.WasProven(state, shard, workerId) && !IsOfflineInitialMember(state, shard, workerId))
+            || (otherCompleteCount > 0 && !CopyProof.WasProvenComplete(state, shard, workerId) && !IsOfflineInitialMember(state, shard, workerId))
             || otherCompleteCount >= shard.ReplicationFactor;
     }
 
     // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new
     // replica must copy from it.
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
-        && CopyProof.WasProven(state, shard, workerId)
-        && !shard.Replicas.Any(id => id != workerId && CopyProof.WasProven(state, shard, id))
-        && !(CopyProof.HighestIndex(state, shard) is > 0 and < CopyProof.CompactionStartIndex)
-        && !CopyProof.IsUnwritten(state, shard);
+        && CopyProof.WasProvenComplete(state, shard, workerId)
+        && !shard.Replicas.Any(id => id != workerId && CopyProof.WasProvenComplete(state, shard, id))
+        && !(CopyProof.GetHighestAppliedIndex(state, shard) is > 0 and < CopyProof.CompactionStartIndex)
+        && !CopyProof.WasNeverWrittenTo(state, shard);
 
     private static bool IsOfflineInitialMember(IPlacementState state, Shard shard, ulong workerId) =>
         shard.BootstrapMembers.Contains(workerId) && !state.IsLive(shard, workerId);

@@ -17,88 +17,88 @@ internal static class DrainCheck
     /// </returns>
     public static CodedMessage? FindObstacle(PlacementDraft draft, Worker worker)
     {
-        var others = EligibleWorkers.Of(draft, exceptId: worker.Id);
-        var context = new PlacementContext(draft, isLimited: false);
-        var stuck = 0;
-        Shard? firstStuck = null;
+        var otherWorkers = EligibleWorkers.Of(draft, excludedWorkerId: worker.Id);
+        var context = new PlacementContext(draft, enforcesMoveLimits: false);
+        var stuckCount = 0;
+        Shard? firstStuckShard = null;
         foreach (var id in worker.Shards)
         {
-            if (draft.FindShard(id) is { Retiring: false } shard && !HasEnoughTargets(context, shard, worker, others))
+            if (draft.FindShard(id) is { Retiring: false } shard && !HasEnoughTargets(context, shard, worker, otherWorkers))
             {
-                stuck++;
-                firstStuck ??= shard;
+                stuckCount++;
+                firstStuckShard ??= shard;
             }
         }
 
-        return firstStuck is null
+        return firstStuckShard is null
             ? null
-            : (BasicWorkers.FindObstacle(draft, firstStuck) ?? CopyMarks.FindObstacleToLeaving(draft, firstStuck, worker.Id)) is { } obstacle
+            : (BasicWorkers.FindObstacle(draft, firstStuckShard) ?? CopyMarks.FindObstacleToRemoval(draft, firstStuckShard, worker.Id)) is { } obstacle
             ? MessageCode.CannotDrainBecause.With(worker.Id, obstacle)
-            : others.Workers.Any(other => DeciderChain.FindRefusal(CreateQuestion(context, firstStuck, other, worker)) is CopyDecider)
-            ? MessageCode.CannotDrainCopies.With(worker.Id, stuck, worker.Shards.Count, firstStuck.Id)
+            : otherWorkers.Workers.Any(otherWorker => DeciderChain.FindObjectingDecider(CreateRequest(context, firstStuckShard, otherWorker, worker)) is CopyDecider)
+            ? MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id)
             : MessageCode.CannotDrain.With(
                 worker.Id,
-                stuck,
+                stuckCount,
                 worker.Shards.Count,
-                firstStuck.Id,
-                firstStuck.Replicas,
-                others.Workers.Length,
-                others.ExplainIneligible(),
-                ExplainShard(context, firstStuck, worker, others));
+                firstStuckShard.Id,
+                firstStuckShard.Replicas,
+                otherWorkers.Workers.Length,
+                otherWorkers.ExplainIneligible(),
+                ExplainRejections(context, firstStuckShard, worker, otherWorkers));
     }
 
     // Counts all replicas that leave the shard, not just this one: two concurrent drains must not rely on the same worker.
-    private static bool HasEnoughTargets(PlacementContext context, Shard shard, Worker drained, EligibleWorkers others)
+    private static bool HasEnoughTargets(PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
     {
-        var needed = shard.ReplicationFactor - CountStaying(context, shard, drained);
-        foreach (var other in others.Workers)
+        var neededTargets = shard.ReplicationFactor - CountRemainingReplicas(context, shard, drainedWorker);
+        foreach (var otherWorker in otherWorkers.Workers)
         {
-            if (needed <= 0)
+            if (neededTargets <= 0)
             {
                 return true;
             }
 
-            needed -= DeciderChain.EvaluateShard(CreateQuestion(context, shard, other, drained)) == Verdict.No ? 0 : 1;
+            neededTargets -= DeciderChain.EvaluateShard(CreateRequest(context, shard, otherWorker, drainedWorker)) == Verdict.No ? 0 : 1;
         }
 
-        return needed <= 0;
+        return neededTargets <= 0;
     }
 
-    // The new replica of a move in progress counts, and the replica that it replaces does not.
-    private static int CountStaying(PlacementContext context, Shard shard, Worker drained)
+    // For a move in progress, counts the new replica instead of the replica that it replaces.
+    private static int CountRemainingReplicas(PlacementContext context, Shard shard, Worker drainedWorker)
     {
-        var (source, target) = (shard.Move?.SourceId ?? 0, shard.Move?.TargetId ?? 0);
-        var staying = target != 0 && !shard.Replicas.Contains(target) && Stays(target) ? 1 : 0;
+        var (sourceId, targetId) = (shard.Move?.SourceId ?? 0, shard.Move?.TargetId ?? 0);
+        var remaining = targetId != 0 && !shard.Replicas.Contains(targetId) && KeepsReplica(targetId) ? 1 : 0;
         foreach (var replica in shard.Replicas)
         {
-            staying += replica != source && Stays(replica) ? 1 : 0;
+            remaining += replica != sourceId && KeepsReplica(replica) ? 1 : 0;
         }
 
-        return staying;
+        return remaining;
 
-        bool Stays(ulong id) =>
-            id != drained.Id && context.State.FindWorker(id) is { IsDraining: false, IsDown: false };
+        bool KeepsReplica(ulong id) =>
+            id != drainedWorker.Id && context.State.FindWorker(id) is { IsDraining: false, IsDown: false };
     }
 
-    private static CodedMessage ExplainShard(PlacementContext context, Shard shard, Worker drained, EligibleWorkers others)
+    private static CodedMessage ExplainRejections(PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
     {
-        var refusals = new SortedDictionary<MessageCode, int>();
-        foreach (var other in others.Workers)
+        var rejectionCounts = new SortedDictionary<MessageCode, int>();
+        foreach (var otherWorker in otherWorkers.Workers)
         {
-            var question = CreateQuestion(context, shard, other, drained);
-            if (DeciderChain.FindRefusal(question) is { } refusal && refusal.Evaluate(question) == Verdict.No)
+            var request = CreateRequest(context, shard, otherWorker, drainedWorker);
+            if (DeciderChain.FindObjectingDecider(request) is { } refusal && refusal.Evaluate(request) == Verdict.No)
             {
-                var code = refusal.Short.Code!.Value;
-                refusals[code] = refusals.GetValueOrDefault(code) + 1;
+                var code = refusal.ShortReason.Code!.Value;
+                rejectionCounts[code] = rejectionCounts.GetValueOrDefault(code) + 1;
             }
         }
 
-        return refusals.Count == 0
+        return rejectionCounts.Count == 0
             ? CodedMessage.Empty
-            : MessageCode.ShardMayNotGo.With(shard.Id, ImmutableArray.CreateRange(refusals.Select(refusal =>
+            : MessageCode.ShardMayNotGo.With(shard.Id, ImmutableArray.CreateRange(rejectionCounts.Select(refusal =>
                 (MessageArgument)MessageCode.ListItemWithCount.With(refusal.Value, refusal.Key.With()))));
     }
 
-    private static PlacementQuestion CreateQuestion(PlacementContext context, Shard shard, Worker other, Worker drained) =>
-        new(context, other, shard, MoveKind.Drain, drained.Id);
+    private static PlacementRequest CreateRequest(PlacementContext context, Shard shard, Worker otherWorker, Worker drainedWorker) =>
+        new(context, otherWorker, shard, MoveKind.Drain, drainedWorker.Id);
 }

@@ -8,22 +8,22 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>The workers that may get a replica, and the number of rejected workers by reason.</summary>
 internal sealed class EligibleWorkers
 {
-    private readonly SortedDictionary<MessageCode, int> refusals = [];
+    private readonly SortedDictionary<MessageCode, int> rejectionCounts = [];
 
-    private EligibleWorkers(IPlacementState state, ulong exceptId)
+    private EligibleWorkers(IPlacementState state, ulong excludedWorkerId)
     {
         var context = new PlacementContext(state);
         var eligible = ImmutableArray.CreateBuilder<Worker>();
         foreach (var worker in state.AllWorkers)
         {
-            if (worker.Id == exceptId)
+            if (worker.Id == excludedWorkerId)
             {
                 continue;
             }
 
-            if (DeciderChain.FindRefusal(new PlacementQuestion(context, worker)) is { } refusal)
+            if (DeciderChain.FindObjectingDecider(new PlacementRequest(context, worker)) is { } objectingDecider)
             {
-                refusals[CodeOf(refusal)] = refusals.GetValueOrDefault(CodeOf(refusal)) + 1;
+                rejectionCounts[GetReasonCode(objectingDecider)] = rejectionCounts.GetValueOrDefault(GetReasonCode(objectingDecider)) + 1;
             }
             else
             {
@@ -39,18 +39,18 @@ internal sealed class EligibleWorkers
 
     /// <summary>Finds the workers that may get a replica.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="exceptId">A worker to ignore; 0 for none.</param>
-    public static EligibleWorkers Of(IPlacementState state, ulong exceptId = 0) => new(state, exceptId);
+    /// <param name="excludedWorkerId">A worker to ignore; 0 for none.</param>
+    public static EligibleWorkers Of(IPlacementState state, ulong excludedWorkerId = 0) => new(state, excludedWorkerId);
 
     /// <summary>Explains why the other workers are not eligible.</summary>
-    public MessageArgument ExplainIneligible() => Workers.IsEmpty && refusals.Count == 0
+    public MessageArgument ExplainIneligible() => Workers.IsEmpty && rejectionCounts.Count == 0
         ? MessageCode.NoWorkerRegistered.With()
-        : ImmutableArray.CreateRange(DeciderChain.WorkerDeciders.RemoveAll(IsUnusedNewerReason), decider =>
-            (MessageArgument)MessageCode.ListItemWithCount.With(refusals.GetValueOrDefault(CodeOf(decider)), decider.Short));
+        : ImmutableArray.CreateRange(DeciderChain.WorkerDeciders.RemoveAll(ShouldOmitReason), decider =>
+            (MessageArgument)MessageCode.ListItemWithCount.With(rejectionCounts.GetValueOrDefault(GetReasonCode(decider)), decider.ShortReason));
 
-    // At the first feature level, this message is stored in the state and must not change. So a reason that was added
-    // later is listed only if it applies.
-    private bool IsUnusedNewerReason(IDecider decider) => decider is ServingDecider && !refusals.ContainsKey(CodeOf(decider));
+    // At the first feature level, the text of ExplainIneligible is stored in the state and must not change.
+    // ServingDecider was added later, so its reason is listed only if it rejected a worker.
+    private bool ShouldOmitReason(IDecider decider) => decider is ServingDecider && !rejectionCounts.ContainsKey(GetReasonCode(decider));
 
-    private static MessageCode CodeOf(IDecider decider) => decider.Short.Code!.Value;
+    private static MessageCode GetReasonCode(IDecider decider) => decider.ShortReason.Code!.Value;
 }

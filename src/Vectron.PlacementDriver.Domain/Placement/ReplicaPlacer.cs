@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Chooses workers for the replicas of new shards. Replicas of a shard go to different zones, or else different racks,
-/// as far as possible. The remaining criteria, in order, are: least load for the capacity, fewest replicas of the
+/// as far as possible. The remaining criteria, in order, are: lowest load relative to capacity, fewest replicas of the
 /// collection, largest zone, fewest shards shared with the workers already chosen, and lowest id.
 /// </summary>
 /// <remarks>
@@ -28,26 +28,26 @@ public sealed class ReplicaPlacer
 
     /// <summary>Places the shards of one collection.</summary>
     /// <param name="workers">The workers that may get replicas, in any order.</param>
-    /// <param name="shards">The number of shards, at least 1.</param>
+    /// <param name="shardCount">The number of shards, at least 1.</param>
     /// <param name="replicationFactor">Replicas wanted per shard. A shard gets fewer when there are fewer workers.</param>
     /// <param name="findShard">Finds the shards that the workers already hold.</param>
-    /// <param name="replicasOf">Returns how many replicas a worker will hold when all moves are done.</param>
+    /// <param name="countReplicas">Returns how many replicas a worker will hold when all moves are done.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
-    /// <returns>One set per shard; the sets are empty when there is no worker.</returns>
+    /// <returns>One replica set per shard; the sets are empty when there is no worker.</returns>
     public static ImmutableArray<ReplicaSet> Place(
         ImmutableArray<Worker> workers,
-        int shards,
+        int shardCount,
         int replicationFactor,
         Func<ulong, Shard?> findShard,
-        Func<Worker, int> replicasOf,
+        Func<Worker, int> countReplicas,
         int featureLevel = FeatureLevels.Newest)
     {
-        var placer = new ReplicaPlacer(new CandidatePool(workers, replicasOf, featureLevel), findShard);
-        var sets = ImmutableArray.CreateBuilder<ReplicaSet>(shards);
+        var placer = new ReplicaPlacer(new CandidatePool(workers, countReplicas, featureLevel), findShard);
+        var sets = ImmutableArray.CreateBuilder<ReplicaSet>(shardCount);
         var reason = CodedMessage.Empty;
-        for (var i = 0; i < shards; i++)
+        for (var i = 0; i < shardCount; i++)
         {
-            var set = placer.PlaceOne(replicationFactor, reason);
+            var set = placer.PlaceShard(replicationFactor, reason);
             reason = set.Reason;
             sets.Add(set);
         }
@@ -55,39 +55,39 @@ public sealed class ReplicaPlacer
         return sets.MoveToImmutable();
     }
 
-    private ReplicaSet PlaceOne(int replicationFactor, CodedMessage lastReason)
+    private ReplicaSet PlaceShard(int replicationFactor, CodedMessage previousReason)
     {
         var chosen = new List<Candidate>(replicationFactor);
         var partners = new List<Candidate>();
-        while (chosen.Count < replicationFactor && Choose(chosen) is { } next)
+        while (chosen.Count < replicationFactor && ChooseNext(chosen) is { } next)
         {
-            LoadExistingSets(next);
+            LoadExistingReplicaSets(next);
             chosen.Add(next);
-            CountSharedSets(next, partners);
+            CountSharedReplicaSets(next, partners);
         }
 
         foreach (var candidate in partners)
         {
-            candidate.SharedSetCount = 0;
+            candidate.SharedReplicaSetCount = 0;
         }
 
         var replicas = OrderReplicas(chosen);
         foreach (var candidate in chosen)
         {
-            candidate.RememberSet(replicas);
+            candidate.AddReplicaSet(replicas);
             pool.AddReplica(candidate);
         }
 
         var reason = Explain(chosen, replicationFactor);
-        return new ReplicaSet(replicas, reason.Equals(lastReason) ? lastReason : reason);
+        return new ReplicaSet(replicas, reason.Equals(previousReason) ? previousReason : reason);
     }
 
-    private Candidate? Choose(List<Candidate> chosen)
+    private Candidate? ChooseNext(List<Candidate> chosen)
     {
         Candidate? best = null;
         foreach (var candidate in pool.FindBestCandidates(chosen))
         {
-            if (best is null || Rank(candidate).CompareTo(Rank(best)) < 0)
+            if (best is null || GetRank(candidate).CompareTo(GetRank(best)) < 0)
             {
                 best = candidate;
             }
@@ -95,39 +95,40 @@ public sealed class ReplicaPlacer
 
         return best;
 
-        // A zone gets at most one replica of a shard, so a large zone that is skipped now cannot catch up later.
-        static (int, int, ulong) Rank(Candidate candidate) => (-candidate.Rack.Zone.Size, candidate.SharedSetCount, candidate.Id);
+        // Prefer large zones. A zone gets at most one replica of each shard, so a large zone that is skipped now cannot
+        // make up for it with later shards.
+        static (int, int, ulong) GetRank(Candidate candidate) => (-candidate.Rack.Zone.CandidateCount, candidate.SharedReplicaSetCount, candidate.Id);
     }
 
-    private void CountSharedSets(Candidate chosen, List<Candidate> partners)
+    private void CountSharedReplicaSets(Candidate chosen, List<Candidate> partners)
     {
-        foreach (var set in chosen.Sets)
+        foreach (var set in chosen.ReplicaSets)
         {
             foreach (var member in set)
             {
                 if (member != chosen.Id && pool.Find(member) is { } partner)
                 {
-                    partner.SharedSetCount++;
+                    partner.SharedReplicaSetCount++;
                     partners.Add(partner);
                 }
             }
         }
     }
 
-    private void LoadExistingSets(Candidate candidate)
+    private void LoadExistingReplicaSets(Candidate candidate)
     {
-        if (candidate.HasLoadedSets)
+        if (candidate.HasLoadedReplicaSets)
         {
             return;
         }
 
-        candidate.HasLoadedSets = true;
+        candidate.HasLoadedReplicaSets = true;
         var heldShards = candidate.Worker.Shards;
-        for (var i = Math.Max(heldShards.Count - Candidate.MaxSets, 0); i < heldShards.Count; i++)
+        for (var i = Math.Max(heldShards.Count - Candidate.MaxReplicaSets, 0); i < heldShards.Count; i++)
         {
             if (findShard(heldShards[i]) is { Retiring: false } shard)
             {
-                candidate.RememberSet(shard.Replicas);
+                candidate.AddReplicaSet(shard.Replicas);
             }
         }
     }
@@ -141,22 +142,22 @@ public sealed class ReplicaPlacer
             return [];
         }
 
-        var first = chosen.MinBy(candidate => (candidate.FirstReplicaCount, candidate.Id))!.Id;
+        var firstId = chosen.MinBy(candidate => (candidate.FirstReplicaCount, candidate.Id))!.Id;
         var ids = chosen.Select(candidate => candidate.Id).Order();
-        return [.. ids.Where(id => id >= first), .. ids.Where(id => id < first)];
+        return [.. ids.Where(id => id >= firstId), .. ids.Where(id => id < firstId)];
     }
 
     private CodedMessage Explain(List<Candidate> chosen, int replicationFactor)
     {
-        var zones = chosen.Where(candidate => candidate.Worker.Location.Zone.Length > 0)
+        var zoneCount = chosen.Where(candidate => candidate.Worker.Location.Zone.Length > 0)
             .Select(candidate => candidate.Rack.Zone).Distinct().Count();
-        var reason = (chosen.Count < replicationFactor, zones == 0) switch
+        var reason = (chosen.Count < replicationFactor, zoneCount == 0) switch
         {
             (false, true) => MessageCode.ReplicasPlaced,
             (false, false) => MessageCode.ReplicasPlacedInZones,
             (true, true) => MessageCode.FewerReplicasPlaced,
             (true, false) => MessageCode.FewerReplicasPlacedInZones,
         };
-        return reason.With(chosen.Count, replicationFactor, pool.Count, zones);
+        return reason.With(chosen.Count, replicationFactor, pool.Count, zoneCount);
     }
 }

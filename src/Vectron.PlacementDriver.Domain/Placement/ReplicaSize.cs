@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 /// <param name="ReportedBytes">The size of the vectors alone; 0 if no replica reports a vector count.</param>
 /// <param name="EstimatedBytes">
-/// A member's used disk space divided by its number of replicas, but at least the reported size.
+/// A worker's used disk space divided by its number of replicas. The lowest value among the shard's workers is used,
+/// but the estimate is never less than the reported size.
 /// </param>
 internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBytes)
 {
@@ -17,8 +18,8 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
     /// <summary>The size of one replica of a shard. Like <see cref="LoadMap"/>, it uses the lower median of the reports.</summary>
     public static ReplicaSize Of(IPlacementState state, Shard shard)
     {
-        Span<long> vectors = stackalloc long[MaxReplicas];
-        var (reports, bytesPerReplica) = (0, 0L);
+        Span<long> vectorCounts = stackalloc long[MaxReplicas];
+        var (reportCount, bytesPerReplica) = (0, 0L);
         foreach (var id in shard.Replicas)
         {
             if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
@@ -26,20 +27,20 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
                 continue;
             }
 
-            if (worker.CountVectors(shard.Id) is { } count && reports < MaxReplicas)
+            if (worker.CountVectors(shard.Id) is { } count && reportCount < MaxReplicas)
             {
-                vectors[reports++] = count;
+                vectorCounts[reportCount++] = count;
             }
 
-            var used = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
-            bytesPerReplica = used > 0 && (bytesPerReplica == 0 || used < bytesPerReplica) ? used : bytesPerReplica;
+            var usedBytesPerShard = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
+            bytesPerReplica = usedBytesPerShard > 0 && (bytesPerReplica == 0 || usedBytesPerShard < bytesPerReplica) ? usedBytesPerShard : bytesPerReplica;
         }
 
-        vectors[..reports].Sort();
-        var reported = reports == 0 ? 0 : LoadMap.BytesOf(shard, vectors[(reports - 1) / 2]);
-        return new ReplicaSize(reported, Math.Clamp(bytesPerReplica, reported, LoadMap.MaxBytes));
+        vectorCounts[..reportCount].Sort();
+        var reportedBytes = reportCount == 0 ? 0 : LoadMap.GetBytes(shard, vectorCounts[(reportCount - 1) / 2]);
+        return new ReplicaSize(reportedBytes, Math.Clamp(bytesPerReplica, reportedBytes, LoadMap.MaxBytes));
     }
 
     /// <summary>The size of these replicas and others together.</summary>
-    public ReplicaSize Plus(ReplicaSize other) => new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
+    public ReplicaSize Add(ReplicaSize other) => new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
 }

@@ -3,12 +3,12 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>How far a replica is from the other replicas of its shard, farthest first.</summary>
 internal enum Separation
 {
-    /// <summary>The replica has a zone to itself.</summary>
+    /// <summary>No other replica is in the same zone.</summary>
     Zone,
 
-    /// <summary>The replica has a rack to itself.</summary>
+    /// <summary>No other replica is in the same rack.</summary>
     Rack,
 
-    /// <summary>The replica only has a worker to itself.</summary>
+    /// <summary>No other replica is on the same worker, but one may be in the same rack.</summary>
     Worker,
 }

@@ -10,44 +10,44 @@ internal sealed class Topology
     private readonly WorkerIndex index;
 
     // The racks of each zone, with their numbers of workers.
-    private readonly (WorkerLocation Place, int Size)[][] zones;
+    private readonly (WorkerLocation Place, int Size)[][] racksByZone;
 
     /// <summary>Groups the workers, which must be sorted by id.</summary>
     public Topology(ImmutableArray<Worker> workers)
     {
-        var sizes = new SortedDictionary<WorkerLocation, int>(LocationOrder.ByRack);
+        var workerCountsByRack = new SortedDictionary<WorkerLocation, int>(LocationComparer.ByRack);
         foreach (var worker in workers)
         {
-            sizes[worker.Location] = sizes.GetValueOrDefault(worker.Location) + 1;
+            workerCountsByRack[worker.Location] = workerCountsByRack.GetValueOrDefault(worker.Location) + 1;
         }
 
-        (Workers, Racks) = (workers, sizes.Count);
+        (Workers, RackCount) = (workers, workerCountsByRack.Count);
         index = new WorkerIndex([.. workers]);
-        zones = [.. sizes.GroupBy(rack => (rack.Key.Region, rack.Key.Zone), rack => (rack.Key, rack.Value)).Select(zone => zone.ToArray())];
+        racksByZone = [.. workerCountsByRack.GroupBy(rack => (rack.Key.Region, rack.Key.Zone), rack => (rack.Key, rack.Value)).Select(zone => zone.ToArray())];
     }
 
     public ImmutableArray<Worker> Workers { get; }
 
     public int Count => Workers.Length;
 
-    public int Zones => zones.Length;
+    public int ZoneCount => racksByZone.Length;
 
-    public int Racks { get; }
+    public int RackCount { get; }
 
     /// <summary>Counts the other replicas of a shard in the zone and in the rack of a location.</summary>
-    public static (int InZone, int InRack) CountNeighbours(IPlacementState state, Shard shard, WorkerLocation location, ulong exceptId, ulong alsoExceptId = 0)
+    public static (int InZone, int InRack) CountNeighbours(IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId, ulong secondExcludedId = 0)
     {
-        var (zone, rack) = (0, 0);
+        var (inZone, inRack) = (0, 0);
         foreach (var id in shard.Replicas)
         {
-            if (id != exceptId && id != alsoExceptId && state.FindWorker(id)?.Location is { } other && other.Zone == location.Zone && other.Region == location.Region)
+            if (id != excludedId && id != secondExcludedId && state.FindWorker(id)?.Location is { } other && other.Zone == location.Zone && other.Region == location.Region)
             {
-                zone++;
-                rack += other.Rack == location.Rack ? 1 : 0;
+                inZone++;
+                inRack += other.Rack == location.Rack ? 1 : 0;
             }
         }
 
-        return (zone, rack);
+        return (inZone, inRack);
     }
 
     /// <summary>The highest number of a shard's replicas in one zone, and in one named rack.</summary>
@@ -58,9 +58,9 @@ internal sealed class Topology
         {
             if (state.FindWorker(shard.Replicas[i]) is { } worker)
             {
-                var (zone, rack) = CountNeighbours(state, shard, worker.Location, worker.Id);
-                maxInZone = Math.Max(maxInZone, zone + 1);
-                maxInRack = worker.Location.Rack.Length == 0 ? maxInRack : Math.Max(maxInRack, rack + 1);
+                var (inZone, inRack) = CountNeighbours(state, shard, worker.Location, worker.Id);
+                maxInZone = Math.Max(maxInZone, inZone + 1);
+                maxInRack = worker.Location.Rack.Length == 0 ? maxInRack : Math.Max(maxInRack, inRack + 1);
             }
         }
 
@@ -68,7 +68,7 @@ internal sealed class Topology
     }
 
     /// <summary>Whether a shard keeps its majority after the failure of any single zone.</summary>
-    public static bool SurvivesAnyZone(IPlacementState state, Shard shard) =>
+    public static bool SurvivesAnyZoneFailure(IPlacementState state, Shard shard) =>
         shard.Replicas.Length - CountMaxColocated(state, shard).InZone > shard.Replicas.Length / 2;
 
     /// <summary>
@@ -78,19 +78,22 @@ internal sealed class Topology
     /// <param name="state">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>
-    /// <param name="limit">The exclusive limit on neighbours. The zone is compared first. Null for no limit.</param>
+    /// <param name="limit">
+    /// The exclusive upper bound on neighbours; null for no limit. The counts in the zone are compared first, then the
+    /// counts in the rack.
+    /// </param>
     public bool HasLocationWithinLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {
-        foreach (var racks in zones)
+        foreach (var racks in racksByZone)
         {
-            foreach (var (location, size) in racks)
+            foreach (var (location, workerCount) in racks)
             {
                 if (limit is { } maxNeighbours && (CountNeighbours(state, shard, location, sourceId).InZone, 0).CompareTo(maxNeighbours) >= 0)
                 {
                     break;
                 }
 
-                if (IsBelowNeighbourLimit(state, shard, location, sourceId, limit) && size > CountHolders(shard, location))
+                if (IsBelowNeighbourLimit(state, shard, location, sourceId, limit) && workerCount > CountReplicasInRack(shard, location))
                 {
                     return true;
                 }
@@ -101,8 +104,8 @@ internal sealed class Topology
     }
 
     /// <summary>
-    /// Whether a replica at this location would have fewer neighbours than the limit. A worker that reports no zone or rack could be anywhere,
-    /// so it never counts as further away.
+    /// Whether a replica at this location would have fewer neighbours than the limit. A worker that reports no zone or
+    /// rack could be anywhere, so moving a replica to it never counts as spreading the replicas further.
     /// </summary>
     public static bool IsBelowNeighbourLimit(IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
     {
@@ -116,14 +119,14 @@ internal sealed class Topology
             && (inZone < maxNeighbours.InZone || (inZone == maxNeighbours.InZone && inRack < maxNeighbours.InRack && location.Rack.Length > 0));
     }
 
-    private int CountHolders(Shard shard, WorkerLocation rack)
+    private int CountReplicasInRack(Shard shard, WorkerLocation rack)
     {
-        var holders = 0;
+        var count = 0;
         foreach (var id in shard.Replicas)
         {
-            holders += index.Find(id)?.Location == rack ? 1 : 0;
+            count += index.Find(id)?.Location == rack ? 1 : 0;
         }
 
-        return holders;
+        return count;
     }
 }

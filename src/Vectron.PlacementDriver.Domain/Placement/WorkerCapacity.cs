@@ -18,15 +18,15 @@ internal static class WorkerCapacity
     /// memory, disk size is used instead. If that is missing too, all workers count as equal.
     /// </summary>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
-    public static Func<Worker, ulong> MeasureFor(ImmutableArray<Worker> workers, int featureLevel) =>
-        workers.All(worker => worker.Resources.MemoryBytes >= (featureLevel >= FeatureLevels.PlausibleMemory ? MinPlausibleMemoryBytes : 1))
-            ? worker => Rounded((ulong)worker.Resources.MemoryBytes)
+    public static Func<Worker, ulong> ChooseCapacityFunction(ImmutableArray<Worker> workers, int featureLevel) =>
+        workers.All(worker => worker.Resources.MemoryBytes >= (featureLevel >= FeatureLevels.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1))
+            ? worker => RoundToSignificantBits((ulong)worker.Resources.MemoryBytes)
             : workers.All(worker => worker.Resources.DiskBytes > 0)
-                ? worker => Rounded((ulong)worker.Resources.DiskBytes)
+                ? worker => RoundToSignificantBits((ulong)worker.Resources.DiskBytes)
                 : _ => 1;
 
     // Identical machines report slightly different values. Keeping only the leading bits makes them equal.
-    private static ulong Rounded(ulong bytes)
+    private static ulong RoundToSignificantBits(ulong bytes)
     {
         var droppedBits = Math.Max(BitOperations.Log2(bytes) + 1 - SignificantBits, 0);
         var half = droppedBits == 0 ? 0 : 1UL << (droppedBits - 1);

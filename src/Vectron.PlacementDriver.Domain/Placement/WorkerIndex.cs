@@ -2,7 +2,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>Workers sorted by id. Ids are mostly consecutive, so a lookup is faster than in a tree.</summary>
+/// <summary>
+/// Looks up workers in an array that is sorted by id. Ids are mostly consecutive, so a position can usually be computed
+/// directly, which is faster than a tree lookup.
+/// </summary>
 internal readonly struct WorkerIndex(Worker[] workers)
 {
     public Worker? Find(ulong id) => IndexOf(id) is >= 0 and var position ? workers[position] : null;
@@ -15,10 +18,10 @@ internal readonly struct WorkerIndex(Worker[] workers)
             return -1;
         }
 
-        var guess = id - workers[0].Id;
-        if (guess < (ulong)workers.Length && workers[(int)guess].Id == id)
+        var expectedPosition = id - workers[0].Id;
+        if (expectedPosition < (ulong)workers.Length && workers[(int)expectedPosition].Id == id)
         {
-            return (int)guess;
+            return (int)expectedPosition;
         }
 
         return Math.Max(-1, workers.AsSpan().BinarySearch(new WorkerById(id)));

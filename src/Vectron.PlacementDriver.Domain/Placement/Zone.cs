@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>The racks of one zone, in load order. Never empty once it belongs to the pool.</summary>
+/// <summary>The racks of one zone, least loaded first. A zone in the candidate pool is never empty.</summary>
 internal sealed class Zone
 {
-    public SortedSet<Rack> Racks { get; } = new(LoadOrder.Instance);
+    public SortedSet<Rack> Racks { get; } = new(LoadComparer.Instance);
 
     /// <summary>The number of candidates in the zone.</summary>
-    public int Size { get; set; }
+    public int CandidateCount { get; set; }
 
-    public Candidate First => Racks.Min!.First;
+    public Candidate LeastLoaded => Racks.Min!.LeastLoaded;
 }

@@ -21,7 +21,7 @@ public sealed record MarkRerankersSilent(ImmutableArray<SilentReranker> Reranker
             }
 
             var silentMs = draft.ClockUnixMs - lastHeartbeatUnixMs;
-            if (silentMs >= draft.Settings.SilenceUntilForgottenMs)
+            if (silentMs >= draft.Settings.EffectiveForgottenAfterMs)
             {
                 draft.RemoveReranker(reranker);
             }

@@ -18,7 +18,7 @@ public sealed record RecordRerankerHeartbeat(ulong RerankerId, WorkerLoad Load) 
                 MessageCode.RerankerNotFound.With(RerankerId));
         }
 
-        draft.Put(reranker with { Healthy = true, LastHeartbeatUnixMs = draft.ClockUnixMs, Load = Load.Clamped() });
+        draft.Put(reranker with { Healthy = true, LastHeartbeatUnixMs = draft.ClockUnixMs, Load = Load.Clamp() });
         return CommandOutcome.Accepted(RerankerId);
     }
 }

@@ -24,9 +24,9 @@ public sealed record RegisterReranker(
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var existing = draft.FindReranker(GrpcAddress);
-        if (existing is null && draft is { Incoming: not null, Freeze: { } freeze })
+        if (existing is null && draft is { IncomingBackup: not null, Freeze: { } freeze })
         {
-            return freeze.Refuse(MessageCode.NoIdForReranker.With(GrpcAddress));
+            return freeze.Reject(MessageCode.NoIdForReranker.With(GrpcAddress));
         }
 
         if (existing is null && draft.RerankerCount >= draft.Settings.MaxWorkers)

@@ -9,7 +9,7 @@ public sealed record Reranker
     /// <summary>The reranker's id, starting at 1.</summary>
     public required ulong Id { get; init; }
 
-    /// <summary>host:port for gateways. This address identifies the reranker.</summary>
+    /// <summary>The host:port that gateways call. This address identifies the reranker.</summary>
     public required string GrpcAddress { get; init; }
 
     /// <summary>The capabilities that the reranker announced, sorted ordinally without duplicates.</summary>
@@ -33,6 +33,6 @@ public sealed record Reranker
     /// <summary>When the reranker last registered or sent a heartbeat, by the cluster clock.</summary>
     public long LastHeartbeatUnixMs { get; init; }
 
-    /// <summary>The reranker's last reported load; the counts of vectors and shards stay 0.</summary>
+    /// <summary>The reranker's last reported load; its vector and shard counts are always 0.</summary>
     public WorkerLoad Load { get; init; } = WorkerLoad.None;
 }

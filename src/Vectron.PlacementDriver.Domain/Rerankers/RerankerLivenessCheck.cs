@@ -11,7 +11,9 @@ public static class RerankerLivenessCheck
     /// <summary>Finds the rerankers that <see cref="MarkRerankersSilent"/> would change.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="nowUnixMs">The leader's wall clock, Unix milliseconds.</param>
-    /// <param name="listeningSinceUnixMs">When the leader could first apply heartbeats in its term, by the same clock.</param>
+    /// <param name="listeningSinceUnixMs">
+    /// The time, on the same clock, since which this leader has been able to apply heartbeats.
+    /// </param>
     /// <returns>The silent rerankers, in order of their ids.</returns>
     public static ImmutableArray<SilentReranker> FindSilent(
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs)
@@ -25,7 +27,7 @@ public static class RerankerLivenessCheck
         return
         [
             .. snapshot.Rerankers.Values
-                .Where(reranker => nowUnixMs - reranker.LastHeartbeatUnixMs >= (reranker.Healthy ? settings.UnhealthyAfterMs : settings.SilenceUntilForgottenMs))
+                .Where(reranker => nowUnixMs - reranker.LastHeartbeatUnixMs >= (reranker.Healthy ? settings.UnhealthyAfterMs : settings.EffectiveForgottenAfterMs))
                 .Select(reranker => new SilentReranker(reranker.Id, reranker.LastHeartbeatUnixMs)),
         ];
     }

@@ -19,20 +19,20 @@ public sealed record AbandonRestore(ulong RestoreId, int Parts, string Reason) :
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        if (RestoreRule.Refuse(draft.Incoming, RestoreId) is { } refusal)
+        if (RestoreRule.RejectUnlessInProgress(draft.IncomingBackup, RestoreId) is { } refusal)
         {
             return refusal;
         }
 
-        if (draft.Incoming!.Parts.Length != Parts)
+        if (draft.IncomingBackup!.Parts.Length != Parts)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.Outdated,
-                MessageCode.RestoreWentOn.With(RestoreId, draft.Incoming.Parts.Length));
+                MessageCode.RestoreWentOn.With(RestoreId, draft.IncomingBackup.Parts.Length));
         }
 
         draft.AbandonRestore();
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Cluster,
             Reason.Length == 0 ? MessageCode.RestoreGivenUp.With() : MessageCode.RestoreGivenUpBecause.With(Reason));
         return CommandOutcome.Accepted();

@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 public sealed record AddRestorePart(
     ulong RestoreId,
     int Number,
-    [property: JsonConverter(typeof(Base64Bytes))] ImmutableArray<byte> Data) : Command
+    [property: JsonConverter(typeof(Base64BytesConverter))] ImmutableArray<byte> Data) : Command
 {
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + (Data.Length / 3 * 4);
@@ -31,16 +31,16 @@ public sealed record AddRestorePart(
         : null;
 
     /// <inheritdoc/>
-    public override bool IsBulk() => true;
+    public override bool IsLowPriority() => true;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        if (RestoreRule.Refuse(draft.Incoming, RestoreId) is { } refusal)
+        if (RestoreRule.RejectUnlessInProgress(draft.IncomingBackup, RestoreId) is { } refusal)
         {
             return refusal;
         }
 
-        var incoming = draft.Incoming!;
+        var incoming = draft.IncomingBackup!;
         if (Number >= 0 && Number < incoming.Parts.Length && incoming.Parts[Number].AsSpan().SequenceEqual(Data.AsSpan()))
         {
             return CommandOutcome.Accepted(RestoreId);
@@ -53,14 +53,14 @@ public sealed record AddRestorePart(
                 MessageCode.RestorePartNotDue.With(Number, incoming.Parts.Length));
         }
 
-        if (incoming.Bytes + Data.Length > RestoreRule.MaxBytes || incoming.Parts.Length >= RestoreRule.MaxParts)
+        if (incoming.TotalBytes + Data.Length > RestoreRule.MaxBytes || incoming.Parts.Length >= RestoreRule.MaxParts)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.LimitReached,
                 MessageCode.BackupTooLarge.With(RestoreRule.MaxBytes, RestoreRule.MaxParts));
         }
 
-        draft.SetIncoming(incoming.With(Data));
+        draft.SetIncomingBackup(incoming.WithPart(Data));
         return CommandOutcome.Accepted(RestoreId);
     }
 }

@@ -20,7 +20,7 @@ internal static class BackupCheck
 
         if (SettingsRule.Validate(state.Settings) is { } error)
         {
-            return CodedMessage.OfText(error);
+            return CodedMessage.FromText(error);
         }
 
         if (state.NextWorkerId == 0 || state.NextShardId == 0 || state.NextRerankerId == 0 || state.AssignmentsEpoch == 0)
@@ -34,13 +34,13 @@ internal static class BackupCheck
             ?? FindDanglingReference(state);
     }
 
-    private static CodedMessage? FindIdOutOfRange(MessageCode code, IEnumerable<ulong> ids, ulong next)
+    private static CodedMessage? FindIdOutOfRange(MessageCode code, IEnumerable<ulong> ids, ulong nextId)
     {
         foreach (var id in ids)
         {
-            if (id == 0 || id >= next)
+            if (id == 0 || id >= nextId)
             {
-                return code.With(id, next);
+                return code.With(id, nextId);
             }
         }
 
@@ -70,11 +70,11 @@ internal static class BackupCheck
             return MessageCode.BackupShardWithoutCollection.With(shard.Id);
         }
 
-        foreach (var host in shard.Hosts)
+        foreach (var hostId in shard.Hosts)
         {
-            if (state.FindWorker(host) is not { } worker || !worker.Shards.Contains(shard.Id))
+            if (state.FindWorker(hostId) is not { } worker || !worker.Shards.Contains(shard.Id))
             {
-                return MessageCode.BackupWorkerUnaware.With(shard.Id, host);
+                return MessageCode.BackupWorkerUnaware.With(shard.Id, hostId);
             }
         }
 

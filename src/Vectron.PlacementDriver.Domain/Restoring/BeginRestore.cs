@@ -27,10 +27,10 @@ public sealed record BeginRestore(string Reason) : Command
         var id = draft.BeginRestore(Reason);
         if (draft.Freeze is null)
         {
-            draft.SetFreeze(new ClusterFreeze { SinceUnixMs = draft.ClockUnixMs, Reason = draft.Keep(MessageCode.BackupBeingRestored.With()) });
+            draft.SetFreeze(new ClusterFreeze { SinceUnixMs = draft.ClockUnixMs, Reason = draft.ToStoredForm(MessageCode.BackupBeingRestored.With()) });
         }
 
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Cluster,
             Reason.Length == 0 ? MessageCode.BackupBeingRestored.With() : MessageCode.BackupBeingRestoredBecause.With(Reason));
         return CommandOutcome.Accepted(id);

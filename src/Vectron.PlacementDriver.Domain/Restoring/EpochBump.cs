@@ -10,47 +10,47 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 internal static class EpochBump
 {
     /// <summary>The amount by which each counter and epoch is raised.</summary>
-    public const ulong Step = 1 << 20;
+    public const ulong Increment = 1 << 20;
 
-    private const ulong HighestId = uint.MaxValue;
-    private const ulong HighestEpoch = long.MaxValue;
+    private const ulong MaxId = uint.MaxValue;
+    private const ulong MaxCounterValue = long.MaxValue;
 
     /// <summary>Returns the raised state, or a message that names the counter that would overflow.</summary>
     /// <param name="backup">The backup's state.</param>
     /// <param name="revision">
     /// The current revision of the target cluster. The new revision will also exceed this value.
     /// </param>
-    public static (PlacementSnapshot? State, CodedMessage? Overflow) Of(PlacementSnapshot backup, long revision)
+    public static (PlacementSnapshot? State, CodedMessage? Overflow) Apply(PlacementSnapshot backup, long revision)
     {
-        var overflow = FindOverflow(MessageCode.NextWorkerIdName.With(), backup.NextWorkerId, HighestId)
-            ?? FindOverflow(MessageCode.NextShardIdName.With(), backup.NextShardId, HighestId)
-            ?? FindOverflow(MessageCode.NextRerankerIdName.With(), backup.NextRerankerId, HighestEpoch)
-            ?? FindOverflow(MessageCode.AssignmentsEpochName.With(), backup.AssignmentsEpoch, HighestEpoch)
-            ?? FindOverflow(MessageCode.RevisionName.With(), (ulong)Math.Max(0, backup.Revision), HighestEpoch)
+        var overflow = FindOverflow(MessageCode.NextWorkerIdName.With(), backup.NextWorkerId, MaxId)
+            ?? FindOverflow(MessageCode.NextShardIdName.With(), backup.NextShardId, MaxId)
+            ?? FindOverflow(MessageCode.NextRerankerIdName.With(), backup.NextRerankerId, MaxCounterValue)
+            ?? FindOverflow(MessageCode.AssignmentsEpochName.With(), backup.AssignmentsEpoch, MaxCounterValue)
+            ?? FindOverflow(MessageCode.RevisionName.With(), (ulong)Math.Max(0, backup.Revision), MaxCounterValue)
             ?? backup.Shards.Values
-                .Select(shard => FindOverflow(MessageCode.EpochOfShardName.With(shard.Id), shard.Epoch, HighestEpoch))
+                .Select(shard => FindOverflow(MessageCode.EpochOfShardName.With(shard.Id), shard.Epoch, MaxCounterValue))
                 .FirstOrDefault(error => error is not null);
         return overflow is null ? (Raise(backup, revision), null) : (null, overflow);
     }
 
     /// <summary>Returns an error message if a counter is too high to be raised; otherwise null.</summary>
-    public static CodedMessage? FindOverflow(CodedMessage name, ulong value, ulong highest) => value <= highest - Step
+    public static CodedMessage? FindOverflow(CodedMessage counterName, ulong value, ulong maxValue) => value <= maxValue - Increment
         ? null
-        : MessageCode.CounterUsedUp.With(name, value, Step, highest);
+        : MessageCode.CounterUsedUp.With(counterName, value, Increment, maxValue);
 
     private static PlacementSnapshot Raise(PlacementSnapshot backup, long revision) => backup with
     {
-        Revision = Math.Max(revision, backup.Revision) + (long)Step,
-        NextWorkerId = backup.NextWorkerId + Step,
-        NextShardId = backup.NextShardId + Step,
-        NextRerankerId = backup.NextRerankerId + Step,
-        AssignmentsEpoch = backup.AssignmentsEpoch + Step,
-        SkippedShardIds = IdRange.Add(backup.SkippedShardIds, backup.NextShardId, backup.NextShardId + Step),
+        Revision = Math.Max(revision, backup.Revision) + (long)Increment,
+        NextWorkerId = backup.NextWorkerId + Increment,
+        NextShardId = backup.NextShardId + Increment,
+        NextRerankerId = backup.NextRerankerId + Increment,
+        AssignmentsEpoch = backup.AssignmentsEpoch + Increment,
+        SkippedShardIds = IdRange.Add(backup.SkippedShardIds, backup.NextShardId, backup.NextShardId + Increment),
         Shards = backup.Shards.SetItems(backup.Shards.Select(Raise)),
-        Incoming = null,
+        IncomingBackup = null,
     };
 
     private static KeyValuePair<ulong, Shard> Raise(KeyValuePair<ulong, Shard> entry) => new(
         entry.Key,
-        entry.Value with { Epoch = entry.Value.Epoch + Step, Published = null, Reported = null });
+        entry.Value with { Epoch = entry.Value.Epoch + Increment, Published = null, Reported = null });
 }

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// <summary>
 /// Completes a restore once all parts have arrived. The backup's state replaces this cluster's, with every counter and
 /// epoch raised (see <see cref="EpochBump"/>). The cluster keeps its identity, its nodes and the outcomes of its
-/// recent writes, and stays frozen until an operator ends the freeze. The outcome is the cluster number in the backup.
+/// recent writes, and stays frozen until an operator ends the freeze. The outcome is the number of the cluster that the
+/// backup came from.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress, parts are
@@ -24,7 +25,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        if (RestoreRule.Refuse(draft.Incoming, RestoreId) is { } refusal)
+        if (RestoreRule.RejectUnlessInProgress(draft.IncomingBackup, RestoreId) is { } refusal)
         {
             return refusal;
         }
@@ -34,34 +35,34 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
         }
 
-        var (backup, damage) = SentBackup.Read(draft.Incoming!, Sha256, draft.FeatureLevel);
-        if (backup is null || (damage = BackupCheck.Validate(backup)) is not null)
+        var (backup, error) = IncomingBackupReader.Read(draft.IncomingBackup!, Sha256, draft.FeatureLevel);
+        if (backup is null || (error = BackupCheck.Validate(backup)) is not null)
         {
-            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(damage!));
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(error!));
         }
 
-        var (raised, overflow) = EpochBump.Of(backup, draft.CurrentRevision);
-        if (raised is null)
+        var (raisedState, overflow) = EpochBump.Apply(backup, draft.CurrentRevision);
+        if (raisedState is null)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(overflow!));
         }
 
-        Install(draft, raised, backup);
+        Install(draft, raisedState, backup);
         return CommandOutcome.Accepted(backup.Identity?.Number ?? 0);
     }
 
-    private CodedMessage? FindObstacle(PlacementDraft draft) => draft.Incoming!.Parts.Length != Parts
-        ? MessageCode.RestorePartsMissing.With(draft.Incoming.Parts.Length, Parts)
+    private CodedMessage? FindObstacle(PlacementDraft draft) => draft.IncomingBackup!.Parts.Length != Parts
+        ? MessageCode.RestorePartsMissing.With(draft.IncomingBackup.Parts.Length, Parts)
         : RestoreRule.FindObstacle(draft);
 
-    private static void Install(PlacementDraft draft, PlacementSnapshot raised, PlacementSnapshot backup)
+    private static void Install(PlacementDraft draft, PlacementSnapshot raisedState, PlacementSnapshot backup)
     {
-        var (reason, previousFreeze) = (draft.Incoming!.Reason, draft.Freeze);
-        draft.ReplaceWith(raised);
+        var (reason, previousFreeze) = (draft.IncomingBackup!.Reason, draft.Freeze);
+        draft.ReplaceWith(raisedState);
         var freeze = new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,
-            Reason = draft.Keep(DeclareRestore.Explain(reason)),
+            Reason = draft.ToStoredForm(DeclareRestore.CreateFreezeReason(reason)),
             SeenWorkerId = Math.Max(previousFreeze?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0),
             SeenShardId = Math.Max(previousFreeze?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0),
             SeenShardEpoch = Math.Max(previousFreeze?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0),
@@ -73,15 +74,15 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
             SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
         });
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Cluster,
             MessageCode.ClusterRestored.With(
                 backup.Identity?.Number ?? 0,
                 backup.Identity?.Uid ?? "",
                 backup.Revision,
-                raised.Workers.Count,
-                raised.Collections.Count,
-                raised.Shards.Count,
-                EpochBump.Step));
+                raisedState.Workers.Count,
+                raisedState.Collections.Count,
+                raisedState.Shards.Count,
+                EpochBump.Increment));
     }
 }

@@ -24,8 +24,8 @@ public sealed record IncomingBackup
 
     /// <summary>The total size of all parts in bytes.</summary>
     [JsonIgnore]
-    public long Bytes { get; init; }
+    public long TotalBytes { get; init; }
 
     /// <summary>Returns a copy with the part appended.</summary>
-    internal IncomingBackup With(ImmutableArray<byte> part) => this with { Parts = Parts.Add(part), Bytes = Bytes + part.Length };
+    internal IncomingBackup WithPart(ImmutableArray<byte> part) => this with { Parts = Parts.Add(part), TotalBytes = TotalBytes + part.Length };
 }

@@ -17,7 +17,7 @@ public static class RestoreRule
     public const long MaxBytes = 256L * 1024 * 1024;
 
     /// <summary>The maximum size of a decompressed backup.</summary>
-    public const long MaxPlainBytes = 8L * 1024 * 1024 * 1024;
+    public const long MaxDecompressedBytes = 8L * 1024 * 1024 * 1024;
 
     /// <summary>The maximum number of parts.</summary>
     public const int MaxParts = 16_384;
@@ -39,10 +39,10 @@ public static class RestoreRule
         : FindObstacle(draft.Identity, draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId);
 
     /// <summary>Whether a cluster has never assigned an id.</summary>
-    internal static bool IsNew(PlacementDraft draft) => (draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId) == (1, 1, 1);
+    internal static bool IsNewCluster(PlacementDraft draft) => (draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId) == (1, 1, 1);
 
     /// <summary>Returns a rejection unless the id belongs to the restore in progress.</summary>
-    internal static CommandOutcome? Refuse(IncomingBackup? incoming, ulong restoreId) => incoming?.Id == restoreId
+    internal static CommandOutcome? RejectUnlessInProgress(IncomingBackup? incoming, ulong restoreId) => incoming?.Id == restoreId
         ? null
         : CommandOutcome.Rejected(
             RejectionReason.FailedPrecondition,

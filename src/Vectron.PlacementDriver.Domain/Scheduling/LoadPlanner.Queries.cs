@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>Moves query load off workers that cannot transfer leadership.</summary>
 internal sealed partial class LoadPlanner
 {
-    private bool MoveQueriesAway(int donor)
+    private bool TryMoveQueriesAway(int donor)
     {
         var worker = planning.Pool.All[donor].Worker;
         if (worker.Capabilities.Contains(WorkerCapability.LeaderTransfer))
@@ -16,35 +16,35 @@ internal sealed partial class LoadPlanner
             return false;
         }
 
-        var minWeight = Math.Max(queries.ShareOf(donor) / MinMoveDivisor, 1);
-        var offers = FindMovableShards(donor, shard => shard.LeaderId == worker.Id)
-            .Select(shard => (Shard: shard, Weight: map.MilliQueriesOf(shard.Id)))
-            .Where(offer => offer.Weight >= minWeight && queries.CanSpare(donor, offer.Weight))
-            .OrderByDescending(offer => offer.Weight).ThenBy(offer => offer.Shard.Id)
-            .Take(MaxShards).ToArray();
-        foreach (var target in queries.Ascending.Take(MaxTargets))
+        var minWeight = Math.Max(queryLoads.GetFairShare(donor) / MinMoveDivisor, 1);
+        var heavyShards = FindMovableShards(donor, shard => shard.LeaderId == worker.Id)
+            .Select(shard => (Shard: shard, Weight: loadMap.GetMilliQueryRate(shard.Id)))
+            .Where(entry => entry.Weight >= minWeight && queryLoads.CanSpare(donor, entry.Weight))
+            .OrderByDescending(entry => entry.Weight).ThenBy(entry => entry.Shard.Id)
+            .Take(MaxShardsToTry).ToArray();
+        foreach (var target in queryLoads.Ascending.Take(MaxTargetsToTry))
         {
-            foreach (var (shard, weight) in offers)
+            foreach (var (shard, weight) in heavyShards)
             {
-                if (target == donor || !AllPossibleLeadersFit(shard, donor, target, weight) || !IsAllowed(shard, donor, target))
+                if (target == donor || !CanEveryPossibleLeaderTakeLoad(shard, donor, target, weight) || !IsAllowed(shard, donor, target))
                 {
                     continue;
                 }
 
-                if (HasOneMoreReplica(donor, target) && KeepsBytesEven(donor, target, map.BytesOf(shard.Id)))
+                if (HasOneMoreReplica(donor, target) && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id)))
                 {
-                    Move(shard, null, donor, target, ExplainQueries(donor, shard));
+                    PlanMoveOrSwap(shard, null, donor, target, ExplainQueryOverload(donor, shard));
                     return true;
                 }
 
-                var light = FindMovableShards(target, swapShard => swapShard.LeaderId != IdOf(target)).FirstOrDefault(swapShard =>
+                var lightShard = FindMovableShards(target, swapShard => swapShard.LeaderId != GetWorkerId(target)).FirstOrDefault(swapShard =>
                     swapShard.Id != shard.Id
-                    && KeepsBytesEven(donor, target, map.BytesOf(shard.Id) - map.BytesOf(swapShard.Id))
+                    && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id) - loadMap.GetBytes(swapShard.Id))
                     && IsAllowed(swapShard, target, donor)
-                    && HasRoomForBoth(shard, swapShard, donor, target));
-                if (light is not null)
+                    && HasRoomForSwap(shard, swapShard, donor, target));
+                if (lightShard is not null)
                 {
-                    Move(shard, light, donor, target, ExplainQueries(donor, shard));
+                    PlanMoveOrSwap(shard, lightShard, donor, target, ExplainQueryOverload(donor, shard));
                     return true;
                 }
             }
@@ -53,14 +53,14 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
-    // Any member may be the next leader.
-    private bool AllPossibleLeadersFit(Shard shard, int donor, int target, long weight) => queries.ImprovesBalance(donor, target, weight)
-        && shard.Replicas.All(id => index.IndexOf(id) is var nextLeader && (nextLeader == donor || nextLeader < 0 || queries.ImprovesBalance(donor, nextLeader, weight)));
+    // When the leader's replica moves away, any member may become the next leader and receive the shard's queries.
+    private bool CanEveryPossibleLeaderTakeLoad(Shard shard, int donor, int target, long weight) => queryLoads.ImprovesBalance(donor, target, weight)
+        && shard.Replicas.All(id => workerIndex.IndexOf(id) is var nextLeader && (nextLeader == donor || nextLeader < 0 || queryLoads.ImprovesBalance(donor, nextLeader, weight)));
 
-    private bool KeepsBytesEven(int donor, int target, long weight) =>
-        (weight <= 0 || bytes.Fits(target, weight)) && (weight >= 0 || bytes.Fits(donor, -weight));
+    private bool KeepsBytesBalanced(int donor, int target, long movedBytes) =>
+        (movedBytes <= 0 || byteLoads.CanAccept(target, movedBytes)) && (movedBytes >= 0 || byteLoads.CanAccept(donor, -movedBytes));
 
-    private CodedMessage ExplainQueries(int donor, Shard shard) =>
-        (map.IsHot(shard.Id) ? MessageCode.PlanHotShard : MessageCode.PlanQueries).With(
-            IdOf(donor), Wording.Rate(queries[donor]), Wording.Rate(queries.ShareOf(donor)), Wording.Rate(map.MilliQueriesOf(shard.Id)), shard.Id);
+    private CodedMessage ExplainQueryOverload(int donor, Shard shard) =>
+        (loadMap.IsHot(shard.Id) ? MessageCode.PlanHotShard : MessageCode.PlanQueries).With(
+            GetWorkerId(donor), Wording.FormatQueryRate(queryLoads[donor]), Wording.FormatQueryRate(queryLoads.GetFairShare(donor)), Wording.FormatQueryRate(loadMap.GetMilliQueryRate(shard.Id)), shard.Id);
 }

@@ -19,15 +19,15 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// half of that tolerance. The gap prevents oscillation, and small fluctuations in the reports move nothing. A replica
 /// that is too heavy to fit anywhere moves only if that lowers the higher of the two loads by the same margin.</para>
 /// <para>Balanced replica counts have priority. Two workers with the same count swap a heavy replica for a light one,
-/// so this planner and <see cref="RebalancePlanner"/> never undo each other's work.</para> <para>Queries go to a
-/// shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. On other workers,
-/// leadership moves only when the replica leaves, and the next leader is unknown. So every worker that might become the
-/// leader must have room for the queries.</para>
+/// so this planner and <see cref="RebalancePlanner"/> never undo each other's work.</para>
+/// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. On
+/// other workers, leadership moves only when the replica leaves, and the next leader is unknown. So every worker that
+/// might become the leader must have room for the queries.</para>
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
-    private const int MaxTargets = 16;
-    private const int MaxShards = 64;
+    private const int MaxTargetsToTry = 16;
+    private const int MaxShardsToTry = 64;
 
     // A move must shift at least a twentieth of the worker's share.
     private const int MinMoveDivisor = 20;
@@ -37,83 +37,83 @@ internal sealed partial class LoadPlanner
     private const long MinBytes = 64 << 20;
 
     private readonly MovePlanning planning;
-    private readonly LoadMap map;
-    private readonly WorkerIndex index;
-    private readonly LoadLevels bytes;
-    private readonly LoadLevels queries;
+    private readonly LoadMap loadMap;
+    private readonly WorkerIndex workerIndex;
+    private readonly LoadDistribution byteLoads;
+    private readonly LoadDistribution queryLoads;
 
-    private LoadPlanner(MovePlanning planning, LoadMap map)
+    private LoadPlanner(MovePlanning planning, LoadMap loadMap)
     {
         this.planning = planning;
-        this.map = map;
-        index = new WorkerIndex([.. planning.Pool.All.Select(candidate => candidate.Worker)]);
+        this.loadMap = loadMap;
+        workerIndex = new WorkerIndex([.. planning.Pool.All.Select(candidate => candidate.Worker)]);
         var (heldBytes, leaderQueries) = SumLoads();
         var tolerance = planning.Snapshot.Settings.LoadTolerancePercent;
-        bytes = new LoadLevels(planning.Pool.All, heldBytes, tolerance);
-        queries = new LoadLevels(planning.Pool.All, leaderQueries, tolerance);
+        byteLoads = new LoadDistribution(planning.Pool.All, heldBytes, tolerance);
+        queryLoads = new LoadDistribution(planning.Pool.All, leaderQueries, tolerance);
     }
 
-    public static void Plan(MovePlanning planning, LoadMap map)
+    public static void Plan(MovePlanning planning, LoadMap loadMap)
     {
-        if (map.IsKnown && planning.Pool.Count >= 2)
+        if (loadMap.HasAnyReports && planning.Pool.Count >= 2)
         {
-            var planner = new LoadPlanner(planning, map);
-            planner.Balance(planner.bytes, MinBytes, planner.MoveBytesAway);
-            planner.Balance(planner.queries, IdleMilliQueriesPerSecond, planner.MoveQueriesAway);
+            var planner = new LoadPlanner(planning, loadMap);
+            planner.Balance(planner.byteLoads, MinBytes, planner.TryMoveBytesAway);
+            planner.Balance(planner.queryLoads, IdleMilliQueriesPerSecond, planner.TryMoveQueriesAway);
         }
     }
 
     // Repeatedly moves load off the most loaded candidate, until no overloaded candidate has anything to move.
-    private void Balance(LoadLevels levels, long minLoad, Func<int, bool> relieve)
+    private void Balance(LoadDistribution distribution, long minLoad, Func<int, bool> tryOffload)
     {
-        var stuck = new SortedSet<int>();
+        var stuckDonors = new SortedSet<int>();
         while (!planning.IsBalancingLimitReached
-            && levels.Descending.FirstOrDefault(one => !stuck.Contains(one), -1) is >= 0 and var donor
-            && levels.IsOverloaded(donor)
-            && levels[donor] > minLoad)
+            && distribution.Descending.FirstOrDefault(position => !stuckDonors.Contains(position), -1) is >= 0 and var donor
+            && distribution.IsOverloaded(donor)
+            && distribution[donor] > minLoad)
         {
-            if (!relieve(donor))
+            if (!tryOffload(donor))
             {
-                stuck.Add(donor);
+                stuckDonors.Add(donor);
             }
         }
     }
 
-    private bool MoveBytesAway(int donor)
+    private bool TryMoveBytesAway(int donor)
     {
-        var minWeight = Math.Max(bytes.ShareOf(donor) / MinMoveDivisor, 1);
-        var offers = FindMovableShards(donor, shard => shard.LeaderId != IdOf(donor) || !map.IsHot(shard.Id))
-            .Select(shard => (Shard: shard, Weight: map.BytesOf(shard.Id)))
-            .Where(offer => offer.Weight >= minWeight)
-            .OrderByDescending(offer => offer.Weight).ThenBy(offer => offer.Shard.LeaderId == IdOf(donor)).ThenBy(offer => offer.Shard.Id)
-            .Take(MaxShards).ToArray();
-        foreach (var target in bytes.Ascending.Take(MaxTargets))
+        var minWeight = Math.Max(byteLoads.GetFairShare(donor) / MinMoveDivisor, 1);
+        var heavyShards = FindMovableShards(donor, shard => shard.LeaderId != GetWorkerId(donor) || !loadMap.IsHot(shard.Id))
+            .Select(shard => (Shard: shard, Weight: loadMap.GetBytes(shard.Id)))
+            .Where(entry => entry.Weight >= minWeight)
+            .OrderByDescending(entry => entry.Weight).ThenBy(entry => entry.Shard.LeaderId == GetWorkerId(donor)).ThenBy(entry => entry.Shard.Id)
+            .Take(MaxShardsToTry).ToArray();
+        foreach (var target in byteLoads.Ascending.Take(MaxTargetsToTry))
         {
-            if (target == donor || !bytes.ImprovesBalance(donor, target, minWeight))
+            if (target == donor || !byteLoads.ImprovesBalance(donor, target, minWeight))
             {
                 break;
             }
 
             (Shard Shard, long Weight)[]? swapCandidates = null;
-            foreach (var (shard, weight) in offers)
+            foreach (var (shard, weight) in heavyShards)
             {
                 if (HasOneMoreReplica(donor, target))
                 {
-                    if (bytes.ImprovesBalance(donor, target, weight) && bytes.CanSpare(donor, weight) && IsAllowed(shard, donor, target))
+                    if (byteLoads.ImprovesBalance(donor, target, weight) && byteLoads.CanSpare(donor, weight) && IsAllowed(shard, donor, target))
                     {
-                        Move(shard, null, donor, target, ExplainBytes(donor));
+                        PlanMoveOrSwap(shard, null, donor, target, ExplainByteOverload(donor));
                         return true;
                     }
 
                     continue;
                 }
 
-                swapCandidates ??= [.. FindMovableShards(target, swap => swap.LeaderId != IdOf(target))
-                    .Select(swap => (Shard: swap, Weight: map.BytesOf(swap.Id)))
-                    .OrderBy(swap => swap.Weight).ThenBy(swap => swap.Shard.Id).Take(MaxShards)];
-                if (FindSwapPartner(swapCandidates, shard, weight, minWeight, donor, target) is { } light)
+                swapCandidates ??= [.. FindMovableShards(target, swap => swap.LeaderId != GetWorkerId(target))
+                    .Select(swap => (Shard: swap, Weight: loadMap.GetBytes(swap.Id)))
+                    .OrderBy(swap => swap.Weight).ThenBy(swap => swap.Shard.Id).Take(MaxShardsToTry)];
+                if (FindSwapPartner(swapCandidates, shard, weight, minWeight, donor, target) is { } lightShard)
                 {
-                    Move(shard, light, donor, target, ExplainBytes(donor));
+                    PlanMoveOrSwap(shard, lightShard, donor, target, ExplainByteOverload(donor));
                     return true;
                 }
             }
@@ -123,51 +123,51 @@ internal sealed partial class LoadPlanner
     }
 
     private Shard? FindSwapPartner(
-        (Shard Shard, long Weight)[] swapCandidates, Shard heavy, long weight, long minWeight, int donor, int target)
+        (Shard Shard, long Weight)[] swapCandidates, Shard heavyShard, long heavyWeight, long minWeight, int donor, int target)
     {
-        foreach (var (light, swap) in swapCandidates)
+        foreach (var (lightShard, lightWeight) in swapCandidates)
         {
-            if (weight - swap < minWeight)
+            if (heavyWeight - lightWeight < minWeight)
             {
                 return null;
             }
 
-            if (light.Id != heavy.Id
-                && bytes.ImprovesBalance(donor, target, weight - swap)
-                && bytes.CanSpare(donor, weight - swap)
-                && IsAllowed(heavy, donor, target)
-                && IsAllowed(light, target, donor)
-                && HasRoomForBoth(heavy, light, donor, target))
+            if (lightShard.Id != heavyShard.Id
+                && byteLoads.ImprovesBalance(donor, target, heavyWeight - lightWeight)
+                && byteLoads.CanSpare(donor, heavyWeight - lightWeight)
+                && IsAllowed(heavyShard, donor, target)
+                && IsAllowed(lightShard, target, donor)
+                && HasRoomForSwap(heavyShard, lightShard, donor, target))
             {
-                return light;
+                return lightShard;
             }
         }
 
         return null;
     }
 
-    private bool HasRoomForBoth(Shard heavy, Shard light, int donor, int target) =>
-        planning.HasRoomForBoth(heavy, light, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
+    private bool HasRoomForSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
+        planning.HasRoomForSwap(heavyShard, lightShard, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
 
     // The donor has exactly one more replica than the target, so a single move only swaps their replica counts.
     private bool HasOneMoreReplica(int donor, int target)
     {
-        var (one, other) = (planning.Pool.All[donor], planning.Pool.All[target]);
-        return one.Capacity == other.Capacity && one.Load == other.Load + 1;
+        var (donorCandidate, targetCandidate) = (planning.Pool.All[donor], planning.Pool.All[target]);
+        return donorCandidate.Capacity == targetCandidate.Capacity && donorCandidate.Load == targetCandidate.Load + 1;
     }
 
-    private IEnumerable<Shard> FindMovableShards(int holder, Func<Shard, bool> isWanted)
+    private IEnumerable<Shard> FindMovableShards(int position, Func<Shard, bool> predicate)
     {
-        var worker = planning.Pool.All[holder].Worker;
+        var worker = planning.Pool.All[position].Worker;
         foreach (var id in worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            if (isWanted(shard)
-                && planning.IsFree(shard)
+            if (predicate(shard)
+                && planning.CanPlanMove(shard)
                 && shard.Replicas.Length == shard.ReplicationFactor
                 && shard.Replicas.Contains(worker.Id)
-                && planning.Snapshot.CountLive(shard) == shard.Replicas.Length
-                && !planning.FindLimit(shard, worker.Id)
+                && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length
+                && !planning.IsLimitReached(shard, worker.Id)
                 && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {
                 yield return shard;
@@ -176,77 +176,77 @@ internal sealed partial class LoadPlanner
     }
 
     private bool IsAllowed(Shard shard, int donor, int target) =>
-        planning.Evaluate(planning.Pool.All[target].Worker, shard, MoveKind.Rebalance, IdOf(donor)) == Verdict.Yes;
+        planning.Evaluate(planning.Pool.All[target].Worker, shard, MoveKind.Rebalance, GetWorkerId(donor)) == Verdict.Yes;
 
-    private void Move(Shard heavy, Shard? light, int donor, int target, CodedMessage why)
+    private void PlanMoveOrSwap(Shard heavyShard, Shard? lightShard, int donor, int target, CodedMessage reason)
     {
         var (from, to) = (planning.Pool.All[donor], planning.Pool.All[target]);
-        var (heldBytes, queryRate) = (Wording.Bytes(bytes[target]), Wording.Rate(queries[target]));
+        var (heldBytes, queryRate) = (Wording.FormatBytes(byteLoads[target]), Wording.FormatQueryRate(queryLoads[target]));
         planning.AddWithFullReason(
-            heavy,
+            heavyShard,
             MoveKind.Rebalance,
             from.Id,
             to,
-            light is null
-                ? MessageCode.PlanLightTarget.With(why, to.Id, heldBytes, queryRate)
-                : MessageCode.PlanExchange.With(why, to.Id, heldBytes, queryRate, light.Id));
-        Shift(heavy, donor, target);
-        if (light is not null)
+            lightShard is null
+                ? MessageCode.PlanLightTarget.With(reason, to.Id, heldBytes, queryRate)
+                : MessageCode.PlanExchange.With(reason, to.Id, heldBytes, queryRate, lightShard.Id));
+        ShiftLoad(heavyShard, donor, target);
+        if (lightShard is not null)
         {
             planning.AddWithFullReason(
-                light,
+                lightShard,
                 MoveKind.Rebalance,
                 to.Id,
                 from,
-                MessageCode.PlanReturn.With(to.Id, heavy.Id, from.Id));
-            Shift(light, target, donor);
+                MessageCode.PlanReturn.With(to.Id, heavyShard.Id, from.Id));
+            ShiftLoad(lightShard, target, donor);
         }
     }
 
-    private void Shift(Shard shard, int from, int to)
+    private void ShiftLoad(Shard shard, int from, int to)
     {
-        bytes.Shift(from, to, map.BytesOf(shard.Id));
-        if (shard.LeaderId == IdOf(from))
+        byteLoads.Shift(from, to, loadMap.GetBytes(shard.Id));
+        if (shard.LeaderId == GetWorkerId(from))
         {
-            var possibleLeaders = shard.Replicas.Select(index.IndexOf).Where(nextLeader => nextLeader >= 0 && nextLeader != from).Append(to);
-            queries.Shift(from, possibleLeaders.MaxBy(nextLeader => (queries[nextLeader], nextLeader)), map.MilliQueriesOf(shard.Id));
+            var possibleLeaders = shard.Replicas.Select(workerIndex.IndexOf).Where(nextLeader => nextLeader >= 0 && nextLeader != from).Append(to);
+            queryLoads.Shift(from, possibleLeaders.MaxBy(nextLeader => (queryLoads[nextLeader], nextLeader)), loadMap.GetMilliQueryRate(shard.Id));
         }
     }
 
-    private CodedMessage ExplainBytes(int donor) =>
-        MessageCode.PlanBytes.With(IdOf(donor), Wording.Bytes(bytes[donor]), Wording.Bytes(bytes.ShareOf(donor)));
+    private CodedMessage ExplainByteOverload(int donor) =>
+        MessageCode.PlanBytes.With(GetWorkerId(donor), Wording.FormatBytes(byteLoads[donor]), Wording.FormatBytes(byteLoads.GetFairShare(donor)));
 
-    private ulong IdOf(int position) => planning.Pool.All[position].Id;
+    private ulong GetWorkerId(int position) => planning.Pool.All[position].Id;
 
-    // Counts as if all moves in progress and in this plan were done.
+    // Sums the loads as if all moves in progress and all moves of this plan had finished.
     private (long[] Held, long[] Led) SumLoads()
     {
         var heldBytes = new long[planning.Pool.Count];
         var leaderQueries = new long[planning.Pool.Count];
-        for (var i = 0; i < map.Shards.Length; i++)
+        for (var i = 0; i < loadMap.Shards.Length; i++)
         {
-            var shard = map.Shards[i];
+            var shard = loadMap.Shards[i];
             foreach (var replica in shard.Replicas)
             {
-                Add(heldBytes, replica == shard.Move?.SourceId ? 0 : replica, map.BytesAt(i));
+                AddLoad(heldBytes, replica == shard.Move?.SourceId ? 0 : replica, loadMap.GetBytesAt(i));
             }
 
-            Add(heldBytes, shard.Move?.TargetId is { } target && !shard.Replicas.Contains(target) ? target : 0, map.BytesAt(i));
-            Add(leaderQueries, shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId, map.MilliQueriesAt(i));
+            AddLoad(heldBytes, shard.Move?.TargetId is { } target && !shard.Replicas.Contains(target) ? target : 0, loadMap.GetBytesAt(i));
+            AddLoad(leaderQueries, shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId, loadMap.GetMilliQueryRateAt(i));
         }
 
         foreach (var move in planning.Moves)
         {
-            Add(heldBytes, move.SourceId, -map.BytesOf(move.ShardId));
-            Add(heldBytes, move.TargetId, map.BytesOf(move.ShardId));
+            AddLoad(heldBytes, move.SourceId, -loadMap.GetBytes(move.ShardId));
+            AddLoad(heldBytes, move.TargetId, loadMap.GetBytes(move.ShardId));
         }
 
         return (heldBytes, leaderQueries);
     }
 
-    private void Add(long[] loads, ulong workerId, long load)
+    private void AddLoad(long[] loads, ulong workerId, long load)
     {
-        if (workerId != 0 && index.IndexOf(workerId) is >= 0 and var position)
+        if (workerId != 0 && workerIndex.IndexOf(workerId) is >= 0 and var position)
         {
             loads[position] += load;
         }

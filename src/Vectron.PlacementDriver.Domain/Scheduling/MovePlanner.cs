@@ -18,17 +18,17 @@ public static class MovePlanner
     /// </param>
     /// <returns>The moves in order of urgency; empty when nothing has to move or no further move may start.</returns>
     public static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads = null) =>
-        Plan(snapshot, loads, isLimited: true);
+        Plan(snapshot, loads, enforcesMoveLimits: true);
 
-    /// <summary>Plans all moves that the state needs eventually, regardless of the limits on concurrent moves.</summary>
+    /// <summary>Plans all moves that will eventually be needed, regardless of the limits on concurrent moves.</summary>
     /// <param name="snapshot">The state.</param>
-    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(snapshot, loads: null, isLimited: false);
+    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(snapshot, loads: null, enforcesMoveLimits: false);
 
     /// <summary>Plans only the <see cref="SchedulingKind.Rebalance"/> moves that may start now, even if a more urgent move is waiting.</summary>
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanRebalance(PlacementSnapshot snapshot)
     {
-        var planning = new MovePlanning(snapshot, isLimited: true);
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: true);
         PlanViolationFixes(planning, kind => kind == SchedulingKind.Rebalance);
         Balance(planning, loads: null);
         return [.. planning.Moves];
@@ -37,7 +37,7 @@ public static class MovePlanner
     /// <summary>Plans all moves that fix violations, regardless of pauses and limits.</summary>
     internal static ImmutableArray<MoveStart> PlanFixes(PlacementSnapshot snapshot)
     {
-        var planning = new MovePlanning(snapshot, isLimited: false);
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
         PlanViolationFixes(planning, _ => true);
         return [.. planning.Moves];
     }
@@ -53,11 +53,11 @@ public static class MovePlanner
         }
     }
 
-    private static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads, bool isLimited)
+    private static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads, bool enforcesMoveLimits)
     {
-        var planning = new MovePlanning(snapshot, isLimited);
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits);
         PlanViolationFixes(planning, snapshot.MaySchedule);
-        if (snapshot.MaySchedule(SchedulingKind.Rebalance) && ((planning.Moves.Count == 0 && !planning.IsHeldBack) || !isLimited))
+        if (snapshot.MaySchedule(SchedulingKind.Rebalance) && ((planning.Moves.Count == 0 && !planning.HasThrottledMoves) || !enforcesMoveLimits))
         {
             Balance(planning, loads);
         }
@@ -69,9 +69,9 @@ public static class MovePlanner
     // balancing do not interfere.
     private static void Balance(MovePlanning planning, LoadMap? loads)
     {
-        var before = planning.Moves.Count;
+        var moveCountBefore = planning.Moves.Count;
         RebalancePlanner.Plan(planning);
-        if (planning.Moves.Count == before || !planning.Context.IsLimited)
+        if (planning.Moves.Count == moveCountBefore || !planning.Context.EnforcesMoveLimits)
         {
             LoadPlanner.Plan(planning, loads ?? LoadMap.Of(planning.Snapshot));
         }

@@ -9,18 +9,18 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>A plan under construction.</summary>
+/// <summary>Collects the moves of one plan, and tracks their effect on the loads and the move limits.</summary>
 internal sealed class MovePlanning
 {
-    private readonly SortedSet<ulong> planned = [];
-    private readonly SortedDictionary<ulong, bool> cutOff = [];
+    private readonly SortedSet<ulong> plannedShardIds = [];
+    private readonly SortedDictionary<ulong, bool> isCutOffByWorkerId = [];
     private CandidatePool? pool;
     private ulong[]? safeShardIds;
 
-    public MovePlanning(PlacementSnapshot snapshot, bool isLimited)
+    public MovePlanning(PlacementSnapshot snapshot, bool enforcesMoveLimits)
     {
         Snapshot = snapshot;
-        Context = new PlacementContext(snapshot, isLimited);
+        Context = new PlacementContext(snapshot, enforcesMoveLimits);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
     }
@@ -37,32 +37,32 @@ internal sealed class MovePlanning
     public List<MoveStart> Moves { get; } = [];
 
     /// <summary>The workers that may get replicas; created when the first target is needed.</summary>
-    public CandidatePool Pool => pool ??= new CandidatePool(Context.Eligible, Context.InFlight.ReplicasOf, Snapshot.FeatureLevel);
+    public CandidatePool Pool => pool ??= new CandidatePool(Context.Eligible, Context.InFlight.GetProjectedReplicaCount, Snapshot.FeatureLevel);
 
     /// <summary>Whether no further move may start.</summary>
-    public bool IsFull => Context.IsLimited && Context.InFlight.Total >= Snapshot.Settings.MaxMoves;
+    public bool IsMoveLimitReached => Context.EnforcesMoveLimits && Context.InFlight.Total >= Snapshot.Settings.MaxMoves;
 
     /// <summary>
     /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
     /// the balance.
     /// </summary>
-    public bool IsHeldBack => HeldBackCount > 0;
+    public bool HasThrottledMoves => ThrottledMoveCount > 0;
 
     /// <summary>The number of moves that are delayed by a concurrency limit.</summary>
-    public int HeldBackCount { get; private set; }
+    public int ThrottledMoveCount { get; private set; }
 
     /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
-    public bool IsBalancingLimitReached => Context.IsLimited && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
+    public bool IsBalancingLimitReached => Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether a move may be planned for a shard.</summary>
-    public bool IsFree(Shard shard) => !planned.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
+    public bool CanPlanMove(Shard shard) => !plannedShardIds.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
 
-    /// <summary>Whether a shard becomes free once its current or planned move is done.</summary>
-    public bool IsFreeLater(Shard shard) => planned.Contains(shard.Id) || shard.IsMoving;
+    /// <summary>Whether a shard has a move in progress or in this plan. Another move must wait for it.</summary>
+    public bool HasPendingMove(Shard shard) => plannedShardIds.Contains(shard.Id) || shard.IsMoving;
 
     /// <summary>
-    /// Whether a new replica of a shard would be complete. The first call checks all shards, because planners ask about each shard many
-    /// times when none may move.
+    /// Whether a new replica of a shard would be complete. The first call checks all shards and caches the result,
+    /// because planners ask about each shard many times when no shard may move.
     /// </summary>
     public bool CanCopySafely(ulong shardId)
     {
@@ -71,52 +71,52 @@ internal sealed class MovePlanning
     }
 
     /// <summary>Whether this plan has a move for a shard.</summary>
-    public bool IsPlanned(Shard shard) => planned.Contains(shard.Id);
+    public bool IsPlanned(Shard shard) => plannedShardIds.Contains(shard.Id);
 
     /// <summary>Returns the reason to wait if the shard is busy or any replica is not live; otherwise null.</summary>
-    public Wait? FindWaitUnlessAllLive(Shard shard)
+    public Wait? FindWaitForBusyOrDegradedShard(Shard shard)
     {
-        if (!IsFree(shard))
+        if (!CanPlanMove(shard))
         {
             return new Wait(WaitReason.Busy, shard);
         }
 
         var offlineId = shard.Replicas.FirstOrDefault(id => !Snapshot.IsLive(shard, id));
         return offlineId == 0 ? null
-            : Snapshot.CountLive(shard) <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
+            : Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
             : new Wait(Snapshot.IsDead(shard, offlineId) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, offlineId);
     }
 
     /// <summary>Returns why a move that only improves an intact shard's placement must wait; null if it may start.</summary>
     public Wait? FindWaitForOptionalMove(Shard shard) =>
         Snapshot.FeatureLevel < FeatureLevels.PlacementFixes ? new Wait(WaitReason.FeatureLevel, shard)
-        : FindWaitUnlessAllLive(shard)
+        : FindWaitForBusyOrDegradedShard(shard)
             ?? (shard.Replicas.Length != shard.ReplicationFactor ? new Wait(WaitReason.NotIntact, shard)
-            : IsBalancingLimitReached ? HoldBack(shard)
+            : IsBalancingLimitReached ? RecordThrottledMove(shard)
             : null);
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
     public bool IsCutOff(ulong workerId)
     {
-        if (!cutOff.TryGetValue(workerId, out var isCutOff))
+        if (!isCutOffByWorkerId.TryGetValue(workerId, out var isCutOff))
         {
-            isCutOff = MoveObstacle.FindWitness(Snapshot, workerId) != 0;
-            cutOff.Add(workerId, isCutOff);
+            isCutOff = MoveObstacle.FindLivenessWitness(Snapshot, workerId) != 0;
+            isCutOffByWorkerId.Add(workerId, isCutOff);
         }
 
         return isCutOff;
     }
 
     /// <summary>Plans a replica for a shard on the best worker that every decider allows.</summary>
-    /// <param name="shard">A free shard.</param>
+    /// <param name="shard">A shard for which <see cref="CanPlanMove"/> is true.</param>
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
-    /// <param name="why">The first part of the reason; the choice of the target is appended.</param>
+    /// <param name="reason">The first part of the reason; the choice of the target is appended.</param>
     /// <param name="neighbourLimit">
     /// An exclusive limit on the shard's other replicas in the target's zone and rack; null for no limit.
     /// </param>
     /// <returns>Why no move was planned; null if one was.</returns>
-    public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why, (int InZone, int InRack)? neighbourLimit = null)
+    public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason, (int InZone, int InRack)? neighbourLimit = null)
     {
         if (FindWaitForSource(shard, kind, sourceId) is { } wait)
         {
@@ -125,16 +125,16 @@ internal sealed class MovePlanning
 
         var isThrottled = false;
         var minSeparation = neighbourLimit == (1, 0) ? Separation.Zone : Separation.Worker;
-        if (Targets.Find(shard, kind, sourceId, neighbourLimit, MayTake, accepts => Pool.FindBest(OtherReplicasOf(shard, sourceId), minSeparation, donor: null, accepts))
+        if (Targets.Find(shard, kind, sourceId, neighbourLimit, CanReceive, isAcceptable => Pool.FindBest(GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable))
             is not { } target)
         {
-            return isThrottled ? HoldBack(shard) : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
+            return isThrottled ? RecordThrottledMove(shard) : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
         }
 
-        Add(shard, kind, sourceId, target, why);
+        Add(shard, kind, sourceId, target, reason);
         return null;
 
-        bool MayTake(Candidate candidate)
+        bool CanReceive(Candidate candidate)
         {
             var verdict = Topology.IsBelowNeighbourLimit(Snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
                 ? Evaluate(candidate.Worker, shard, kind, sourceId)
@@ -146,25 +146,25 @@ internal sealed class MovePlanning
 
     /// <summary>Plans to remove a replica without adding another.</summary>
     /// <returns>Why no move was planned; null if one was.</returns>
-    public Wait? TryRemove(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why)
+    public Wait? TryRemove(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason)
     {
         var wait = FindWaitForSource(shard, kind, sourceId);
         if (wait is null)
         {
-            Record(shard, kind, sourceId, 0, why);
+            RecordMove(shard, kind, sourceId, 0, reason);
         }
 
         return wait;
     }
 
     /// <summary>Plans a move to a target that was already chosen.</summary>
-    public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage why) =>
-        AddWithFullReason(shard, kind, sourceId, target, MessageCode.PlanTarget.With(why, target.Id, target.Load, Pool.Count));
+    public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason) =>
+        AddWithFullReason(shard, kind, sourceId, target, MessageCode.PlanTarget.With(reason, target.Id, target.Load, Pool.Count));
 
-    /// <summary>Plans a move to a target that was already chosen, with a complete reason.</summary>
+    /// <summary>Plans a move to a target that was already chosen, and uses the given reason unchanged.</summary>
     public void AddWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
-        Record(shard, kind, sourceId, target.Id, reason);
+        RecordMove(shard, kind, sourceId, target.Id, reason);
         Pool.AddReplica(target);
         if (sourceId != 0 && Pool.Find(sourceId) is { } source)
         {
@@ -174,30 +174,30 @@ internal sealed class MovePlanning
 
     /// <summary>Returns the verdict of the shard deciders on an eligible worker.</summary>
     public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
-        DeciderChain.EvaluateShard(new PlacementQuestion(Context, worker, shard, kind, sourceId));
+        DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
 
-    /// <summary>Whether a limit forbids a move, regardless of its target.</summary>
-    public bool FindLimit(Shard shard, ulong sourceId) => Context.IsLimited
-        && Context.InFlight.FindLimit(Snapshot.Settings, shard.LeaderId, sourceId) is not null;
+    /// <summary>Whether a concurrency limit forbids a move, regardless of its target.</summary>
+    public bool IsLimitReached(Shard shard, ulong sourceId) => Context.EnforcesMoveLimits
+        && Context.InFlight.FindReachedLimit(Snapshot.Settings, shard.LeaderId, sourceId) is not null;
 
     /// <summary>
-    /// Whether two workers may exchange replicas. Each of the two moves is allowed on its own; this checks the limits
-    /// for both.
+    /// Whether two workers may exchange replicas. The caller has checked each of the two moves on its own. This method
+    /// checks that the concurrency limits allow both at once.
     /// </summary>
-    public bool HasRoomForBoth(Shard one, Shard other, Worker firstWorker, Worker secondWorker)
+    public bool HasRoomForSwap(Shard firstShard, Shard secondShard, Worker firstWorker, Worker secondWorker)
     {
         var (moves, settings) = (Context.InFlight, Snapshot.Settings);
-        return !Context.IsLimited
+        return !Context.EnforcesMoveLimits
             || (moves.Total + 2 <= settings.MaxMoves
                 && moves.CountForWorker(firstWorker.Id) + 2 <= settings.MaxMovesPerWorker
                 && moves.CountForWorker(secondWorker.Id) + 2 <= settings.MaxMovesPerWorker
                 && moves.CountIntoZone(firstWorker.Location) + 2 <= settings.MaxMovesPerZone
                 && moves.CountIntoZone(secondWorker.Location) + 2 <= settings.MaxMovesPerZone
-                && (one.LeaderId != other.LeaderId || moves.CountForLeader(one.LeaderId) + 2 <= settings.MaxMovesPerLeader));
+                && (firstShard.LeaderId != secondShard.LeaderId || moves.CountForLeader(firstShard.LeaderId) + 2 <= settings.MaxMovesPerLeader));
     }
 
     /// <summary>Returns candidates that represent the locations of the shard's other replicas.</summary>
-    public List<Candidate> OtherReplicasOf(Shard shard, ulong sourceId)
+    public List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
     {
         var others = new List<Candidate>(shard.Replicas.Length);
         foreach (var id in shard.Replicas)
@@ -213,19 +213,19 @@ internal sealed class MovePlanning
 
     private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
         !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)
-        : FindLimit(shard, sourceId) ? HoldBack(shard)
+        : IsLimitReached(shard, sourceId) ? RecordThrottledMove(shard)
         : null;
 
-    private Wait HoldBack(Shard shard)
+    private Wait RecordThrottledMove(Shard shard)
     {
-        HeldBackCount++;
+        ThrottledMoveCount++;
         return new Wait(WaitReason.Limit, shard);
     }
 
-    private void Record(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
+    private void RecordMove(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
     {
-        Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, reason.At(Snapshot.FeatureLevel)));
-        planned.Add(shard.Id);
+        Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, reason.ToFeatureLevel(Snapshot.FeatureLevel)));
+        plannedShardIds.Add(shard.Id);
         Context.InFlight.Add(shard, sourceId, targetId);
     }
 }

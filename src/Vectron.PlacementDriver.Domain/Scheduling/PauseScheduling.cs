@@ -14,18 +14,18 @@ public sealed record PauseScheduling(SchedulingKind Kind, string Reason) : Comma
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var existing = draft.Pauses.FirstOrDefault(pause => pause.Kind == Kind);
-        if (existing is not null && existing.Reason.Equals(CodedMessage.OfText(Reason)))
+        if (existing is not null && existing.Reason.Equals(CodedMessage.FromText(Reason)))
         {
             return CommandOutcome.Accepted();
         }
 
-        var pause = new SchedulingPause(Kind, existing?.SinceUnixMs ?? draft.ClockUnixMs, CodedMessage.OfText(Reason));
-        draft.SetPauses([.. draft.Pauses.Where(other => other.Kind != Kind).Append(pause).OrderBy(one => one.Kind)]);
-        draft.Note(
+        var pause = new SchedulingPause(Kind, existing?.SinceUnixMs ?? draft.ClockUnixMs, CodedMessage.FromText(Reason));
+        draft.SetPauses([.. draft.Pauses.Where(other => other.Kind != Kind).Append(pause).OrderBy(entry => entry.Kind)]);
+        draft.AddHistoryEntry(
             HistorySubject.Scheduling,
             Reason.Length == 0
-                ? MessageCode.SchedulingPaused.With(SchedulingName.Of(Kind))
-                : MessageCode.SchedulingPausedBecause.With(SchedulingName.Of(Kind), Reason));
+                ? MessageCode.SchedulingPaused.With(SchedulingKindName.Of(Kind))
+                : MessageCode.SchedulingPausedBecause.With(SchedulingKindName.Of(Kind), Reason));
         return CommandOutcome.Accepted();
     }
 }

@@ -25,13 +25,13 @@ internal static class RebalancePlanner
         }
 
         Candidate? throttledDonor = null;
-        var donors = new SortedSet<Candidate>(planning.Pool.All, LoadOrder.Instance);
+        var donors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
         while (donors.Max is { } donor && !planning.IsBalancingLimitReached && !(throttledDonor?.CompareLoad(donor) > 0))
         {
             donors.Remove(donor);
             if (FindLeastLoadedReceiver(planning, donors) is not { } receiver || !donor.CanOffloadTo(receiver))
             {
-                if (planning.Pool.IsUniform)
+                if (planning.Pool.HasUniformCapacity)
                 {
                     return;
                 }
@@ -56,14 +56,14 @@ internal static class RebalancePlanner
         }
     }
 
-    // Skip workers that cannot take replicas. They would stay the least loaded, and every plan would try all shards of
-    // all other workers in vain.
+    // Skips workers that cannot take replicas. Otherwise such a worker would remain the least loaded, and every plan
+    // would needlessly try to move every shard of every other worker to it.
     private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> candidates)
     {
         return CanReceive(planning.Pool.LeastLoaded) ? planning.Pool.LeastLoaded : candidates.FirstOrDefault(CanReceive);
 
         bool CanReceive(Candidate candidate) =>
-            !candidate.Worker.IsUnsteadyAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
+            !candidate.Worker.IsUnstableAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
     }
 
     // Prefers shards that still have a spare worker after the move, even if their moves must wait. Among these, prefers
@@ -75,10 +75,10 @@ internal static class RebalancePlanner
             return null;
         }
 
-        foreach (var keepsSpare in (ReadOnlySpan<bool>)[true, false])
+        foreach (var keepsSpareWorker in (ReadOnlySpan<bool>)[true, false])
         {
-            var move = FindMove(planning, donor, keepsSpare, isLeader: false, ref isThrottled)
-                ?? FindMove(planning, donor, keepsSpare, isLeader: true, ref isThrottled);
+            var move = FindMove(planning, donor, keepsSpareWorker, isDonorLeader: false, ref isThrottled)
+                ?? FindMove(planning, donor, keepsSpareWorker, isDonorLeader: true, ref isThrottled);
             if (move is not null || isThrottled)
             {
                 return move;
@@ -89,25 +89,25 @@ internal static class RebalancePlanner
     }
 
     private static (Shard Shard, Candidate Target)? FindMove(
-        MovePlanning planning, Candidate donor, bool keepsSpare, bool isLeader, ref bool isThrottled)
+        MovePlanning planning, Candidate donor, bool keepsSpareWorker, bool isDonorLeader, ref bool isThrottled)
     {
         foreach (var id in donor.Worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            if (shard.LeaderId == donor.Id != isLeader
+            if (shard.LeaderId == donor.Id != isDonorLeader
                 || !shard.Replicas.Contains(donor.Id)
                 || !MoveStartRule.IsIntact(planning.Snapshot, shard)
-                || SpareDecider.CountSpareWorkers(planning.Context, shard) >= 2 != keepsSpare
+                || SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2 != keepsSpareWorker
                 || !planning.CanCopySafely(id))
             {
                 continue;
             }
 
-            if (planning.IsFreeLater(shard) || planning.FindLimit(shard, donor.Id))
+            if (planning.HasPendingMove(shard) || planning.IsLimitReached(shard, donor.Id))
             {
                 isThrottled = true;
             }
-            else if (planning.IsFree(shard) && FindTarget(planning, shard, donor, ref isThrottled) is { } target)
+            else if (planning.CanPlanMove(shard) && FindTarget(planning, shard, donor, ref isThrottled) is { } target)
             {
                 return (shard, target);
             }
@@ -118,28 +118,28 @@ internal static class RebalancePlanner
 
     private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)
     {
-        Candidate? throttled = null;
+        Candidate? throttledTarget = null;
         var target = planning.Targets.Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, CanReceive, Search);
 
         // Wait for the best target instead of using a worse target now.
-        var shouldWait = throttled is not null && (target is null || throttled.CompareLoad(target) < 0);
+        var shouldWait = throttledTarget is not null && (target is null || throttledTarget.CompareLoad(target) < 0);
         isThrottled |= shouldWait;
         return shouldWait ? null : target;
 
         bool CanReceive(Candidate candidate)
         {
             var verdict = donor.CanOffloadTo(candidate) ? planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
-            throttled ??= verdict == Verdict.Throttle ? candidate : null;
+            throttledTarget ??= verdict == Verdict.Throttle ? candidate : null;
             return verdict == Verdict.Yes;
         }
 
-        Candidate? Search(Func<Candidate, bool> accepts)
+        Candidate? Search(Func<Candidate, bool> isAcceptable)
         {
-            var others = planning.OtherReplicasOf(shard, donor.Id);
-            var minSeparation = others.Exists(other => other.Rack == donor.Rack) ? Separation.Worker
-                : others.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Separation.Rack
+            var otherReplicas = planning.GetOtherReplicaLocations(shard, donor.Id);
+            var minSeparation = otherReplicas.Exists(other => other.Rack == donor.Rack) ? Separation.Worker
+                : otherReplicas.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Separation.Rack
                 : Separation.Zone;
-            return planning.Pool.FindBest(others, minSeparation, donor, accepts);
+            return planning.Pool.FindBest(otherReplicas, minSeparation, donor, isAcceptable);
         }
     }
 }

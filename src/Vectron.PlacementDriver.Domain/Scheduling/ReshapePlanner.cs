@@ -22,13 +22,13 @@ public static class ReshapePlanner
     /// <summary>Plans the splits and merges that may start now.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="loads">The loads of the shards in that state.</param>
-    /// <returns>Splits before merges, the heaviest first; empty when the settings enable neither.</returns>
+    /// <returns>The splits, largest shard first, and then the merges; empty if the settings enable neither.</returns>
     public static ImmutableArray<ReshapeStart> Plan(PlacementSnapshot snapshot, LoadMap loads)
     {
         var context = new PlacementContext(snapshot);
         var freeSlots = snapshot.Settings.MaxReshapes - snapshot.Reshapes.Count;
         return [.. FindNeededReshapes(snapshot, loads).Where(start => ReshapeRule.FindObstacle(context, start) is null).Take(Math.Max(freeSlots, 0))
-            .Select(start => start with { Reason = start.Reason.At(snapshot.FeatureLevel) })];
+            .Select(start => start with { Reason = start.Reason.ToFeatureLevel(snapshot.FeatureLevel) })];
     }
 
     /// <summary>Finds the most urgent split or merge that is blocked, and the reason; null when there is none.</summary>
@@ -49,33 +49,33 @@ public static class ReshapePlanner
     private static List<ReshapeStart> FindNeededReshapes(PlacementSnapshot snapshot, LoadMap loads)
     {
         var settings = snapshot.Settings;
-        var wanted = new List<ReshapeStart>();
-        if (loads.IsKnown && settings.Splits && snapshot.MaySchedule(SchedulingKind.Split))
+        var reshapes = new List<ReshapeStart>();
+        if (loads.HasAnyReports && settings.HasSplitLimit && snapshot.MaySchedule(SchedulingKind.Split))
         {
-            wanted.AddRange(FindSplits(loads, settings));
+            reshapes.AddRange(FindSplits(loads, settings));
         }
 
-        if (loads.IsKnown && settings.MergeVectors > 0 && snapshot.MaySchedule(SchedulingKind.Merge))
+        if (loads.HasAnyReports && settings.MergeVectors > 0 && snapshot.MaySchedule(SchedulingKind.Merge))
         {
-            wanted.AddRange(snapshot.Collections.Values.SelectMany(collection => FindMerges(snapshot, loads, collection)));
+            reshapes.AddRange(snapshot.Collections.Values.SelectMany(collection => FindMerges(snapshot, loads, collection)));
         }
 
-        return wanted;
+        return reshapes;
     }
 
     private static IEnumerable<ReshapeStart> FindSplits(LoadMap loads, ClusterSettings settings)
     {
-        var heavy = new List<(Shard Shard, long Vectors, CodedMessage Why)>();
+        var shardsToSplit = new List<(Shard Shard, long Vectors, CodedMessage Why)>();
         foreach (var shard in loads.Shards)
         {
-            if (FindExceededLimit(loads, settings, shard.Id, divisor: 1) is { } why)
+            if (FindExceededLimit(loads, settings, shard.Id, limitDivisor: 1) is { } reason)
             {
-                heavy.Add((shard, loads.VectorsOf(shard.Id), why));
+                shardsToSplit.Add((shard, loads.GetVectorCount(shard.Id), reason));
             }
         }
 
-        return heavy.OrderByDescending(one => one.Vectors).ThenBy(one => one.Shard.Id).Select(one => new ReshapeStart(
-            ReshapeKind.Split, [one.Shard.Id], [one.Shard.Epoch], one.Shard.Id, one.Why));
+        return shardsToSplit.OrderByDescending(entry => entry.Vectors).ThenBy(entry => entry.Shard.Id).Select(entry => new ReshapeStart(
+            ReshapeKind.Split, [entry.Shard.Id], [entry.Shard.Epoch], entry.Shard.Id, entry.Why));
     }
 
     private static IEnumerable<ReshapeStart> FindMerges(
@@ -91,50 +91,50 @@ public static class ReshapePlanner
                 continue;
             }
 
-            var (one, other) = (snapshot.Shards[ids[i]], snapshot.Shards[ids[i + 1]]);
-            var combinedVectors = loads.VectorsOf(one.Id) + loads.VectorsOf(other.Id);
-            if (combinedVectors <= snapshot.Settings.MergeVectors && FindLimitExceededByMerge(loads, snapshot.Settings, one, other) is null)
+            var (left, right) = (snapshot.Shards[ids[i]], snapshot.Shards[ids[i + 1]]);
+            var combinedVectors = loads.GetVectorCount(left.Id) + loads.GetVectorCount(right.Id);
+            if (combinedVectors <= snapshot.Settings.MergeVectors && FindLimitExceededByMerge(loads, snapshot.Settings, left, right) is null)
             {
-                var largerShard = loads.VectorsOf(one.Id) >= loads.VectorsOf(other.Id) ? one : other;
+                var largerShard = loads.GetVectorCount(left.Id) >= loads.GetVectorCount(right.Id) ? left : right;
                 yield return new ReshapeStart(
                     ReshapeKind.Merge,
-                    [one.Id, other.Id],
-                    [one.Epoch, other.Epoch],
+                    [left.Id, right.Id],
+                    [left.Epoch, right.Epoch],
                     largerShard.Id,
-                    MessageCode.PlanMerge.With(one.Id, other.Id, combinedVectors, snapshot.Settings.MergeVectors, collection.Name, ids.Length, minShards));
+                    MessageCode.PlanMerge.With(left.Id, right.Id, combinedVectors, snapshot.Settings.MergeVectors, collection.Name, ids.Length, minShards));
                 i++;
                 mergesLeft--;
             }
         }
     }
 
-    private static CodedMessage? FindLimitExceededByMerge(LoadMap loads, ClusterSettings settings, Shard one, Shard other) => FindExceededLimit(
+    private static CodedMessage? FindLimitExceededByMerge(LoadMap loads, ClusterSettings settings, Shard left, Shard right) => FindExceededLimit(
         settings,
-        one.Id,
-        loads.VectorsOf(one.Id) + loads.VectorsOf(other.Id),
-        loads.BytesOf(one.Id) + loads.BytesOf(other.Id),
-        loads.MilliQueriesOf(one.Id) + loads.MilliQueriesOf(other.Id),
-        divisor: 2);
+        left.Id,
+        loads.GetVectorCount(left.Id) + loads.GetVectorCount(right.Id),
+        loads.GetBytes(left.Id) + loads.GetBytes(right.Id),
+        loads.GetMilliQueryRate(left.Id) + loads.GetMilliQueryRate(right.Id),
+        limitDivisor: 2);
 
-    private static CodedMessage? FindExceededLimit(LoadMap loads, ClusterSettings settings, ulong shardId, int divisor) => FindExceededLimit(
-        settings, shardId, loads.VectorsOf(shardId), loads.BytesOf(shardId), loads.MilliQueriesOf(shardId), divisor);
+    private static CodedMessage? FindExceededLimit(LoadMap loads, ClusterSettings settings, ulong shardId, int limitDivisor) => FindExceededLimit(
+        settings, shardId, loads.GetVectorCount(shardId), loads.GetBytes(shardId), loads.GetMilliQueryRate(shardId), limitDivisor);
 
     // Finds a split limit that the load exceeds. Each limit is first divided by the divisor.
     private static CodedMessage? FindExceededLimit(
-        ClusterSettings settings, ulong shardId, long vectors, long bytes, long milliQueries, int divisor)
+        ClusterSettings settings, ulong shardId, long vectors, long bytes, long milliQueryRate, int limitDivisor)
     {
-        if (settings.SplitVectors > 0 && vectors > settings.SplitVectors / divisor)
+        if (settings.SplitVectors > 0 && vectors > settings.SplitVectors / limitDivisor)
         {
             return MessageCode.PlanSplitByVectors.With(shardId, vectors, settings.SplitVectors);
         }
 
-        if (settings.SplitMebibytes > 0 && bytes > (settings.SplitMebibytes << 20) / divisor)
+        if (settings.SplitMebibytes > 0 && bytes > (settings.SplitMebibytes << 20) / limitDivisor)
         {
-            return MessageCode.PlanSplitByBytes.With(shardId, Wording.Bytes(bytes), Wording.Bytes(settings.SplitMebibytes << 20));
+            return MessageCode.PlanSplitByBytes.With(shardId, Wording.FormatBytes(bytes), Wording.FormatBytes(settings.SplitMebibytes << 20));
         }
 
-        return settings.SplitQueriesPerSecond > 0 && milliQueries > settings.SplitQueriesPerSecond * 1_000 / divisor
-            ? MessageCode.PlanSplitByQueries.With(shardId, Wording.Rate(milliQueries), settings.SplitQueriesPerSecond)
+        return settings.SplitQueriesPerSecond > 0 && milliQueryRate > settings.SplitQueriesPerSecond * 1_000 / limitDivisor
+            ? MessageCode.PlanSplitByQueries.With(shardId, Wording.FormatQueryRate(milliQueryRate), settings.SplitQueriesPerSecond)
             : null;
     }
 }

@@ -14,7 +14,7 @@ public sealed record ResumeScheduling(SchedulingKind Kind) : Command
         if (draft.Pauses.Any(pause => pause.Kind == Kind))
         {
             draft.SetPauses([.. draft.Pauses.Where(other => other.Kind != Kind)]);
-            draft.Note(HistorySubject.Scheduling, MessageCode.SchedulingResumed.With(SchedulingName.Of(Kind)));
+            draft.AddHistoryEntry(HistorySubject.Scheduling, MessageCode.SchedulingResumed.With(SchedulingKindName.Of(Kind)));
         }
 
         return CommandOutcome.Accepted();

@@ -11,10 +11,10 @@ public enum SchedulingKind
     /// <summary>Moving replicas off draining workers.</summary>
     Drain,
 
-    /// <summary>Evening out replicas between workers.</summary>
+    /// <summary>Balancing replicas across workers.</summary>
     Rebalance,
 
-    /// <summary>Evening out shard leaders between workers that can hand leadership over.</summary>
+    /// <summary>Balancing shard leaders across workers that can transfer leadership.</summary>
     LeaderBalance,
 
     /// <summary>Splitting shards that are too large.</summary>

@@ -5,52 +5,54 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Finds target workers for one plan at a bounded cost. A failed search runs the deciders on every worker, and in a large cluster
-/// thousands of shards can fail for the same reason.
+/// Finds target workers for one plan at a bounded cost. A failed search runs the deciders on every worker, and in a
+/// large cluster thousands of shards can fail for the same reason.
 /// </summary>
 /// <remarks>
-/// After many rejections, a search first tries a small sample of the workers, and gives up if the deciders reject all of them. The sample
-/// changes with the clock, so a later plan finds a target that this plan missed.
+/// After many rejections, a search first tries a small sample of the workers, and gives up if the deciders reject all
+/// of them. The sample changes with the clock, so a later plan finds a target that this plan missed.
 /// </remarks>
 internal sealed class TargetSearch(MovePlanning planning)
 {
-    private const int MaxRejections = 30_000;
+    private const int RejectionsBeforeSampling = 30_000;
     private const int SampleSize = 4;
 
-    private int rejections;
+    private int rejectionCount;
 
     /// <summary>Finds the best worker for a replica; null if there is none.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica leaves; 0 for none.</param>
-    /// <param name="neighbourLimit">Exclusive limits on the shard's other replicas in the target's zone and rack; null for no limit.</param>
-    /// <param name="accepts">Whether a worker is acceptable.</param>
+    /// <param name="neighbourLimit">
+    /// The exclusive upper bound on the shard's other replicas in the target's zone and rack; null for no limit.
+    /// </param>
+    /// <param name="isAcceptable">Whether a worker is acceptable.</param>
     /// <param name="search">Runs the full search with the given predicate.</param>
     public Candidate? Find(
         Shard shard,
         MoveKind kind,
         ulong sourceId,
         (int InZone, int InRack)? neighbourLimit,
-        Func<Candidate, bool> accepts,
+        Func<Candidate, bool> isAcceptable,
         Func<Func<Candidate, bool>, Candidate?> search)
     {
-        var eligible = planning.Health.WorkersFor(shard).TargetsFor(kind);
-        return !eligible.HasLocationWithinLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejections >= MaxRejections && !AcceptsAnySampledWorker(shard, eligible, accepts))
+        var eligibleWorkers = planning.Health.GetMatchingWorkers(shard).GetMoveTargets(kind);
+        return !eligibleWorkers.HasLocationWithinLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejectionCount >= RejectionsBeforeSampling && !AcceptsAnySampledWorker(shard, eligibleWorkers, isAcceptable))
             ? null
             : search(candidate =>
             {
-                var isAccepted = accepts(candidate);
-                rejections += isAccepted || rejections >= MaxRejections ? 0 : 1;
+                var isAccepted = isAcceptable(candidate);
+                rejectionCount += isAccepted || rejectionCount >= RejectionsBeforeSampling ? 0 : 1;
                 return isAccepted;
             });
     }
 
-    private bool AcceptsAnySampledWorker(Shard shard, Topology eligible, Func<Candidate, bool> accepts)
+    private bool AcceptsAnySampledWorker(Shard shard, Topology eligibleWorkers, Func<Candidate, bool> isAcceptable)
     {
-        var first = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
-        for (var i = 0u; i < Math.Min(SampleSize, eligible.Count); i++)
+        var sampleStart = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
+        for (var i = 0u; i < Math.Min(SampleSize, eligibleWorkers.Count); i++)
         {
-            if (accepts(planning.Pool.Find(eligible.Workers[(int)((first + i) % (ulong)eligible.Count)].Id)!))
+            if (isAcceptable(planning.Pool.Find(eligibleWorkers.Workers[(int)((sampleStart + i) % (ulong)eligibleWorkers.Count)].Id)!))
             {
                 return true;
             }

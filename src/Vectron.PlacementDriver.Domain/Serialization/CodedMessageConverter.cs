@@ -10,15 +10,15 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// Converts messages to JSON. Text becomes a string. A code with arguments becomes an array such as
 /// <c>["workerDown",3,31,16]</c>. Arguments are numbers, strings, messages, or lists such as <c>{"list":[1,2]}</c>.
 /// </summary>
-/// <param name="readerLevel">
+/// <param name="readerFeatureLevel">
 /// The feature level of the reader. Codes that the reader does not know are written as text.
 /// </param>
-internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<CodedMessage>
+internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConverter<CodedMessage>
 {
-    private const string ListName = "list";
+    private const string ListPropertyName = "list";
 
-    private static readonly ImmutableSortedDictionary<string, MessageCode> Codes = Enum.GetValues<MessageCode>()
-        .ToImmutableSortedDictionary(NameOf, code => code, StringComparer.Ordinal);
+    private static readonly ImmutableSortedDictionary<string, MessageCode> CodesByJsonName = Enum.GetValues<MessageCode>()
+        .ToImmutableSortedDictionary(GetJsonName, code => code, StringComparer.Ordinal);
 
     /// <summary>Creates a converter for a reader that knows all codes.</summary>
     public CodedMessageConverter()
@@ -30,26 +30,26 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
     {
         if (reader.TokenType == JsonTokenType.String)
         {
-            return CodedMessage.OfText(reader.GetString()!);
+            return CodedMessage.FromText(reader.GetString()!);
         }
 
         if (reader.TokenType != JsonTokenType.StartArray
             || !reader.Read()
             || reader.TokenType != JsonTokenType.String
-            || !Codes.TryGetValue(reader.GetString()!, out var code))
+            || !CodesByJsonName.TryGetValue(reader.GetString()!, out var code))
         {
             throw new JsonException("a message must be a string, or an array that starts with a known code");
         }
 
         var arguments = ReadArguments(ref reader, options);
-        var needed = EnglishMessages.Table.CountArguments(code);
-        return arguments.Length >= needed
+        var requiredCount = EnglishMessages.Table.CountArguments(code);
+        return arguments.Length >= requiredCount
             ? new CodedMessage(code, arguments)
-            : throw new JsonException($"message '{NameOf(code)}' needs {needed} arguments but has only {arguments.Length}");
+            : throw new JsonException($"message '{GetJsonName(code)}' needs {requiredCount} arguments but has only {arguments.Length}");
     }
 
     public override void Write(Utf8JsonWriter writer, CodedMessage value, JsonSerializerOptions options) =>
-        Write(writer, value.At(readerLevel));
+        Write(writer, value.ToFeatureLevel(readerFeatureLevel));
 
     private static void Write(Utf8JsonWriter writer, CodedMessage value)
     {
@@ -60,7 +60,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
         }
 
         writer.WriteStartArray();
-        writer.WriteStringValue(NameOf(code));
+        writer.WriteStringValue(GetJsonName(code));
         foreach (var argument in value.Arguments)
         {
             Write(writer, argument);
@@ -69,7 +69,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
         writer.WriteEndArray();
     }
 
-    private static string NameOf(MessageCode code) => JsonNamingPolicy.CamelCase.ConvertName(code.ToString());
+    private static string GetJsonName(MessageCode code) => JsonNamingPolicy.CamelCase.ConvertName(code.ToString());
 
     private ImmutableArray<MessageArgument> ReadArguments(ref Utf8JsonReader reader, JsonSerializerOptions options)
     {
@@ -91,15 +91,15 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
 
     private MessageArgument ReadList(ref Utf8JsonReader reader, JsonSerializerOptions options)
     {
-        if (!reader.Read() || !reader.ValueTextEquals(ListName) || !reader.Read() || reader.TokenType != JsonTokenType.StartArray)
+        if (!reader.Read() || !reader.ValueTextEquals(ListPropertyName) || !reader.Read() || reader.TokenType != JsonTokenType.StartArray)
         {
-            throw new JsonException($"a list in a message must have exactly one member, '{ListName}'");
+            throw new JsonException($"a list in a message must have exactly one member, '{ListPropertyName}'");
         }
 
         var list = ReadArguments(ref reader, options);
         return reader.Read() && reader.TokenType == JsonTokenType.EndObject
             ? list
-            : throw new JsonException($"a list in a message must have exactly one member, '{ListName}'");
+            : throw new JsonException($"a list in a message must have exactly one member, '{ListPropertyName}'");
     }
 
     private static void Write(Utf8JsonWriter writer, MessageArgument argument)
@@ -111,7 +111,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
                 break;
             case { List.IsDefault: false }:
                 writer.WriteStartObject();
-                writer.WriteStartArray(ListName);
+                writer.WriteStartArray(ListPropertyName);
                 foreach (var item in argument.List)
                 {
                     Write(writer, item);
@@ -123,7 +123,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
             case { Number: { } number }:
                 writer.WriteNumberValue(number);
                 break;
-            case { Negative: { } negative }:
+            case { NegativeNumber: { } negative }:
                 writer.WriteNumberValue(negative);
                 break;
             default:

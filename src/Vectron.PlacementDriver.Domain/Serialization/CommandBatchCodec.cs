@@ -15,20 +15,20 @@ public static class CommandBatchCodec
 {
     /// <summary>Writes a log entry.</summary>
     /// <param name="batch">The entry.</param>
-    /// <param name="featureLevel">The cluster's level, which is the format's version.</param>
+    /// <param name="featureLevel">The cluster's feature level, which is also the format version.</param>
     /// <param name="output">Receives the bytes.</param>
     /// <exception cref="ArgumentException">There is no proposal.</exception>
     public static void Write(CommandBatch batch, int featureLevel, IBufferWriter<byte> output)
     {
         RequireNotEmpty(batch.Proposals);
         Write(
-            new BatchDocument(LevelOf(batch.Proposals, featureLevel), batch.UnixMs, batch.Proposals),
+            new BatchDocument(GetFormatVersion(batch.Proposals, featureLevel), batch.UnixMs, batch.Proposals),
             DomainJson.Default.BatchDocument,
             output);
     }
 
     /// <summary>Reads a log entry.</summary>
-    /// <exception cref="UnreadableStateException">Damaged, or written by a newer version.</exception>
+    /// <exception cref="UnreadableStateException">The entry is corrupt or was written by a newer version.</exception>
     public static CommandBatch Read(in ReadOnlySequence<byte> utf8)
     {
         if (utf8.IsSingleSegment && HeartbeatBatchReader.TryReadEntry(utf8.FirstSpan) is { } heartbeats)
@@ -47,11 +47,11 @@ public static class CommandBatchCodec
     {
         RequireNotEmpty(proposals);
         Write(
-            new ProposalsDocument(LevelOf(proposals, featureLevel), proposals), DomainJson.Default.ProposalsDocument, output);
+            new ProposalsDocument(GetFormatVersion(proposals, featureLevel), proposals), DomainJson.Default.ProposalsDocument, output);
     }
 
     /// <summary>Reads proposals that a follower forwarded.</summary>
-    /// <exception cref="UnreadableStateException">Not valid proposals.</exception>
+    /// <exception cref="UnreadableStateException">The bytes are not valid proposals.</exception>
     public static ImmutableArray<Proposal> ReadProposals(in ReadOnlySequence<byte> utf8)
     {
         if (utf8.IsSingleSegment && HeartbeatBatchReader.TryReadProposals(utf8.FirstSpan) is { } heartbeats)
@@ -69,7 +69,7 @@ public static class CommandBatchCodec
         Write(new OutcomesDocument(featureLevel, outcomes), DomainJson.Default.OutcomesDocument, output);
 
     /// <summary>Reads the outcomes that the leader returned.</summary>
-    /// <exception cref="UnreadableStateException">Not valid outcomes.</exception>
+    /// <exception cref="UnreadableStateException">The bytes are not valid outcomes.</exception>
     public static ImmutableArray<CommandOutcome> ReadOutcomes(in ReadOnlySequence<byte> utf8)
     {
         var document = VersionedJson.Read(utf8, DomainJson.Default.OutcomesDocument, "forwarded outcomes", FeatureLevels.Newest);
@@ -81,13 +81,13 @@ public static class CommandBatchCodec
         return document.Outcomes;
     }
 
-    // The command that raises the level already uses the new format, so a node that does not support the new level
-    // stops at that entry.
-    private static int LevelOf(ImmutableArray<Proposal> proposals, int featureLevel)
+    // The entry that raises the feature level is itself written in the new format. So a node that does not support the
+    // new level stops at that entry.
+    private static int GetFormatVersion(ImmutableArray<Proposal> proposals, int featureLevel)
     {
         foreach (var proposal in proposals)
         {
-            featureLevel = Math.Max(featureLevel, proposal.Command.SinceFeatureLevel());
+            featureLevel = Math.Max(featureLevel, proposal.Command.GetRequiredFeatureLevel());
         }
 
         return featureLevel;
@@ -107,12 +107,12 @@ public static class CommandBatchCodec
         }
     }
 
-    private static void RequireValid(ImmutableArray<Proposal> proposals, string name)
+    private static void RequireValid(ImmutableArray<Proposal> proposals, string documentName)
     {
         // The serializer does not check the nullability of array elements.
         if (proposals.IsEmpty || proposals.Contains(null!))
         {
-            throw new UnreadableStateException($"{name}: there are no proposals, or one of them is null");
+            throw new UnreadableStateException($"{documentName}: there are no proposals, or one of them is null");
         }
     }
 }

@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
 /// Source-generated JSON serialization of everything that is persisted or sent between nodes. Reading is strict: an
-/// unknown, duplicate, missing or null member means damage, because any new member requires a new format version.
+/// unknown, duplicate, missing or null member is treated as corruption, because adding a member requires a new format
+/// version.
 /// </summary>
 /// <remarks>
 /// The default encoder escapes everything except plain ASCII. That keeps the bytes canonical: the relaxed encoders
@@ -28,16 +29,16 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
         typeof(KeyRangeConverter),
         typeof(LeaderReportConverter),
         typeof(ProgressReportConverter),
-        typeof(EnumByName<Distance>),
-        typeof(EnumByName<WorkerState>),
-        typeof(EnumByName<WorkerProtocol>),
-        typeof(EnumByName<RejectionReason>),
-        typeof(EnumByName<SchedulingKind>),
-        typeof(EnumByName<HistorySubject>),
-        typeof(EnumByName<MoveKind>),
-        typeof(EnumByName<MovePhase>),
-        typeof(EnumByName<ReshapeKind>),
-        typeof(EnumByName<ReshapePhase>)])]
+        typeof(EnumNameConverter<Distance>),
+        typeof(EnumNameConverter<WorkerState>),
+        typeof(EnumNameConverter<WorkerProtocol>),
+        typeof(EnumNameConverter<RejectionReason>),
+        typeof(EnumNameConverter<SchedulingKind>),
+        typeof(EnumNameConverter<HistorySubject>),
+        typeof(EnumNameConverter<MoveKind>),
+        typeof(EnumNameConverter<MovePhase>),
+        typeof(EnumNameConverter<ReshapeKind>),
+        typeof(EnumNameConverter<ReshapePhase>)])]
 [JsonSerializable(typeof(BatchDocument))]
 [JsonSerializable(typeof(ProposalsDocument))]
 [JsonSerializable(typeof(OutcomesDocument))]

@@ -8,48 +8,48 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads batches that contain only heartbeats, as most batches do. The serializer takes four times as long to read a heartbeat as the
-/// state machine takes to apply it.
+/// A fast reader for the most common kind of batch, which contains only heartbeats. The general-purpose serializer is
+/// too slow for these batches: it takes four times as long to read a heartbeat as the state machine takes to apply it.
 /// </summary>
 /// <remarks>
-/// Returns null if the batch is damaged, or contains another command or an idempotency key. The caller then uses the
-/// serializer.
+/// The methods return null if the batch is damaged, or contains another kind of command or an idempotency key. The
+/// caller then falls back to the serializer.
 /// </remarks>
 internal static class HeartbeatBatchReader
 {
     /// <summary>Reads a log entry.</summary>
     public static CommandBatch? TryReadEntry(ReadOnlySpan<byte> json)
     {
-        var scanner = new CanonicalScanner(json);
-        var version = scanner.ReadNumber("{\"version\":"u8);
+        var scanner = new CanonicalJsonScanner(json);
+        var version = scanner.ReadUInt64("{\"version\":"u8);
         var unixMs = scanner.ReadInt64(",\"unixMs\":"u8);
-        return ReadRest(ref scanner, version) is { } proposals ? new CommandBatch(unixMs, proposals) : null;
+        return ReadProposals(ref scanner, version) is { } proposals ? new CommandBatch(unixMs, proposals) : null;
     }
 
     /// <summary>Reads proposals that a follower forwarded.</summary>
     public static ImmutableArray<Proposal>? TryReadProposals(ReadOnlySpan<byte> json)
     {
-        var scanner = new CanonicalScanner(json);
-        var version = scanner.ReadNumber("{\"version\":"u8);
-        return ReadRest(ref scanner, version);
+        var scanner = new CanonicalJsonScanner(json);
+        var version = scanner.ReadUInt64("{\"version\":"u8);
+        return ReadProposals(ref scanner, version);
     }
 
-    private static ImmutableArray<Proposal>? ReadRest(ref CanonicalScanner scanner, ulong version)
+    private static ImmutableArray<Proposal>? ReadProposals(ref CanonicalJsonScanner scanner, ulong version)
     {
         var proposals = scanner.ReadObjects(",\"proposals\":"u8, ReadProposal);
-        scanner.End("}"u8);
+        scanner.ExpectEnd("}"u8);
         return scanner.HasFailed || proposals.IsEmpty || version is 0 or > FeatureLevels.Newest ? null : proposals;
     }
 
-    // Here and below, the values are read in the order of the arguments.
-    private static Proposal ReadProposal(ref CanonicalScanner scanner) => new(scanner.ReadGuid("{\"id\":"u8), ReadHeartbeat(ref scanner));
+    // The methods below rely on left-to-right evaluation: their arguments must be in the same order as in the JSON.
+    private static Proposal ReadProposal(ref CanonicalJsonScanner scanner) => new(scanner.ReadGuid("{\"id\":"u8), ReadHeartbeat(ref scanner));
 
-    private static RecordHeartbeat ReadHeartbeat(ref CanonicalScanner scanner)
+    private static RecordHeartbeat ReadHeartbeat(ref CanonicalJsonScanner scanner)
     {
         var heartbeat = new RecordHeartbeat(
-            scanner.ReadNumber(",\"command\":{\"type\":\"recordHeartbeat\",\"workerId\":"u8),
+            scanner.ReadUInt64(",\"command\":{\"type\":\"recordHeartbeat\",\"workerId\":"u8),
             ReadLoad(ref scanner),
-            scanner.ReadNumbers("},\"runningShards\":"u8),
+            scanner.ReadUInt64Array("},\"runningShards\":"u8),
             scanner.ReadObjects(",\"leaders\":"u8, ReadLeader),
             scanner.ReadObjects(",\"memberships\":"u8, ReadMembership),
             scanner.ReadObjects(",\"progress\":"u8, ReadProgress))
@@ -57,11 +57,11 @@ internal static class HeartbeatBatchReader
             ShardLoads = scanner.ReadObjects(",\"shardLoads\":"u8, ReadShardLoad),
             Origins = scanner.ReadObjects(",\"origins\":"u8, ReadOrigin),
         };
-        scanner.Skip("}"u8);
+        scanner.Expect("}"u8);
         return heartbeat;
     }
 
-    private static WorkerLoad ReadLoad(ref CanonicalScanner scanner) => new(
+    private static WorkerLoad ReadLoad(ref CanonicalJsonScanner scanner) => new(
         scanner.ReadInt64(",\"load\":{\"vectorCount\":"u8),
         scanner.ReadInt64(",\"memoryBytes\":"u8),
         scanner.ReadInt32(",\"cpuMilliPercent\":"u8),
@@ -70,23 +70,23 @@ internal static class HeartbeatBatchReader
         scanner.ReadInt64(",\"milliQueriesPerSecond\":"u8),
         scanner.ReadInt64(",\"activeShards\":"u8));
 
-    private static ShardLeaderReport ReadLeader(ref CanonicalScanner scanner) =>
-        new(ReadShardId(ref scanner), scanner.ReadNumber(",\"leaderId\":"u8));
+    private static ShardLeaderReport ReadLeader(ref CanonicalJsonScanner scanner) =>
+        new(ReadShardId(ref scanner), scanner.ReadUInt64(",\"leaderId\":"u8));
 
-    private static ShardMembershipReport ReadMembership(ref CanonicalScanner scanner) =>
-        new(ReadShardId(ref scanner), scanner.ReadNumber(",\"configChangeId\":"u8), scanner.ReadNumbers(",\"members\":"u8));
+    private static ShardMembershipReport ReadMembership(ref CanonicalJsonScanner scanner) =>
+        new(ReadShardId(ref scanner), scanner.ReadUInt64(",\"configChangeId\":"u8), scanner.ReadUInt64Array(",\"members\":"u8));
 
-    private static ShardProgressReport ReadProgress(ref CanonicalScanner scanner) =>
-        new(ReadShardId(ref scanner), scanner.ReadNumber(",\"appliedIndex\":"u8), scanner.ReadNumber(",\"shardEpoch\":"u8));
+    private static ShardProgressReport ReadProgress(ref CanonicalJsonScanner scanner) =>
+        new(ReadShardId(ref scanner), scanner.ReadUInt64(",\"appliedIndex\":"u8), scanner.ReadUInt64(",\"shardEpoch\":"u8));
 
-    private static ShardLoad ReadShardLoad(ref CanonicalScanner scanner) =>
+    private static ShardLoad ReadShardLoad(ref CanonicalJsonScanner scanner) =>
         new(ReadShardId(ref scanner), scanner.ReadInt64(",\"vectors\":"u8), scanner.ReadInt64(",\"milliQueriesPerSecond\":"u8));
 
-    private static OriginReport ReadOrigin(ref CanonicalScanner scanner) => new(
+    private static OriginReport ReadOrigin(ref CanonicalJsonScanner scanner) => new(
         ReadShardId(ref scanner),
-        scanner.ReadNumber(",\"originId\":"u8),
+        scanner.ReadUInt64(",\"originId\":"u8),
         scanner.ReadBoolean(",\"isFollowing\":"u8),
-        scanner.ReadNumber(",\"sealedEpoch\":"u8));
+        scanner.ReadUInt64(",\"sealedEpoch\":"u8));
 
-    private static ulong ReadShardId(ref CanonicalScanner scanner) => scanner.ReadNumber("{\"shardId\":"u8);
+    private static ulong ReadShardId(ref CanonicalJsonScanner scanner) => scanner.ReadUInt64("{\"shardId\":"u8);
 }

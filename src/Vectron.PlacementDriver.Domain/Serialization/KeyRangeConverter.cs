@@ -2,8 +2,11 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Converts key ranges and requires both ends. The serializer would read a missing member of a struct as 0.</summary>
-internal sealed class KeyRangeConverter() : NumbersConverter<KeyRange>("start", "end")
+/// <summary>
+/// Converts key ranges to and from JSON. Both start and end are required, whereas the default converter would read a
+/// missing member as 0.
+/// </summary>
+internal sealed class KeyRangeConverter() : IntegerRecordConverter<KeyRange>("start", "end")
 {
     /// <inheritdoc/>
     protected override KeyRange Create(ReadOnlySpan<ulong> numbers) => new(numbers[0], numbers[1]);

@@ -2,8 +2,8 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Converts reports of shard leaders.</summary>
-internal sealed class LeaderReportConverter() : NumbersConverter<ShardLeaderReport>("shardId", "leaderId")
+/// <summary>Converts a <see cref="ShardLeaderReport"/> to and from JSON.</summary>
+internal sealed class LeaderReportConverter() : IntegerRecordConverter<ShardLeaderReport>("shardId", "leaderId")
 {
     /// <inheritdoc/>
     protected override ShardLeaderReport Create(ReadOnlySpan<ulong> numbers) => new(numbers[0], numbers[1]);

@@ -2,8 +2,8 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Converts replica progress reports.</summary>
-internal sealed class ProgressReportConverter() : NumbersConverter<ShardProgressReport>("shardId", "appliedIndex", "shardEpoch")
+/// <summary>Converts a <see cref="ShardProgressReport"/> to and from JSON.</summary>
+internal sealed class ProgressReportConverter() : IntegerRecordConverter<ShardProgressReport>("shardId", "appliedIndex", "shardEpoch")
 {
     /// <inheritdoc/>
     protected override ShardProgressReport Create(ReadOnlySpan<ulong> numbers) => new(numbers[0], numbers[1], numbers[2]);

@@ -12,42 +12,42 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Builds a state from the lines of a snapshot.</summary>
+/// <summary>Builds the cluster state from the lines of a snapshot.</summary>
 internal sealed class SnapshotBuilder
 {
-    private readonly PlacementSnapshot empty = PlacementSnapshot.Empty;
+    private readonly PlacementSnapshot emptyState = PlacementSnapshot.Empty;
     private readonly ImmutableList<SettingsRevision>.Builder settingsHistory = ImmutableList.CreateBuilder<SettingsRevision>();
     private readonly ImmutableSortedDictionary<ulong, Peers.Peer>.Builder peers;
     private readonly IdDictionary<Worker>.Builder workers;
-    private readonly ImmutableSortedDictionary<ulong, AbsentWorker>.Builder absent;
-    private readonly ImmutableSortedDictionary<string, ulong>.Builder workerIds;
+    private readonly ImmutableSortedDictionary<ulong, AbsentWorker>.Builder absentWorkers;
+    private readonly ImmutableSortedDictionary<string, ulong>.Builder workerIdsByAddress;
     private readonly ImmutableSortedDictionary<ulong, Reranker>.Builder rerankers;
-    private readonly ImmutableSortedDictionary<string, ulong>.Builder rerankerIds;
+    private readonly ImmutableSortedDictionary<string, ulong>.Builder rerankerIdsByAddress;
     private readonly IdDictionary<Shard>.Builder shards;
     private readonly ImmutableSortedDictionary<string, Collection>.Builder collections;
-    private readonly ImmutableSortedDictionary<string, IdempotencyRecord>.Builder keys;
+    private readonly ImmutableSortedDictionary<string, IdempotencyRecord>.Builder idempotencyRecords;
     private readonly ImmutableSortedDictionary<ulong, ShardReshape>.Builder reshapes;
-    private readonly List<string> keysInOrder = [];
+    private readonly List<string> idempotencyKeysInOrder = [];
     private readonly List<HistoryEntry> history = [];
-    private readonly List<ulong> moving = [];
-    private readonly List<ulong> misreplicated = [];
-    private readonly List<ulong> leaderless = [];
+    private readonly List<ulong> movingShardIds = [];
+    private readonly List<ulong> misreplicatedShardIds = [];
+    private readonly List<ulong> leaderlessShardIds = [];
     private ImmutableSortedSet<ulong> searchOnlyWorkerIds = [];
-    private SnapshotTotals? totals;
-    private IncomingBackup? incoming;
+    private SnapshotGlobals? globals;
+    private IncomingBackup? incomingBackup;
 
     public SnapshotBuilder()
     {
-        peers = empty.Peers.ToBuilder();
-        workers = empty.Workers.ToBuilder();
-        absent = empty.AbsentWorkers.ToBuilder();
-        workerIds = empty.WorkerIdsByRaftAddress.ToBuilder();
-        rerankers = empty.Rerankers.ToBuilder();
-        rerankerIds = empty.RerankerIdsByGrpcAddress.ToBuilder();
-        shards = empty.Shards.ToBuilder();
-        collections = empty.Collections.ToBuilder();
-        keys = empty.Idempotency.ByKey.ToBuilder();
-        reshapes = empty.Reshapes.ToBuilder();
+        peers = emptyState.Peers.ToBuilder();
+        workers = emptyState.Workers.ToBuilder();
+        absentWorkers = emptyState.AbsentWorkers.ToBuilder();
+        workerIdsByAddress = emptyState.WorkerIdsByRaftAddress.ToBuilder();
+        rerankers = emptyState.Rerankers.ToBuilder();
+        rerankerIdsByAddress = emptyState.RerankerIdsByGrpcAddress.ToBuilder();
+        shards = emptyState.Shards.ToBuilder();
+        collections = emptyState.Collections.ToBuilder();
+        idempotencyRecords = emptyState.Idempotency.ByKey.ToBuilder();
+        reshapes = emptyState.Reshapes.ToBuilder();
     }
 
     /// <summary>Adds a line.</summary>
@@ -58,8 +58,8 @@ internal sealed class SnapshotBuilder
     {
         switch (line)
         {
-            case { Totals: { } totalsLine } when totals is null:
-                (totals, incoming) = (totalsLine, totalsLine.Incoming);
+            case { Totals: { } globalValues } when globals is null:
+                (globals, incomingBackup) = (globalValues, globalValues.Incoming);
                 break;
             case { SettingsRevision: { } revision }:
                 settingsHistory.Add(revision);
@@ -73,12 +73,12 @@ internal sealed class SnapshotBuilder
                 searchOnlyWorkerIds = worker.IsSearchOnly && !worker.IsRetired ? searchOnlyWorkerIds.Add(worker.Id) : searchOnlyWorkerIds;
                 break;
             case { Absent: { } absentWorker }:
-                absent.Add(absentWorker.Worker.Id, absentWorker);
+                absentWorkers.Add(absentWorker.Worker.Id, absentWorker);
                 AddAddress(absentWorker.Worker);
                 break;
             case { Reranker: { } reranker }:
                 rerankers.Add(reranker.Id, reranker);
-                rerankerIds.Add(reranker.GrpcAddress, reranker.Id);
+                rerankerIdsByAddress.Add(reranker.GrpcAddress, reranker.Id);
                 break;
             case { Shard: { } shard }:
                 Add(shard);
@@ -90,14 +90,14 @@ internal sealed class SnapshotBuilder
                 Add(collection);
                 break;
             case { Idempotency: { } record }:
-                keys.Add(record.Key, new IdempotencyRecord(record.RequestDigest, record.Outcome, record.UnixMs));
-                keysInOrder.Add(record.Key);
+                idempotencyRecords.Add(record.Key, new IdempotencyRecord(record.RequestDigest, record.Outcome, record.UnixMs));
+                idempotencyKeysInOrder.Add(record.Key);
                 break;
             case { History: { } entry }:
                 history.Add(entry);
                 break;
-            case { RestorePart: { } part } when incoming is not null:
-                incoming = incoming.With(part.Data);
+            case { RestorePart: { } part } when incomingBackup is not null:
+                incomingBackup = incomingBackup.WithPart(part.Data);
                 break;
             default:
                 throw new ArgumentException("its content is not expected at this position");
@@ -108,43 +108,43 @@ internal sealed class SnapshotBuilder
     /// <exception cref="ArgumentException">A line is missing.</exception>
     public PlacementSnapshot Build()
     {
-        var totalsLine = totals ?? throw new ArgumentException("the line with the totals is missing");
-        return empty with
+        var globalValues = globals ?? throw new ArgumentException("the line with the totals is missing");
+        return emptyState with
         {
-            AppliedIndex = totalsLine.AppliedIndex,
-            FeatureLevel = totalsLine.FeatureLevel ?? FeatureLevels.First,
-            Revision = totalsLine.Revision,
-            ClockUnixMs = totalsLine.ClockUnixMs,
-            NextWorkerId = totalsLine.NextWorkerId,
-            NextShardId = totalsLine.NextShardId,
-            NextRerankerId = totalsLine.NextRerankerId,
-            AssignmentsEpoch = totalsLine.AssignmentsEpoch,
-            Identity = totalsLine.Identity,
-            Settings = totalsLine.Settings,
+            AppliedIndex = globalValues.AppliedIndex,
+            FeatureLevel = globalValues.FeatureLevel ?? FeatureLevels.First,
+            Revision = globalValues.Revision,
+            ClockUnixMs = globalValues.ClockUnixMs,
+            NextWorkerId = globalValues.NextWorkerId,
+            NextShardId = globalValues.NextShardId,
+            NextRerankerId = globalValues.NextRerankerId,
+            AssignmentsEpoch = globalValues.AssignmentsEpoch,
+            Identity = globalValues.Identity,
+            Settings = globalValues.Settings,
             SettingsHistory = settingsHistory.ToImmutable(),
-            Pauses = totalsLine.Pauses,
-            Freeze = totalsLine.Freeze,
-            SkippedShardIds = totalsLine.SkippedShardIds,
-            StrangerIds = totalsLine.StrangerIds,
-            Incoming = incoming,
+            Pauses = globalValues.Pauses,
+            Freeze = globalValues.Freeze,
+            SkippedShardIds = globalValues.SkippedShardIds,
+            ReservedWorkerIds = globalValues.StrangerIds,
+            IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),
             Workers = workers.ToImmutable(),
-            AbsentWorkers = absent.ToImmutable(),
-            WorkerIdsByRaftAddress = workerIds.ToImmutable(),
+            AbsentWorkers = absentWorkers.ToImmutable(),
+            WorkerIdsByRaftAddress = workerIdsByAddress.ToImmutable(),
             Rerankers = rerankers.ToImmutable(),
-            RerankerIdsByGrpcAddress = rerankerIds.ToImmutable(),
+            RerankerIdsByGrpcAddress = rerankerIdsByAddress.ToImmutable(),
             History = HistoryLedger.Of(history),
             SearchOnlyWorkerIds = searchOnlyWorkerIds,
             Shards = shards.ToImmutable(),
-            MovingShards = ImmutableSortedSet.CreateRange(moving),
-            MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicated),
-            UnledShards = ImmutableSortedSet.CreateRange(leaderless),
+            MovingShards = ImmutableSortedSet.CreateRange(movingShardIds),
+            MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicatedShardIds),
+            NeverLedShards = ImmutableSortedSet.CreateRange(leaderlessShardIds),
             Reshapes = reshapes.ToImmutable(),
             Collections = collections.ToImmutable(),
             Idempotency = new IdempotencyLedger
             {
-                ByKey = keys.ToImmutable(),
-                InOrder = ImmutableQueue.CreateRange(keysInOrder),
+                ByKey = idempotencyRecords.ToImmutable(),
+                KeysOldestFirst = ImmutableQueue.CreateRange(idempotencyKeysInOrder),
             },
         };
     }
@@ -153,7 +153,7 @@ internal sealed class SnapshotBuilder
     {
         if (!worker.IsRetired)
         {
-            workerIds.Add(worker.RaftAddress, worker.Id);
+            workerIdsByAddress.Add(worker.RaftAddress, worker.Id);
         }
     }
 
@@ -162,17 +162,17 @@ internal sealed class SnapshotBuilder
         shards.Add(shard.Id, shard);
         if (shard.IsMoving)
         {
-            moving.Add(shard.Id);
+            movingShardIds.Add(shard.Id);
         }
 
         if (HostIndex.IsMisreplicated(shard))
         {
-            misreplicated.Add(shard.Id);
+            misreplicatedShardIds.Add(shard.Id);
         }
 
         if (HostIndex.HasNeverHadLeader(shard))
         {
-            leaderless.Add(shard.Id);
+            leaderlessShardIds.Add(shard.Id);
         }
     }
 
@@ -187,10 +187,10 @@ internal sealed class SnapshotBuilder
             CreatedUnixMs = collection.CreatedUnixMs,
             ChosenShards = collection.ChosenShards,
             IsDeleteProtected = collection.DeleteProtected == true,
-            Routes = RouteTable.Create(collection.ShardIds.Select(id => (id, RangeOf(id)))),
+            Routes = RouteTable.Create(collection.ShardIds.Select(id => (id, GetShardRange(id)))),
         });
 
-    private KeyRange RangeOf(ulong shardId) => shards.GetValueOrDefault(shardId) is { } shard
+    private KeyRange GetShardRange(ulong shardId) => shards.GetValueOrDefault(shardId) is { } shard
         ? shard.Range
         : throw new ArgumentException($"the collection refers to shard {shardId}, which no earlier line defines");
 }

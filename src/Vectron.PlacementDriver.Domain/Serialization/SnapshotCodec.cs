@@ -4,57 +4,57 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads and writes whole states as JSON: one line for the header, one line per object in a fixed order, and a last
-/// line with the number of lines and their SHA-256. The bytes are canonical: equal states give equal bytes on every
-/// node.
+/// Reads and writes the whole cluster state as JSON Lines: a header, one line per object in a fixed order, and a last
+/// line with the line count and a SHA-256 checksum. The output is canonical: equal states produce identical bytes on
+/// every node.
 /// </summary>
 public static class SnapshotCodec
 {
     /// <summary>Writes a state in chunks, so that memory use stays bounded. Neither flushes nor closes the stream.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="output">Receives the bytes.</param>
-    /// <param name="newestLevel">
-    /// The highest feature level that the reader supports. Members from higher levels are left out, and messages become
-    /// text.
+    /// <param name="maxFeatureLevel">
+    /// The highest feature level that the reader supports. Members from higher levels are left out, and message
+    /// codes from higher levels are written as plain text.
     /// </param>
-    public static void Write(PlacementSnapshot snapshot, Stream output, int newestLevel = FeatureLevels.Newest)
+    public static void Write(PlacementSnapshot snapshot, Stream output, int maxFeatureLevel = FeatureLevels.Newest)
     {
-        using var writer = new SnapshotWriter(output, Math.Clamp(newestLevel, FeatureLevels.First, snapshot.FeatureLevel), withMessages: true);
+        using var writer = new SnapshotWriter(output, Math.Clamp(maxFeatureLevel, FeatureLevels.First, snapshot.FeatureLevel), includeMessages: true);
         writer.Write(snapshot);
     }
 
     /// <summary>Reads a state up to the end of the stream and verifies it against the last line.</summary>
-    /// <exception cref="UnreadableStateException">Damaged, cut short, or written by a newer version.</exception>
+    /// <exception cref="UnreadableStateException">The snapshot is damaged, truncated, or from a newer version.</exception>
     /// <param name="input">The stream, which is read to its end.</param>
     /// <param name="maxBytes">The maximum number of bytes. A longer snapshot is an error.</param>
-    /// <param name="newestLevel">The highest feature level that is accepted.</param>
+    /// <param name="maxFeatureLevel">The highest feature level that is accepted.</param>
     public static PlacementSnapshot Read(
-        Stream input, long maxBytes = long.MaxValue, int newestLevel = FeatureLevels.Newest)
+        Stream input, long maxBytes = long.MaxValue, int maxFeatureLevel = FeatureLevels.Newest)
     {
-        using var reader = new SnapshotReader(input, maxBytes, newestLevel, pieces => pieces.Select(piece => piece.Parse()));
+        using var reader = new SnapshotReader(input, maxBytes, maxFeatureLevel, chunks => chunks.Select(chunk => chunk.Parse()));
         return reader.Read();
     }
 
     /// <summary>Reads a state like the other overload, and lets the caller parse it on several threads.</summary>
-    /// <exception cref="UnreadableStateException">Damaged, cut short, or written by a newer version.</exception>
+    /// <exception cref="UnreadableStateException">The snapshot is damaged, truncated, or from a newer version.</exception>
     /// <param name="input">The stream, which is read to its end.</param>
-    /// <param name="parse">Calls <see cref="SnapshotPiece.Parse"/> on each piece and returns the pieces in order.</param>
-    public static PlacementSnapshot Read(Stream input, Func<IEnumerable<SnapshotPiece>, IEnumerable<SnapshotPiece>> parse)
+    /// <param name="parseChunks">Calls <see cref="SnapshotChunk.Parse"/> on each chunk and returns the chunks in order.</param>
+    public static PlacementSnapshot Read(Stream input, Func<IEnumerable<SnapshotChunk>, IEnumerable<SnapshotChunk>> parseChunks)
     {
-        using var reader = new SnapshotReader(input, long.MaxValue, FeatureLevels.Newest, parse);
+        using var reader = new SnapshotReader(input, long.MaxValue, FeatureLevels.Newest, parseChunks);
         return reader.Read();
     }
 
     /// <summary>SHA-256 of the canonical bytes, in lower-case hex. Nodes compare a <see cref="StateHash"/> instead.</summary>
-    public static string Hash(PlacementSnapshot snapshot) => Hash(snapshot, withMessages: true);
+    public static string ComputeHash(PlacementSnapshot snapshot) => ComputeHash(snapshot, includeMessages: true);
 
-    internal static string HashWithoutMessages(PlacementSnapshot snapshot) => Hash(snapshot, withMessages: false);
+    internal static string ComputeHashWithoutMessages(PlacementSnapshot snapshot) => ComputeHash(snapshot, includeMessages: false);
 
-    private static string Hash(PlacementSnapshot snapshot, bool withMessages)
+    private static string ComputeHash(PlacementSnapshot snapshot, bool includeMessages)
     {
         using var sha = SHA256.Create();
-        using (var hashing = new CryptoStream(Stream.Null, sha, CryptoStreamMode.Write))
-        using (var writer = new SnapshotWriter(hashing, snapshot.FeatureLevel, withMessages))
+        using (var hashStream = new CryptoStream(Stream.Null, sha, CryptoStreamMode.Write))
+        using (var writer = new SnapshotWriter(hashStream, snapshot.FeatureLevel, includeMessages))
         {
             writer.Write(snapshot);
         }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>A collection. Its key ranges are on the lines of its shards.</summary>
+/// <summary>A collection as stored in a snapshot. The key ranges are stored with the shards instead.</summary>
 internal sealed record SnapshotCollection(
     string Name,
     int Dimension,
@@ -14,6 +14,7 @@ internal sealed record SnapshotCollection(
     long CreatedUnixMs,
     ImmutableArray<ulong> ShardIds)
 {
+    /// <summary>The shard count that an operator chose; null to use the cluster's setting.</summary>
     [SinceLevel(FeatureLevels.CollectionOptions)]
     public int? ChosenShards { get; init; }
 

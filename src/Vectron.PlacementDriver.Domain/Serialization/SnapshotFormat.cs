@@ -10,12 +10,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Selects the format of snapshot lines: either the format of a feature level, or the format for comparing states.
+/// Selects the format of snapshot lines: each feature level has a full format, and a format for comparing states.
 /// </summary>
 internal static class SnapshotFormat
 {
-    private static readonly Worker NewWorker = new() { Id = 0, GrpcAddress = "", RaftAddress = "" };
-    private static readonly Shard NewShard = new()
+    private static readonly Worker DefaultWorker = new() { Id = 0, GrpcAddress = "", RaftAddress = "" };
+    private static readonly Shard DefaultShard = new()
     {
         Id = 0,
         Collection = "",
@@ -28,28 +28,28 @@ internal static class SnapshotFormat
         BootstrapMembers = [],
     };
 
-    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> FullFormats = CreateAll(withMessages: true);
-    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> ComparisonFormats = CreateAll(withMessages: false);
+    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> FullFormats = CreateAll(includeMessages: true);
+    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> ComparisonFormats = CreateAll(includeMessages: false);
 
     /// <summary>Returns the line format for the given feature level.</summary>
-    /// <param name="level">The level.</param>
-    /// <param name="withMessages">False leaves out all human-readable text, for <see cref="StateHash"/>.</param>
-    public static JsonTypeInfo<SnapshotLine> Of(int level, bool withMessages) =>
-        (withMessages ? FullFormats : ComparisonFormats)[level - FeatureLevels.First];
+    /// <param name="level">The feature level.</param>
+    /// <param name="includeMessages">False leaves out all human-readable text, for <see cref="StateHash"/>.</param>
+    public static JsonTypeInfo<SnapshotLine> Of(int level, bool includeMessages) =>
+        (includeMessages ? FullFormats : ComparisonFormats)[level - FeatureLevels.First];
 
-    private static ImmutableArray<JsonTypeInfo<SnapshotLine>> CreateAll(bool withMessages) =>
-        [.. Enumerable.Range(FeatureLevels.First, FeatureLevels.Newest).Select(level => Create(level, withMessages))];
+    private static ImmutableArray<JsonTypeInfo<SnapshotLine>> CreateAll(bool includeMessages) =>
+        [.. Enumerable.Range(FeatureLevels.First, FeatureLevels.Newest).Select(level => Create(level, includeMessages))];
 
-    private static JsonTypeInfo<SnapshotLine> Create(int level, bool withMessages)
+    private static JsonTypeInfo<SnapshotLine> Create(int level, bool includeMessages)
     {
         // If several modifiers apply to a member, the last modifier wins. Members from higher levels must be left out
         // regardless of their values.
         IJsonTypeInfoResolver defaultResolver = DomainJson.Default;
-        var resolver = (level < FeatureLevels.ShortSnapshots ? defaultResolver : defaultResolver.WithAddedModifier(OmitInitialValues))
+        var resolver = (level < FeatureLevels.CompactSnapshots ? defaultResolver : defaultResolver.WithAddedModifier(OmitInitialValues))
             .WithAddedModifier(type => OmitNewerMembers(type, level));
         var options = new JsonSerializerOptions(DomainJson.Default.Options)
         {
-            TypeInfoResolver = withMessages ? resolver : resolver.WithAddedModifier(OmitMessages),
+            TypeInfoResolver = includeMessages ? resolver : resolver.WithAddedModifier(OmitMessages),
         };
         if (level < FeatureLevels.Newest)
         {
@@ -74,7 +74,7 @@ internal static class SnapshotFormat
     // Most members of most shards and workers never change. Omitting these members makes a large snapshot much smaller.
     private static void OmitInitialValues(JsonTypeInfo type)
     {
-        object? template = type.Type == typeof(Shard) ? NewShard : type.Type == typeof(Worker) ? NewWorker : null;
+        object? template = type.Type == typeof(Shard) ? DefaultShard : type.Type == typeof(Worker) ? DefaultWorker : null;
         foreach (var property in type.Properties)
         {
             if (template is not null && !property.IsRequired && property.Get?.Invoke(template) is { } initialValue)

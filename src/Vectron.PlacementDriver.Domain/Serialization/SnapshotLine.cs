@@ -8,10 +8,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>One line of a snapshot. Exactly one member is set, and the lines follow the order of the members.</summary>
+/// <summary>
+/// One line of a snapshot. Exactly one property is set. Lines are written in the order in which the properties are
+/// declared here.
+/// </summary>
 internal sealed record SnapshotLine
 {
-    public SnapshotTotals? Totals { get; init; }
+    public SnapshotGlobals? Totals { get; init; }
 
     public SettingsRevision? SettingsRevision { get; init; }
 
@@ -29,11 +32,11 @@ internal sealed record SnapshotLine
 
     public SnapshotCollection? Collection { get; init; }
 
-    public SnapshotIdempotency? Idempotency { get; init; }
+    public SnapshotIdempotencyRecord? Idempotency { get; init; }
 
     public HistoryEntry? History { get; init; }
 
     public SnapshotRestorePart? RestorePart { get; init; }
 
-    public SnapshotEnd? End { get; init; }
+    public SnapshotFooter? End { get; init; }
 }

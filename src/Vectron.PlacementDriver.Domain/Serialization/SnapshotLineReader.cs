@@ -11,48 +11,48 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
     private int end;
     private bool isInputExhausted;
 
-    /// <summary>The number of the last line returned, from 1.</summary>
-    public long Line { get; private set; }
+    /// <summary>The one-based number of the last line returned.</summary>
+    public long LineNumber { get; private set; }
 
     /// <summary>Where the next line begins, in bytes from the start of the snapshot.</summary>
-    public long Consumed { get; private set; }
+    public long BytesConsumed { get; private set; }
 
     /// <summary>Returns the next line with its line feed, valid until the next call; empty at the end.</summary>
     /// <exception cref="UnreadableStateException">The last line is incomplete, or a line is far too long.</exception>
-    public ReadOnlySpan<byte> Next()
+    public ReadOnlySpan<byte> ReadLine()
     {
-        var searched = 0;
+        var searchedBytes = 0;
         while (true)
         {
             var unread = buffer.AsSpan(start, end - start);
-            var lineFeed = unread[searched..].IndexOf((byte)'\n');
-            if (lineFeed >= 0)
+            var lineFeedIndex = unread[searchedBytes..].IndexOf((byte)'\n');
+            if (lineFeedIndex >= 0)
             {
-                return ConsumeLine(searched + lineFeed + 1);
+                return ConsumeLine(searchedBytes + lineFeedIndex + 1);
             }
 
-            searched = unread.Length;
+            searchedBytes = unread.Length;
             if (isInputExhausted)
             {
                 return unread.IsEmpty
                     ? []
-                    : throw new UnreadableStateException($"snapshot: cut short in line {Line + 1}, byte {Consumed}");
+                    : throw new UnreadableStateException($"snapshot: cut short in line {LineNumber + 1}, byte {BytesConsumed}");
             }
 
-            Fill();
+            FillBuffer();
         }
     }
 
     private ReadOnlySpan<byte> ConsumeLine(int length)
     {
         var line = buffer.AsSpan(start, length);
-        Line++;
-        Consumed += length;
+        LineNumber++;
+        BytesConsumed += length;
         start += length;
         return line;
     }
 
-    private void Fill()
+    private void FillBuffer()
     {
         if (start > 0)
         {
@@ -65,19 +65,19 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
         {
             if (end >= MaxLineBytes)
             {
-                throw new UnreadableStateException($"snapshot: line {Line + 1} is longer than {MaxLineBytes} bytes");
+                throw new UnreadableStateException($"snapshot: line {LineNumber + 1} is longer than {MaxLineBytes} bytes");
             }
 
             Array.Resize(ref buffer, buffer.Length * 2);
         }
 
-        if (Consumed + end > maxBytes)
+        if (BytesConsumed + end > maxBytes)
         {
             throw new UnreadableStateException($"snapshot: the data is longer than {maxBytes} bytes");
         }
 
-        var read = input.Read(buffer, end, buffer.Length - end);
-        end += read;
-        isInputExhausted = read == 0;
+        var bytesRead = input.Read(buffer, end, buffer.Length - end);
+        end += bytesRead;
+        isInputExhausted = bytesRead == 0;
     }
 }

@@ -4,68 +4,68 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Reads one state from lines of JSON.</summary>
+/// <summary>Reads the cluster state from a snapshot in JSON Lines format.</summary>
 /// <param name="input">The stream, which is read to its end.</param>
-/// <param name="maxBytes">The maximum number of bytes.</param>
-/// <param name="newestLevel">The highest feature level that is accepted.</param>
-/// <param name="parse">Calls <see cref="SnapshotPiece.Parse"/> on each piece and returns the pieces in order.</param>
+/// <param name="maxBytes">The maximum size of the snapshot.</param>
+/// <param name="maxFeatureLevel">The highest feature level that is accepted.</param>
+/// <param name="parseChunks">Calls <see cref="SnapshotChunk.Parse"/> on each chunk and returns the chunks in order.</param>
 internal sealed class SnapshotReader(
-    Stream input, long maxBytes, int newestLevel, Func<IEnumerable<SnapshotPiece>, IEnumerable<SnapshotPiece>> parse) : IDisposable
+    Stream input, long maxBytes, int maxFeatureLevel, Func<IEnumerable<SnapshotChunk>, IEnumerable<SnapshotChunk>> parseChunks) : IDisposable
 {
-    private readonly SnapshotLineReader lines = new(input, maxBytes);
+    private readonly SnapshotLineReader lineReader = new(input, maxBytes);
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly SnapshotBuilder builder = new();
-    private readonly Stack<SnapshotPiece> reusablePieces = [];
+    private readonly Stack<SnapshotChunk> reusableChunks = [];
     private int version;
 
     public PlacementSnapshot Read()
     {
         ReadHeader();
         PlacementSnapshot? state = null;
-        foreach (var piece in parse(ReadPieces()))
+        foreach (var chunk in parseChunks(ReadChunks()))
         {
-            for (var i = 0; i < piece.Lines.Count; i++)
+            for (var i = 0; i < chunk.Lines.Count; i++)
             {
                 if (state is not null)
                 {
-                    throw piece.CreateDamageError(i, "it comes after the end line");
+                    throw chunk.CreateDamageError(i, "it comes after the end line");
                 }
 
-                if (piece.Lines[i].End is { } end)
+                if (chunk.Lines[i].End is { } footer)
                 {
-                    hash.AppendData(piece.BytesOfFirstLines(i));
-                    RequireEnd(piece, i, end);
-                    state = Build(piece, i);
+                    hash.AppendData(chunk.GetBytesOfFirstLines(i));
+                    ValidateFooter(chunk, i, footer);
+                    state = Build(chunk, i);
                 }
                 else
                 {
-                    Add(piece, i);
+                    Add(chunk, i);
                 }
             }
 
-            if (piece.Damage is { } damage)
+            if (chunk.Error is { } error)
             {
-                throw damage;
+                throw error;
             }
 
-            hash.AppendData(piece.BytesOfFirstLines(piece.Lines.Count));
-            reusablePieces.Push(piece);
+            hash.AppendData(chunk.GetBytesOfFirstLines(chunk.Lines.Count));
+            reusableChunks.Push(chunk);
         }
 
-        return state ?? throw new UnreadableStateException($"snapshot: cut short after line {lines.Line}; the last line is missing");
+        return state ?? throw new UnreadableStateException($"snapshot: cut short after line {lineReader.LineNumber}; the last line is missing");
     }
 
     public void Dispose() => hash.Dispose();
 
     private void ReadHeader()
     {
-        var bytes = lines.Next();
+        var bytes = lineReader.ReadLine();
         hash.AppendData(bytes);
         var header = VersionedJson.Read(
             new ReadOnlySequence<byte>(bytes.ToArray()),
             DomainJson.Default.SnapshotHeader,
             "snapshot",
-            newestLevel);
+            maxFeatureLevel);
         if (header.Format != SnapshotHeader.FormatName)
         {
             throw new UnreadableStateException("snapshot: the file is not a snapshot");
@@ -75,70 +75,70 @@ internal sealed class SnapshotReader(
     }
 
     // A read error is reported only after the earlier lines are parsed, because they may be damaged too.
-    private IEnumerable<SnapshotPiece> ReadPieces()
+    private IEnumerable<SnapshotChunk> ReadChunks()
     {
-        SnapshotPiece piece;
+        SnapshotChunk chunk;
         do
         {
-            piece = reusablePieces.TryPop(out var reused) ? reused : new SnapshotPiece(isShort: version >= FeatureLevels.ShortSnapshots);
-            piece.Begin(lines.Line, lines.Consumed);
+            chunk = reusableChunks.TryPop(out var reused) ? reused : new SnapshotChunk(omitsInitialValues: version >= FeatureLevels.CompactSnapshots);
+            chunk.Reset(lineReader.LineNumber, lineReader.BytesConsumed);
             try
             {
-                while (!piece.IsFull && lines.Next() is { IsEmpty: false } line)
+                while (!chunk.IsFull && lineReader.ReadLine() is { IsEmpty: false } line)
                 {
-                    piece.Add(line);
+                    chunk.Add(line);
                 }
             }
-            catch (UnreadableStateException unreadable)
+            catch (UnreadableStateException exception)
             {
-                piece.Damage = unreadable;
+                chunk.Error = exception;
             }
 
-            if (!piece.IsEmpty)
+            if (!chunk.IsEmpty)
             {
-                yield return piece;
+                yield return chunk;
             }
         }
-        while (piece.IsFull && piece.Damage is null);
+        while (chunk.IsFull && chunk.Error is null);
     }
 
-    private void Add(SnapshotPiece piece, int line)
+    private void Add(SnapshotChunk chunk, int lineIndex)
     {
         try
         {
-            builder.Add(piece.Lines[line]);
+            builder.Add(chunk.Lines[lineIndex]);
         }
-        catch (ArgumentException damage)
+        catch (ArgumentException exception)
         {
-            throw piece.CreateDamageError(line, damage.Message, damage);
+            throw chunk.CreateDamageError(lineIndex, exception.Message, exception);
         }
     }
 
-    private PlacementSnapshot Build(SnapshotPiece piece, int line)
+    private PlacementSnapshot Build(SnapshotChunk chunk, int lineIndex)
     {
         try
         {
             var snapshot = builder.Build();
             return snapshot.FeatureLevel == version
                 ? snapshot
-                : throw piece.CreateDamageError(line, $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}");
+                : throw chunk.CreateDamageError(lineIndex, $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}");
         }
-        catch (ArgumentException damage)
+        catch (ArgumentException exception)
         {
-            throw piece.CreateDamageError(line, damage.Message, damage);
+            throw chunk.CreateDamageError(lineIndex, exception.Message, exception);
         }
     }
 
-    private void RequireEnd(SnapshotPiece piece, int line, SnapshotEnd end)
+    private void ValidateFooter(SnapshotChunk chunk, int lineIndex, SnapshotFooter footer)
     {
-        if (end.Lines != piece.NumberOf(line) - 1)
+        if (footer.Lines != chunk.GetLineNumber(lineIndex) - 1)
         {
-            throw piece.CreateDamageError(line, $"it expects {end.Lines} earlier lines, but there are {piece.NumberOf(line) - 1}");
+            throw chunk.CreateDamageError(lineIndex, $"it expects {footer.Lines} earlier lines, but there are {chunk.GetLineNumber(lineIndex) - 1}");
         }
 
-        if (end.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))
+        if (footer.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))
         {
-            throw piece.CreateDamageError(line, "its checksum does not match the earlier lines");
+            throw chunk.CreateDamageError(lineIndex, "its checksum does not match the earlier lines");
         }
     }
 }

@@ -3,5 +3,5 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>A part of a backup that is being received. The parts appear in order.</summary>
-internal sealed record SnapshotRestorePart([property: JsonConverter(typeof(Base64Bytes))] ImmutableArray<byte> Data);
+/// <summary>One part of a backup that is being uploaded for a restore. The parts are stored in order.</summary>
+internal sealed record SnapshotRestorePart([property: JsonConverter(typeof(Base64BytesConverter))] ImmutableArray<byte> Data);

@@ -7,29 +7,29 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Writes one state as lines of JSON.</summary>
+/// <summary>Writes the cluster state as a snapshot in JSON Lines format.</summary>
 /// <param name="output">Receives the lines.</param>
 /// <param name="level">The feature level whose format is used.</param>
-/// <param name="withMessages">
+/// <param name="includeMessages">
 /// False leaves out all human-readable text, for <see cref="StateHash"/>. The result cannot be read back.
 /// </param>
-internal sealed class SnapshotWriter(Stream output, int level, bool withMessages) : IDisposable
+internal sealed class SnapshotWriter(Stream output, int level, bool includeMessages) : IDisposable
 {
-    private const int PieceBytes = 64 * 1024;
+    private const int FlushThresholdBytes = 64 * 1024;
 
-    private readonly ArrayBufferWriter<byte> piece = new(2 * PieceBytes);
+    private readonly ArrayBufferWriter<byte> buffer = new(2 * FlushThresholdBytes);
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-    private readonly Utf8JsonWriter json = new(Stream.Null);
-    private readonly JsonTypeInfo<SnapshotLine> lineType = SnapshotFormat.Of(level, withMessages);
-    private long lines;
+    private readonly Utf8JsonWriter jsonWriter = new(Stream.Null);
+    private readonly JsonTypeInfo<SnapshotLine> lineTypeInfo = SnapshotFormat.Of(level, includeMessages);
+    private long lineCount;
 
     public void Write(PlacementSnapshot snapshot)
     {
         WriteLine(
             new SnapshotHeader(level, SnapshotHeader.FormatName),
             DomainJson.Default.SnapshotHeader);
-        WriteLine(new SnapshotLine { Totals = Totals(snapshot, level) });
-        if (withMessages)
+        WriteLine(new SnapshotLine { Totals = CreateGlobals(snapshot, level) });
+        if (includeMessages)
         {
             WriteLines(snapshot.SettingsHistory.Select(revision => new SnapshotLine { SettingsRevision = revision }));
         }
@@ -43,24 +43,24 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         WriteLines(snapshot.Collections.Values.Select(collection => new SnapshotLine { Collection = ToSnapshotCollection(collection) }));
 
         WriteIdempotency(snapshot.Idempotency);
-        if (withMessages)
+        if (includeMessages)
         {
             WriteLines(snapshot.History.Entries.Select(entry => new SnapshotLine { History = entry }));
         }
 
-        foreach (var part in snapshot.Incoming?.Parts ?? [])
+        foreach (var part in snapshot.IncomingBackup?.Parts ?? [])
         {
             WriteLine(new SnapshotLine { RestorePart = new SnapshotRestorePart(part) });
         }
 
-        FlushPiece();
-        WriteLine(new SnapshotLine { End = new SnapshotEnd(lines, Convert.ToHexStringLower(hash.GetCurrentHash())) });
-        FlushPiece();
+        FlushBuffer();
+        WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, Convert.ToHexStringLower(hash.GetCurrentHash())) });
+        FlushBuffer();
     }
 
     public void Dispose()
     {
-        json.Dispose();
+        jsonWriter.Dispose();
         hash.Dispose();
     }
 
@@ -77,7 +77,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         DeleteProtected = collection.IsDeleteProtected ? true : null,
     };
 
-    private static SnapshotTotals Totals(PlacementSnapshot snapshot, int level) => new()
+    private static SnapshotGlobals CreateGlobals(PlacementSnapshot snapshot, int level) => new()
     {
         AppliedIndex = snapshot.AppliedIndex,
         FeatureLevel = level == FeatureLevels.First ? null : level,
@@ -92,18 +92,18 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         Pauses = snapshot.Pauses,
         Freeze = snapshot.Freeze,
         SkippedShardIds = snapshot.SkippedShardIds,
-        StrangerIds = snapshot.StrangerIds,
-        Incoming = snapshot.Incoming,
+        StrangerIds = snapshot.ReservedWorkerIds,
+        Incoming = snapshot.IncomingBackup,
     };
 
     private void WriteIdempotency(IdempotencyLedger ledger)
     {
-        foreach (var key in ledger.InOrder)
+        foreach (var key in ledger.KeysOldestFirst)
         {
             var record = ledger.ByKey[key];
             WriteLine(new SnapshotLine
             {
-                Idempotency = new SnapshotIdempotency(key, record.RequestDigest, record.Outcome, record.UnixMs),
+                Idempotency = new SnapshotIdempotencyRecord(key, record.RequestDigest, record.Outcome, record.UnixMs),
             });
         }
     }
@@ -116,25 +116,25 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         }
     }
 
-    private void WriteLine(SnapshotLine line) => WriteLine(line, lineType);
+    private void WriteLine(SnapshotLine line) => WriteLine(line, lineTypeInfo);
 
     private void WriteLine<T>(T line, JsonTypeInfo<T> type)
     {
-        json.Reset(piece);
-        JsonSerializer.Serialize(json, line, type);
-        json.Flush();
-        piece.Write("\n"u8);
-        lines++;
-        if (piece.WrittenCount >= PieceBytes)
+        jsonWriter.Reset(buffer);
+        JsonSerializer.Serialize(jsonWriter, line, type);
+        jsonWriter.Flush();
+        buffer.Write("\n"u8);
+        lineCount++;
+        if (buffer.WrittenCount >= FlushThresholdBytes)
         {
-            FlushPiece();
+            FlushBuffer();
         }
     }
 
-    private void FlushPiece()
+    private void FlushBuffer()
     {
-        hash.AppendData(piece.WrittenSpan);
-        output.Write(piece.WrittenSpan);
-        piece.ResetWrittenCount();
+        hash.AppendData(buffer.WrittenSpan);
+        output.Write(buffer.WrittenSpan);
+        buffer.ResetWrittenCount();
     }
 }

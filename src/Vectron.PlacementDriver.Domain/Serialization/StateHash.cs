@@ -12,17 +12,17 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// <param name="Hash">SHA-256, lower-case hex.</param>
 public readonly record struct StateHash(int Version, string Hash)
 {
-    /// <summary>The version that clusters at feature level 1 compare: every byte of the snapshot.</summary>
-    public const int WholeSnapshot = 1;
+    /// <summary>The hash version used at feature level 1. It covers every byte of the snapshot.</summary>
+    public const int WholeSnapshotVersion = 1;
 
     /// <summary>
-    /// Leaves out the history, earlier settings and all messages, because no decision and no response to a worker or
-    /// gateway depends on them.
+    /// The hash version used from feature level 2 on. It leaves out the history, earlier settings and all messages,
+    /// because no decision and no response to a worker or gateway depends on them.
     /// </summary>
-    public const int WithoutMessages = 2;
+    public const int WithoutMessagesVersion = 2;
 
     /// <summary>Hashes a state with the hash version that all nodes of its cluster use.</summary>
     public static StateHash Of(PlacementSnapshot state) => state.FeatureLevel < FeatureLevels.CodedMessages
-        ? new StateHash(WholeSnapshot, SnapshotCodec.Hash(state))
-        : new StateHash(WithoutMessages, SnapshotCodec.HashWithoutMessages(state));
+        ? new StateHash(WholeSnapshotVersion, SnapshotCodec.ComputeHash(state))
+        : new StateHash(WithoutMessagesVersion, SnapshotCodec.ComputeHashWithoutMessages(state));
 }

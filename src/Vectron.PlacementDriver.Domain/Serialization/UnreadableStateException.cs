@@ -1,18 +1,18 @@
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Thrown for persisted or received state that this version cannot read: it is damaged, or was written by a newer
-/// version.
+/// Thrown when persisted or received state cannot be read, because it is damaged or was written by a newer version of
+/// the program.
 /// </summary>
 public sealed class UnreadableStateException(string message, Exception? cause = null) : Exception(message, cause)
 {
     /// <summary>Whether the state is intact but has a higher feature level than this node supports.</summary>
-    public bool IsOfHigherLevel { get; init; }
+    public bool IsFeatureLevelTooHigh { get; init; }
 
     /// <summary>Finds an exception about a higher feature level in a chain of inner exceptions; null when there is none.</summary>
     public static UnreadableStateException? FindFeatureLevelError(Exception? exception)
     {
-        while (exception is not (null or UnreadableStateException { IsOfHigherLevel: true }))
+        while (exception is not (null or UnreadableStateException { IsFeatureLevelTooHigh: true }))
         {
             exception = exception.InnerException;
         }

@@ -9,37 +9,37 @@ internal static class VersionedJson
 {
     /// <summary>Reads a document.</summary>
     /// <param name="utf8">The bytes of the document, without anything before or after.</param>
-    /// <param name="type">What to read.</param>
-    /// <param name="name">The document's name in errors, such as "log entry".</param>
-    /// <param name="newestVersion">The newest version that can be read.</param>
-    /// <exception cref="UnreadableStateException">Damaged, or written by a newer version.</exception>
-    public static T Read<T>(in ReadOnlySequence<byte> utf8, JsonTypeInfo<T> type, string name, int newestVersion)
+    /// <param name="typeInfo">The JSON metadata of the document's type.</param>
+    /// <param name="documentName">The document's name in errors, such as "log entry".</param>
+    /// <param name="maxVersion">The newest version that can be read.</param>
+    /// <exception cref="UnreadableStateException">The document is damaged or from a newer version.</exception>
+    public static T Read<T>(in ReadOnlySequence<byte> utf8, JsonTypeInfo<T> typeInfo, string documentName, int maxVersion)
         where T : class
     {
         try
         {
-            RequireVersion(utf8, name, newestVersion);
+            ValidateVersion(utf8, documentName, maxVersion);
 
             // The Utf8JsonReader overload would scan the whole document once more, to find its end.
-            return JsonSerializer.Deserialize(utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray(), type)
-                ?? throw new UnreadableStateException($"{name} is null");
+            return JsonSerializer.Deserialize(utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray(), typeInfo)
+                ?? throw new UnreadableStateException($"{documentName} is null");
         }
-        catch (JsonException damage)
+        catch (JsonException exception)
         {
             throw new UnreadableStateException(
-                $"{name} is damaged at line {damage.LineNumber ?? 0}, byte {damage.BytePositionInLine ?? 0}, "
-                + $"path '{damage.Path}': {damage.Message}",
-                damage);
+                $"{documentName} is damaged at line {exception.LineNumber ?? 0}, byte {exception.BytePositionInLine ?? 0}, "
+                + $"path '{exception.Path}': {exception.Message}",
+                exception);
         }
-        catch (Exception damage) when (damage is NotSupportedException or InvalidOperationException)
+        catch (Exception exception) when (exception is NotSupportedException or InvalidOperationException)
         {
-            // Thrown for a command without its type, and for half a surrogate pair in a name, which the parser treats
-            // as a programming error.
-            throw new UnreadableStateException($"{name} is damaged: {damage.Message}", damage);
+            // The serializer throws these exceptions, instead of JsonException, for a command without a type
+            // discriminator and for an unpaired surrogate in a name.
+            throw new UnreadableStateException($"{documentName} is damaged: {exception.Message}", exception);
         }
     }
 
-    private static void RequireVersion(in ReadOnlySequence<byte> utf8, string name, int newestVersion)
+    private static void ValidateVersion(in ReadOnlySequence<byte> utf8, string documentName, int maxVersion)
     {
         var reader = new Utf8JsonReader(utf8);
         if (!reader.Read()
@@ -52,16 +52,16 @@ internal static class VersionedJson
             || !reader.TryGetInt32(out var version)
             || version < 1)
         {
-            throw new UnreadableStateException($"{name} does not begin with its version");
+            throw new UnreadableStateException($"{documentName} does not begin with its version");
         }
 
-        if (version > newestVersion)
+        if (version > maxVersion)
         {
             throw new UnreadableStateException(
-                $"{name} was written by a newer version of the program: its format is {version}, "
-                + $"but this program supports only formats up to {newestVersion}")
+                $"{documentName} was written by a newer version of the program: its format is {version}, "
+                + $"but this program supports only formats up to {maxVersion}")
             {
-                IsOfHigherLevel = true,
+                IsFeatureLevelTooHigh = true,
             };
         }
     }

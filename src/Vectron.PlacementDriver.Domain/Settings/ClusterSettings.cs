@@ -17,26 +17,29 @@ public sealed record ClusterSettings
     /// <summary>Number of replicas of each new shard: odd, 1 to 7.</summary>
     public int ReplicationFactor { get; init; } = 3;
 
-    /// <summary>Silence after which a worker counts as unhealthy, in milliseconds; 1,000 to 3,600,000.</summary>
+    /// <summary>
+    /// How long a worker must be silent before it counts as unhealthy, in milliseconds; 1,000 to 3,600,000.
+    /// </summary>
     public long UnhealthyAfterMs { get; init; } = 30_000;
 
     /// <summary>
     /// How long a worker must be silent before it counts as down and its replicas are replaced, in milliseconds; 1,000
-    /// to 86,400,000. A worker is never down before it is unhealthy: see <see cref="SilenceUntilDownMs"/>.
+    /// to 86,400,000. A worker is never down before it is unhealthy: see <see cref="EffectiveDownAfterMs"/>.
     /// </summary>
     public long DownAfterMs { get; init; } = 600_000;
 
     /// <summary>
-    /// Silence after which a worker without replicas, or a reranker, is no longer listed, in milliseconds; 1,000 to
-    /// 2,592,000,000. A worker is never forgotten before it is down: see <see cref="SilenceUntilForgottenMs"/>.
+    /// How long a reranker, or a worker without replicas, must be silent before it is no longer listed, in
+    /// milliseconds; 1,000 to 2,592,000,000. A worker is never forgotten before it is down: see
+    /// <see cref="EffectiveForgottenAfterMs"/>.
     /// </summary>
     public long ForgottenAfterMs { get; init; } = 86_400_000;
 
-    /// <summary>The silence after which a worker counts as down, in milliseconds.</summary>
-    internal long SilenceUntilDownMs => Math.Max(DownAfterMs, UnhealthyAfterMs);
+    /// <summary>How long a worker must be silent before it counts as down, in milliseconds.</summary>
+    internal long EffectiveDownAfterMs => Math.Max(DownAfterMs, UnhealthyAfterMs);
 
-    /// <summary>The silence after which a worker or reranker is forgotten, in milliseconds.</summary>
-    internal long SilenceUntilForgottenMs => Math.Max(ForgottenAfterMs, SilenceUntilDownMs);
+    /// <summary>How long a worker or reranker must be silent before it is forgotten, in milliseconds.</summary>
+    internal long EffectiveForgottenAfterMs => Math.Max(ForgottenAfterMs, EffectiveDownAfterMs);
 
     /// <summary>
     /// Maximum number of workers, and also of rerankers, 1 to 1,000,000. Above the default, the list of workers may
@@ -59,11 +62,12 @@ public sealed record ClusterSettings
     /// <summary>How long an idempotency key is remembered, in milliseconds; 1,000 to 86,400,000.</summary>
     public long IdempotencyKeptMs { get; init; } = 600_000;
 
-    /// <summary>Maximum number of idempotency keys that are remembered, 1 to 1,000,000; the oldest go first.</summary>
+    /// <summary>Maximum number of stored idempotency keys, 1 to 1,000,000. The oldest are evicted first.</summary>
     public int IdempotencyKeptKeys { get; init; } = 100_000;
 
-    /// <summary>How many entries of the history are kept, 1 to 100,000; the oldest go first.</summary>
+    /// <summary>Maximum number of history entries, 1 to 100,000. The oldest are evicted first.</summary>
     public int HistoryKept { get; init; } = 10_000;
+
     /// <summary>Maximum number of concurrent moves, 1 to 100,000.</summary>
     public int MaxMoves { get; init; } = 256;
 
@@ -81,7 +85,7 @@ public sealed record ClusterSettings
     public int MaxMovesPerZone { get; init; } = 128;
 
     /// <summary>
-    /// The first timeout for each phase of a move, in milliseconds, 1,000 to 3,600,000. The timeout doubles with each
+    /// The initial timeout for each phase of a move, in milliseconds, 1,000 to 3,600,000. The timeout doubles with each
     /// retry.
     /// </summary>
     public long MovePatienceMs { get; init; } = 60_000;
@@ -93,8 +97,9 @@ public sealed record ClusterSettings
     public long CatchUpWaitMs { get; init; } = 30_000;
 
     /// <summary>
-    /// Like <see cref="CatchUpWaitMs"/>, for an idle shard where only the new replica reports no progress; 1,000 to
-    /// 86,400,000. A replica that received everything by snapshot reports no index until the next write.
+    /// Replaces <see cref="CatchUpWaitMs"/> for an idle shard where a member reports progress, but not the new replica;
+    /// 1,000 to 86,400,000. This happens because a replica that received all its data in a snapshot reports no log
+    /// index until the next write.
     /// </summary>
     public long CatchUpIdleMs { get; init; } = 300_000;
 
@@ -114,7 +119,7 @@ public sealed record ClusterSettings
     /// <summary>Number of vectors above which a shard is split, 0 to 10,000,000,000; 0 for no limit.</summary>
     public long SplitVectors { get; init; }
 
-    /// <summary>Mebibytes of vectors above which a shard is split, 0 to 16,777,216; 0 for no limit.</summary>
+    /// <summary>Vector data size in MiB above which a shard is split, 0 to 16,777,216; 0 for no limit.</summary>
     public long SplitMebibytes { get; init; }
 
     /// <summary>Queries per second above which a shard is split, 0 to 1,000,000; 0 for no limit.</summary>
@@ -148,5 +153,5 @@ public sealed record ClusterSettings
     internal bool TrustsReplicas => TrustReplicas == 1;
 
     /// <summary>Whether any split limit is set.</summary>
-    internal bool Splits => (SplitVectors | SplitMebibytes | SplitQueriesPerSecond) != 0;
+    internal bool HasSplitLimit => (SplitVectors | SplitMebibytes | SplitQueriesPerSecond) != 0;
 }

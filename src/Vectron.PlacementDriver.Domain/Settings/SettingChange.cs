@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Settings;
 
-/// <summary>The effect of one change on one setting.</summary>
-/// <param name="Name">The setting.</param>
-/// <param name="From">Its value before.</param>
-/// <param name="To">Its value after.</param>
+/// <summary>The old and new value of a changed setting.</summary>
+/// <param name="Name">The setting's name.</param>
+/// <param name="From">The old value.</param>
+/// <param name="To">The new value.</param>
 public sealed record SettingChange(string Name, long From, long To);

@@ -2,14 +2,14 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Settings;
 
-/// <summary>One setting of the cluster: an integer with a name.</summary>
+/// <summary>Defines one cluster setting. All settings are integers.</summary>
 /// <param name="Name">The name for operators and messages, for example <c>max_workers</c>. It is persisted: never rename it.</param>
 /// <param name="Unit">The unit of the value.</param>
 /// <param name="Lowest">The lowest value that is allowed.</param>
 /// <param name="Highest">The highest value that is allowed.</param>
 /// <param name="Description">A human-readable description, without the bounds.</param>
 /// <param name="Read">Reads the value from the settings.</param>
-/// <param name="With">Returns the settings with another value, which must be within the bounds.</param>
+/// <param name="WithValue">Returns a copy of the settings with a new value, which must be within the bounds.</param>
 public sealed record SettingDefinition(
     string Name,
     SettingUnit Unit,
@@ -17,7 +17,7 @@ public sealed record SettingDefinition(
     long Highest,
     string Description,
     Func<ClusterSettings, long> Read,
-    Func<ClusterSettings, long, ClusterSettings> With)
+    Func<ClusterSettings, long, ClusterSettings> WithValue)
 {
     /// <summary>Whether only odd values are allowed.</summary>
     public bool OddOnly { get; init; }

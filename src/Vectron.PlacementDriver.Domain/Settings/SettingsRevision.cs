@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain.Settings;
 
-/// <summary>One change of the cluster's settings: what, when and by whom.</summary>
+/// <summary>Records an update of the cluster's settings: what changed, when, and who changed it.</summary>
 /// <param name="Revision">The cluster's revision that the change created.</param>
 /// <param name="UnixMs">When the change was made, by the cluster clock.</param>
 /// <param name="By">Who made the change: the caller's authenticated or self-reported name; may be empty.</param>

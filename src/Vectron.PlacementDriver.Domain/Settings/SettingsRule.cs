@@ -8,18 +8,18 @@ public static class SettingsRule
 {
     /// <summary>Validates all settings.</summary>
     /// <returns>A message that names each invalid setting, its value and its bounds; null when all are valid.</returns>
-    public static string? Validate(ClusterSettings settings) => Join(
+    public static string? Validate(ClusterSettings settings) => JoinErrors(
         SettingCatalog.All.Select(setting => Validate(setting, setting.Read(settings))));
 
     /// <summary>Validates new values for some settings.</summary>
     /// <returns>A message that names each invalid value; null when all are valid.</returns>
     public static string? Validate(IReadOnlyCollection<SettingValue> values)
     {
-        var seen = new SortedSet<string>(StringComparer.Ordinal);
+        var seenNames = new SortedSet<string>(StringComparer.Ordinal);
         return values.Count == 0
             ? "no setting is named: at least one name and value are needed"
-            : Join(values.Select(value =>
-                !seen.Add(value.Name) ? $"setting {QuotedText.Of(value.Name)} is named twice"
+            : JoinErrors(values.Select(value =>
+                !seenNames.Add(value.Name) ? $"setting {QuotedText.Of(value.Name)} is named twice"
                 : SettingCatalog.Find(value.Name) is { } setting ? Validate(setting, value.Value)
                 : $"setting {QuotedText.Of(value.Name)} does not exist"));
     }
@@ -35,9 +35,9 @@ public static class SettingsRule
                     $"{setting.Name} {value} must be odd: an even number of replicas adds no safety")
                 : null;
 
-    private static string? Join(IEnumerable<string?> faults)
+    private static string? JoinErrors(IEnumerable<string?> results)
     {
-        var found = faults.Where(fault => fault is not null).ToList();
-        return found.Count == 0 ? null : string.Join("; ", found);
+        var errors = results.Where(error => error is not null).ToList();
+        return errors.Count == 0 ? null : string.Join("; ", errors);
     }
 }

@@ -6,25 +6,25 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 
 /// <summary>
 /// Changes some settings. If any value is out of bounds, the whole command is rejected with a message that names all
-/// such values. The outcome is the new revision, or 0 if nothing changed. The newest <see cref="MaxRemembered"/>
+/// such values. The outcome is the new revision, or 0 if nothing changed. The newest <see cref="MaxHistoryEntries"/>
 /// changes are kept with their time and author.
 /// </summary>
-/// <param name="Values">The settings to change, each once.</param>
+/// <param name="Values">The new values. Each setting may appear only once.</param>
 /// <param name="By">Who makes the change, at most <see cref="TextRule.MaxBytes"/> bytes; may be empty.</param>
 public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string By = "") : Command
 {
-    /// <summary>How many changes to the settings are kept; the oldest go first.</summary>
-    public const int MaxRemembered = 100;
+    /// <summary>The maximum number of entries in the settings history. The oldest are evicted first.</summary>
+    public const int MaxHistoryEntries = 100;
 
     /// <summary>Creates a command that sets all settings to these values.</summary>
-    public static UpdateSettings To(ClusterSettings settings) =>
+    public static UpdateSettings ForAll(ClusterSettings settings) =>
         new([.. SettingCatalog.All
             .Where(setting => setting.SinceFeatureLevel == FeatureLevels.First || setting.Read(settings) != setting.Read(ClusterSettings.Default))
             .Select(setting => new SettingValue(setting.Name, setting.Read(settings)))]);
 
     /// <summary>Returns what the command would change, in the order of <see cref="SettingCatalog"/>. The command must be valid.</summary>
-    /// <param name="settings">The settings before.</param>
-    public ImmutableArray<SettingChange> ChangesTo(ClusterSettings settings) =>
+    /// <param name="settings">The current settings.</param>
+    public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings) =>
     [
         .. SettingCatalog.All
             .Join(Values, setting => setting.Name, value => value.Name, (setting, value) =>
@@ -36,20 +36,20 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     public override string? Validate() => SettingsRule.Validate(Values) ?? TextRule.Validate("by", By);
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => Values.IsDefaultOrEmpty
+    public override int GetRequiredFeatureLevel() => Values.IsDefaultOrEmpty
         ? FeatureLevels.First
         : Values.Max(value => SettingCatalog.Find(value.Name)?.SinceFeatureLevel ?? FeatureLevels.First);
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var changes = ChangesTo(draft.Settings);
+        var changes = GetChanges(draft.Settings);
         if (changes.IsEmpty)
         {
             return CommandOutcome.Accepted();
         }
 
         var settings = changes.Aggregate(
-            draft.Settings, (settings, change) => SettingCatalog.Find(change.Name)!.With(settings, change.To));
+            draft.Settings, (settings, change) => SettingCatalog.Find(change.Name)!.WithValue(settings, change.To));
         return CommandOutcome.Accepted((ulong)draft.ChangeSettings(settings, changes, By));
     }
 }

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Requests leader transfers. The requests appear in the assignments of shards whose leaders announce
-/// <see cref="WorkerCapability.LeaderTransfer"/>. Requests that are no longer allowed are skipped. Rejected with
+/// Requests leader transfers. A request is delivered with the shard's assignment, and only if the shard's leader
+/// supports <see cref="WorkerCapability.LeaderTransfer"/>. Requests that are no longer valid are skipped. Rejected with
 /// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
 /// </summary>
 /// <param name="Preferences">The requests.</param>
@@ -19,7 +19,7 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
     {
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.LeadersNotMoved.With());
+            return freeze.Reject(MessageCode.LeadersNotMoved.With());
         }
 
         foreach (var preference in Preferences)
@@ -30,7 +30,7 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
                 && (preference.LeaderId == 0 || CanTransferTo(draft, shard, preference.LeaderId)))
             {
                 draft.Put(shard with { PreferredLeaderId = preference.LeaderId });
-                draft.MarkListsChanged(shard, instructions: true);
+                draft.MarkListsChanged(shard, requiresAction: true);
             }
         }
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>What a shard's leader reported about its group while the cluster was frozen.</summary>
+/// <summary>What a shard's leader reported about its Raft group while the cluster was frozen.</summary>
 /// <param name="LeaderId">The worker that sent the report.</param>
 /// <param name="Members">The members' worker ids, in the reported order.</param>
 [method: JsonConstructor]

@@ -13,9 +13,9 @@ public static class RouteChanges
     /// <summary>Finds the shards whose routes an entry changed.</summary>
     /// <param name="before">The state before the entry.</param>
     /// <param name="after">The state after the entry.</param>
-    /// <param name="changes">The difference between the two.</param>
+    /// <param name="changes">The changes that the entry made.</param>
     /// <returns>
-    /// The old and new route of each shard, as <see cref="ShardRouter.RouteOf"/> returns them. Each shard appears once.
+    /// The old and new route of each shard, as <see cref="ShardRouter.GetRoute"/> returns them. Each shard appears once.
     /// </returns>
     public static ImmutableArray<EntityChange<ShardStatus>> Find(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
@@ -24,20 +24,20 @@ public static class RouteChanges
             return [];
         }
 
-        var found = ImmutableArray.CreateBuilder<EntityChange<ShardStatus>>();
-        foreach (var id in FindAffected(before, after, changes))
+        var routeChanges = ImmutableArray.CreateBuilder<EntityChange<ShardStatus>>();
+        foreach (var id in FindAffectedShardIds(before, after, changes))
         {
-            var (old, now) = (FindRoute(before, id), FindRoute(after, id));
-            if (old?.Shard != now?.Shard || !TargetIds(old).SequenceEqual(TargetIds(now)))
+            var (previous, current) = (FindRoute(before, id), FindRoute(after, id));
+            if (previous?.Shard != current?.Shard || !GetTargetIds(previous).SequenceEqual(GetTargetIds(current)))
             {
-                found.Add(new EntityChange<ShardStatus>(old, now));
+                routeChanges.Add(new EntityChange<ShardStatus>(previous, current));
             }
         }
 
-        return found.ToImmutable();
+        return routeChanges.ToImmutable();
     }
 
-    private static IEnumerable<ulong> FindAffected(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
+    private static IEnumerable<ulong> FindAffectedShardIds(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
         // The feature level and trust_replicas both affect which replicas count as complete, so any route may change.
         if (before.FeatureLevel != after.FeatureLevel || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas)
@@ -45,50 +45,50 @@ public static class RouteChanges
             return before.Shards.Keys.Union(after.Shards.Keys);
         }
 
-        var affected = new SortedSet<ulong>();
-        foreach (var (old, now) in changes.Shards)
+        var affectedIds = new SortedSet<ulong>();
+        foreach (var (previous, current) in changes.Shards)
         {
-            affected.Add((old ?? now)!.Id);
+            affectedIds.Add((previous ?? current)!.Id);
         }
 
-        foreach (var (old, now) in changes.Workers)
+        foreach (var (previous, current) in changes.Workers)
         {
-            if (!HasSameRoutingFields(old, now))
+            if (!HasSameRoutingFields(previous, current))
             {
-                affected.UnionWith((now ?? old)!.Shards);
-                affected.UnionWith(old?.Copies ?? []);
-                affected.UnionWith(now?.Copies ?? []);
+                affectedIds.UnionWith((current ?? previous)!.Shards);
+                affectedIds.UnionWith(previous?.Copies ?? []);
+                affectedIds.UnionWith(current?.Copies ?? []);
             }
         }
 
-        // A member learns the newest epoch from a heartbeat response. That changes the route, but neither the worker
-        // nor the shard.
+        // During a move, a route also changes when a member learns the newest epoch from a heartbeat response. This is
+        // not listed as a change of the worker or the shard, so such moving shards are always checked.
         foreach (var id in after.MovingShards)
         {
             if (after.Shards[id].Move is { Phase: MovePhase.Adding or MovePhase.Removing })
             {
-                affected.Add(id);
+                affectedIds.Add(id);
             }
         }
 
-        return affected;
+        return affectedIds;
     }
 
     // Compares everything about a worker that ShardRouter looks at.
-    private static bool HasSameRoutingFields(Worker? old, Worker? now) =>
-        old is not null
-        && now is not null
-        && old.IsServing == now.IsServing
-        && old.IsRetired == now.IsRetired
-        && old.MayBeStopped == now.MayBeStopped
-        && old.IsSearchOnly == now.IsSearchOnly
-        && old.Copies == now.Copies
-        && old.EarlierIndexes is null == now.EarlierIndexes is null
-        && old.HungShards == now.HungShards
-        && old.StoppedShards == now.StoppedShards;
+    private static bool HasSameRoutingFields(Worker? previous, Worker? current) =>
+        previous is not null
+        && current is not null
+        && previous.IsServing == current.IsServing
+        && previous.IsRetired == current.IsRetired
+        && previous.MayBeStoppedForMaintenance == current.MayBeStoppedForMaintenance
+        && previous.IsSearchOnly == current.IsSearchOnly
+        && previous.Copies == current.Copies
+        && previous.EarlierIndexes is null == current.EarlierIndexes is null
+        && previous.HungShards == current.HungShards
+        && previous.StoppedShards == current.StoppedShards;
 
     private static ShardStatus? FindRoute(PlacementSnapshot snapshot, ulong id) =>
-        snapshot.Shards.TryGetValue(id, out var shard) ? ShardRouter.RouteOf(snapshot, shard) : null;
+        snapshot.Shards.TryGetValue(id, out var shard) ? ShardRouter.GetRoute(snapshot, shard) : null;
 
-    private static IEnumerable<ulong> TargetIds(ShardStatus? route) => route?.Targets.Select(worker => worker.Id) ?? [];
+    private static IEnumerable<ulong> GetTargetIds(ShardStatus? route) => route?.Targets.Select(worker => worker.Id) ?? [];
 }

@@ -15,7 +15,7 @@ public sealed record Shard
     public required ulong Id { get; init; }
 
     /// <summary>
-    /// The collection's name, which is kept after the collection is deleted, until the shard is gone.
+    /// The name of the shard's collection. The name is still set while the shard of a deleted collection is retiring.
     /// </summary>
     public required string Collection { get; init; }
 
@@ -35,9 +35,9 @@ public sealed record Shard
     public required int ReplicationFactor { get; init; }
 
     /// <summary>
-    /// The workers that should be members of the shard's group, in the order of placement. The list changes only
-    /// together with the epoch, and only while a heartbeat from the shard's leader is applied. The response to that
-    /// heartbeat delivers the change.
+    /// The workers that should be members of the shard's group, in the order of placement. Every change to this list
+    /// also raises the epoch. Changes are made only while applying a heartbeat from the shard's leader, so that the
+    /// heartbeat's response can deliver them.
     /// </summary>
     public required ImmutableArray<ulong> Replicas { get; init; }
 
@@ -60,9 +60,9 @@ public sealed record Shard
     public ulong PreferredLeaderId { get; init; }
 
     /// <summary>
-    /// The leader that each member reported in the last heartbeat, or 0. In the order of <see cref="Replicas"/>, with
-    /// the leaving member last; empty before the first report. <see cref="ShardLeadership"/> explains when a reported
-    /// leader is accepted.
+    /// The leader that each member reported in its last heartbeat, or 0 for none. The order matches
+    /// <see cref="Replicas"/>, and a leaving member comes last. Empty before the first report.
+    /// <see cref="ShardLeadership"/> explains when a reported leader is accepted.
     /// </summary>
     public ImmutableArray<ulong> LeaderViews { get; init; } = [];
 
@@ -98,7 +98,7 @@ public sealed record Shard
     /// <summary>A human-readable reason for the placement of the replicas.</summary>
     public CodedMessage PlacementReason { get; init; } = CodedMessage.Empty;
 
-    /// <summary>The change of the shard's replicas in progress; null for none.</summary>
+    /// <summary>The move that is currently changing the shard's replicas; null for none.</summary>
     public ShardMove? Move { get; init; }
 
     /// <summary>
@@ -134,7 +134,7 @@ public sealed record Shard
     public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
 
     /// <summary>
-    /// When a new replica last turned out to hold fewer vectors than the others, by the cluster clock; null for never.
+    /// The last time a new replica was found to hold fewer vectors than the others (cluster clock); null for never.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }
@@ -177,15 +177,15 @@ public sealed record Shard
 
     /// <summary>A worker that must run the shard but is not among the replicas yet; 0 for none.</summary>
     [JsonIgnore]
-    public ulong JoiningId => Move is { Phase: MovePhase.Starting } ? Move.TargetId : 0;
+    public ulong JoiningWorkerId => Move is { Phase: MovePhase.Starting } ? Move.TargetId : 0;
 
     /// <summary>A worker that is no longer among the replicas but may still be a member; 0 for none.</summary>
     [JsonIgnore]
-    public ulong LeavingId => Move is { Phase: MovePhase.Removing } ? Move.SourceId : 0;
+    public ulong LeavingWorkerId => Move is { Phase: MovePhase.Removing } ? Move.SourceId : 0;
 
     /// <summary>How many workers may be members of the shard's group: the replicas plus any leaving member.</summary>
     [JsonIgnore]
-    public int MemberCount => Replicas.Length + (LeavingId == 0 ? 0 : 1);
+    public int MemberCount => Replicas.Length + (LeavingWorkerId == 0 ? 0 : 1);
 
     /// <summary>Every worker that is assigned this shard: the replicas, plus any joining or leaving worker.</summary>
     [JsonIgnore]
@@ -193,8 +193,8 @@ public sealed record Shard
     {
         get
         {
-            var extraHost = LeavingId + JoiningId;
-            return extraHost == 0 ? Replicas : Replicas.Add(extraHost);
+            var extraHostId = LeavingWorkerId + JoiningWorkerId;
+            return extraHostId == 0 ? Replicas : Replicas.Add(extraHostId);
         }
     }
 
@@ -204,19 +204,19 @@ public sealed record Shard
     public int IndexOfMember(ulong workerId)
     {
         var position = Replicas.IndexOf(workerId);
-        return position >= 0 || workerId == 0 || workerId != LeavingId ? position : Replicas.Length;
+        return position >= 0 || workerId == 0 || workerId != LeavingWorkerId ? position : Replicas.Length;
     }
 
     /// <summary>Whether a worker is assigned this shard.</summary>
     public bool IsHost(ulong workerId) =>
-        Replicas.Contains(workerId) || (workerId != 0 && (workerId == LeavingId || workerId == JoiningId));
+        Replicas.Contains(workerId) || (workerId != 0 && (workerId == LeavingWorkerId || workerId == JoiningWorkerId));
 
     /// <summary>Whether a worker used to be assigned this shard.</summary>
     public bool IsFormerHost(ulong workerId)
     {
-        foreach (var former in FormerHosts)
+        foreach (var formerHost in FormerHosts)
         {
-            if (former.WorkerId == workerId)
+            if (formerHost.WorkerId == workerId)
             {
                 return true;
             }
@@ -226,13 +226,13 @@ public sealed record Shard
     }
 
     /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
-    internal bool WasMember(ulong workerId) => FormerHosts.Any(former => former.WasMember && former.WorkerId == workerId);
+    internal bool WasMember(ulong workerId) => FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
 
     /// <summary>Whether the replica on a worker was proven to hold all vectors.</summary>
     internal bool IsCompleteOn(ulong workerId) => (CompleteCopies ?? BootstrapMembers).Contains(workerId);
 
-    /// <summary>Returns the shard after recording whether the given worker's replica is complete.</summary>
-    internal Shard WithCopy(ulong workerId, bool isComplete) => this with
+    /// <summary>Returns a copy of the shard that records whether the given worker's replica is complete.</summary>
+    internal Shard WithCopyCompleteness(ulong workerId, bool isComplete) => this with
     {
         CompleteCopies =
         [
@@ -243,20 +243,20 @@ public sealed record Shard
     /// <summary>Whether a scrub found that the copy on a worker lacks vectors.</summary>
     public bool IsMarkedOn(ulong workerId) => MarkedCopies?.Contains(workerId) == true;
 
-    /// <summary>Returns the shard after marking or unmarking the given worker's copy.</summary>
-    internal Shard WithMark(ulong workerId, bool isMarked, string? missingId = null)
+    /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
+    internal Shard WithMark(ulong workerId, bool isMarked, string? missingVectorId = null)
     {
-        var others = (MarkedCopies ?? []).Remove(workerId);
-        var missing = (MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
+        var otherMarkedIds = (MarkedCopies ?? []).Remove(workerId);
+        var otherMissingVectors = (MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
         return this with
         {
-            MarkedCopies = isMarked ? others.Add(workerId).Sort() : others.IsEmpty ? null : others,
-            MissingVectors = missingId is not null ? missing.Add(new(workerId, missingId)) : missing.IsEmpty ? null : missing,
+            MarkedCopies = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds.IsEmpty ? null : otherMarkedIds,
+            MissingVectors = missingVectorId is not null ? otherMissingVectors.Add(new(workerId, missingVectorId)) : otherMissingVectors.IsEmpty ? null : otherMissingVectors,
         };
     }
 
     /// <summary>The leader that a member reported in the last heartbeat; 0 for none.</summary>
-    public ulong LeaderViewOf(ulong workerId)
+    public ulong GetLeaderView(ulong workerId)
     {
         var position = LeaderViews.IsEmpty ? -1 : IndexOfMember(workerId);
         return position < 0 ? 0 : LeaderViews[position];

@@ -8,15 +8,15 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Finds new shards that can never elect their first leader.</summary>
 /// <remarks>
-/// A shard's initial members cannot change until a leader is reported. Two different member sets could form two Raft
-/// groups, and a worker that started with one set never accepts another. So if most initial members are dead or never
-/// start the shard, the shard cannot elect a leader. A shard that never ran on a majority holds no data, and is
-/// replaced by a shard with a new id. A shard that did run on a majority may hold data, so an operator must decide.
+/// A shard's initial members must not change before a leader is reported, because two different member sets could form
+/// two Raft groups. Also, a worker that started with one set never accepts another. So if most initial members are dead
+/// or never start the shard, the shard cannot elect a leader. A shard that never ran on a majority holds no data, and
+/// is replaced by a shard with a new id. A shard that did run on a majority may hold data, so an operator must decide.
 /// </remarks>
 public static class ShardBootstrap
 {
-    // A worker gets this multiple of the down timeout to start a shard. Starting thousands of shards can take many
-    // minutes, and a worker reports no running shards until it has started all of them.
+    // The timeout for starting a shard, as a multiple of DownAfterMs. It is generous because starting thousands of
+    // shards can take many minutes, and a worker reports no running shards until it has started all of them.
     private const int StartTimeoutFactor = 6;
 
     /// <summary>
@@ -25,16 +25,16 @@ public static class ShardBootstrap
     /// </summary>
     public static ImmutableArray<ulong> FindReplaceableShards(PlacementSnapshot snapshot)
     {
-        var lost = ImmutableArray.CreateBuilder<ulong>();
-        foreach (var id in snapshot.UnledShards)
+        var replaceable = ImmutableArray.CreateBuilder<ulong>();
+        foreach (var id in snapshot.NeverLedShards)
         {
             if (FindObstacle(snapshot, snapshot.Shards[id]) is null)
             {
-                lost.Add(id);
+                replaceable.Add(id);
             }
         }
 
-        return lost.ToImmutable();
+        return replaceable.ToImmutable();
     }
 
     /// <summary>Explains why a shard may not be replaced by a new shard.</summary>
@@ -43,45 +43,45 @@ public static class ShardBootstrap
     {
         if (shard.Bootstrapped || shard.Retiring)
         {
-            return Sentence.Of($"shard {shard.Id} has had a leader or is being deleted");
+            return InvariantText.Of($"shard {shard.Id} has had a leader or is being deleted");
         }
 
         if (shard.IsForming)
         {
-            return Sentence.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until this shard is ready");
+            return InvariantText.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until this shard is ready");
         }
 
-        var alive = 0;
+        var aliveCount = 0;
         foreach (var member in shard.BootstrapMembers)
         {
-            alive += state.FindWorker(member) is { IsDown: false } worker && !IsIdle(state, shard.Id, worker) ? 1 : 0;
+            aliveCount += state.FindWorker(member) is { IsDown: false } worker && !HasMissedStartDeadline(state, shard.Id, worker) ? 1 : 0;
         }
 
         var majority = (shard.BootstrapMembers.Length / 2) + 1;
-        return alive >= majority
-            ? Sentence.Of($"shard {shard.Id} has never had a leader, but {alive} of its {shard.BootstrapMembers.Length} initial members are alive and may still elect one")
+        return aliveCount >= majority
+            ? InvariantText.Of($"shard {shard.Id} has never had a leader, but {aliveCount} of its {shard.BootstrapMembers.Length} initial members are alive and may still elect one")
             : shard.StartedBy.Length >= majority
-                ? Sentence.Of($"shard {shard.Id} has never reported a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} initial members ran it, so data may exist: bring those workers back or delete the collection")
+                ? InvariantText.Of($"shard {shard.Id} has never reported a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} initial members ran it, so data may exist: bring those workers back or delete the collection")
                 : null;
     }
 
     /// <summary>Whether a worker has run out of time to start a shard.</summary>
-    internal static bool IsIdle(IPlacementState state, ulong shardId, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.IdleInitialMembers
-        && worker.StoppedSince(shardId) is var since and not 0
-        && worker.LastHeartbeatUnixMs - since >= StartTimeoutFactor * state.Settings.DownAfterMs;
+    internal static bool HasMissedStartDeadline(IPlacementState state, ulong shardId, Worker worker) =>
+        state.FeatureLevel >= FeatureLevels.InitialMemberStartDeadline
+        && worker.StoppedSince(shardId) is var stoppedSinceUnixMs and not 0
+        && worker.LastHeartbeatUnixMs - stoppedSinceUnixMs >= StartTimeoutFactor * state.Settings.DownAfterMs;
 
     /// <summary>Records which leaderless shards a worker is running.</summary>
     internal static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
-        if (draft.UnledShards.IsEmpty)
+        if (draft.NeverLedShards.IsEmpty)
         {
             return;
         }
 
         foreach (var id in heartbeat.RunningShards)
         {
-            if (draft.UnledShards.Contains(id)
+            if (draft.NeverLedShards.Contains(id)
                 && draft.FindShard(id) is { } shard
                 && shard.BootstrapMembers.Contains(worker.Id)
                 && !shard.StartedBy.Contains(worker.Id))

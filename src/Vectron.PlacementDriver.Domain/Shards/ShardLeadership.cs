@@ -6,15 +6,16 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <summary>Decides which replica counts as a shard's leader.</summary>
 /// <remarks>
 /// <para>A replica's view is the leader that it reported in its last heartbeat. Only leaders report a shard's members,
-/// so a replica that does so counts as reporting itself as leader. A view counts only if both the reporter
-/// and the reported leader are members; a leaving replica is a member until its removal is reported. Reports carry no
-/// term, and a deposed leader may keep reporting itself for a while, so the latest report alone proves nothing. These
-/// rules follow from Raft's election safety (Ongaro and Ousterhout, section 5.2):</para>
+/// so a membership report implies that its sender claims to be the leader. A view counts only if both the reporter and
+/// the reported leader are members. A leaving replica is a member until its removal is reported.</para>
+/// <para>Reports carry no Raft term, and a deposed leader may still claim to be the leader for a while, so the latest
+/// report alone proves nothing. The following rules are based on Raft's election safety (Ongaro and Ousterhout,
+/// section 5.2):</para>
 /// <list type="number">
 /// <item>The first reported leader is accepted.</item>
 /// <item>Another leader is accepted if a majority of the replicas report it.</item>
-/// <item>Another leader is also accepted if it reports itself, and the current leader is unhealthy or no longer reports
-/// itself.</item>
+/// <item>Another leader is also accepted if it claims to be the leader, and the current leader is unhealthy or no
+/// longer makes that claim.</item>
 /// </list>
 /// <para>A leader is kept until another one is accepted: missing reports do not mean that the shard lost its
 /// leader.</para>
@@ -24,11 +25,11 @@ internal static class ShardLeadership
     /// <summary>Records a replica's view of its shard.</summary>
     /// <param name="draft">The state, which is updated if the view changes the shard.</param>
     /// <param name="shard">The shard as it is in the draft.</param>
-    /// <param name="reporter">The worker that reports; ignored when it is not a member.</param>
+    /// <param name="reporterId">The worker that reports; ignored when it is not a member.</param>
     /// <param name="reportedLeaderId">The reported leader; 0 for none.</param>
-    public static void RecordView(PlacementDraft draft, Shard shard, ulong reporter, ulong reportedLeaderId)
+    public static void RecordView(PlacementDraft draft, Shard shard, ulong reporterId, ulong reportedLeaderId)
     {
-        var position = shard.IndexOfMember(reporter);
+        var position = shard.IndexOfMember(reporterId);
         if (position < 0)
         {
             return;
@@ -58,31 +59,31 @@ internal static class ShardLeadership
                 PreferredLeaderId = 0,
                 // If the move's target itself becomes the leader, it already has all entries from the earlier leaders.
                 Move = shard.Move is { SentVectors: true } move && move.TargetId != view
-                    ? move with { SentVectors = CopyProof.SendsVectors(draft, shard, view) }
+                    ? move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, view) }
                     : shard.Move,
             });
-            draft.MarkListsChanged(shard, instructions: !shard.Bootstrapped || shard.PreferredLeaderId != 0);
+            draft.MarkListsChanged(shard, requiresAction: !shard.Bootstrapped || shard.PreferredLeaderId != 0);
         }
     }
 
-    private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidate) =>
+    private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId) =>
         shard.LeaderId == 0
-        || HasMajority(shard.LeaderViews, candidate)
-        || (ReportsItselfAsLeader(shard, candidate) && !IsContestedByLeader(draft, shard));
+        || HasMajority(shard.LeaderViews, candidateId)
+        || (ReportsItselfAsLeader(shard, candidateId) && !IsCurrentLeaderStillActive(draft, shard));
 
-    private static bool HasMajority(ImmutableArray<ulong> views, ulong candidate)
+    private static bool HasMajority(ImmutableArray<ulong> views, ulong candidateId)
     {
         var votes = 0;
         foreach (var view in views)
         {
-            votes += view == candidate ? 1 : 0;
+            votes += view == candidateId ? 1 : 0;
         }
 
         return votes > views.Length / 2;
     }
 
-    private static bool IsContestedByLeader(PlacementDraft draft, Shard shard) =>
+    private static bool IsCurrentLeaderStillActive(PlacementDraft draft, Shard shard) =>
         ReportsItselfAsLeader(shard, shard.LeaderId) && draft.FindWorker(shard.LeaderId) is { Healthy: true };
 
-    private static bool ReportsItselfAsLeader(Shard shard, ulong worker) => shard.LeaderViewOf(worker) == worker;
+    private static bool ReportsItselfAsLeader(Shard shard, ulong workerId) => shard.GetLeaderView(workerId) == workerId;
 }

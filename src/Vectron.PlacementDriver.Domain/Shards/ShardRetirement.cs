@@ -6,15 +6,16 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Removes the shards of a deleted collection from the workers.</summary>
 /// <remarks>
-/// <para>A worker stops a shard and deletes its data when the shard is missing from a non-empty assignment list. Until then the
-/// worker serves requests at the epoch that it knows, and gateways with cached routes keep sending requests. So a
-/// deletion first raises the shard's epoch and keeps the shard in the lists. A replica releases the shard by reporting
-/// the new epoch. A replica that is not running releases it after a timeout, counted from the deletion or the worker's
-/// last start, whichever is later. (A worker's first heartbeat never lists running shards.) Once every healthy replica has released the shard, the shard
-/// is removed from all lists at once.</para> <para>The shard needs no tombstone, because any unused id below the next
-/// id is known to be deleted. A worker ignores an empty list, so a worker that lost all its remaining shards at once
-/// would keep them all. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the
-/// worker gets another shard (see <see cref="Worker.LastShard"/>).</para>
+/// <para>A worker stops a shard and deletes its data when the shard is missing from a non-empty assignment list. Until
+/// then, the worker keeps serving gateways that have cached routes. To invalidate these routes, a deletion first raises
+/// the shard's epoch and leaves the shard in the assignment lists.</para>
+/// <para>A replica releases the shard by reporting the new epoch. A replica that is not running releases the shard
+/// after a timeout. The timeout begins again when the worker restarts, because a worker's first heartbeat never lists
+/// running shards. Once every healthy replica has released the shard, the shard is removed from all lists at once. No
+/// tombstone is needed: an id that was allocated earlier but has no shard is known to be deleted.</para>
+/// <para>A worker ignores an empty assignment list, so it would keep running its shards if all of them were removed at
+/// once. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the worker gets
+/// another shard (see <see cref="Worker.LastShard"/>).</para>
 /// </remarks>
 internal static class ShardRetirement
 {
@@ -28,8 +29,8 @@ internal static class ShardRetirement
             RetiringSinceUnixMs = draft.ClockUnixMs,
         };
         draft.Put(retiring);
-        draft.MarkListsChanged(retiring, instructions: true);
-        FinishIfReleased(draft, retiring);
+        draft.MarkListsChanged(retiring, requiresAction: true);
+        RemoveIfReleased(draft, retiring);
     }
 
     /// <summary>Evaluates what a worker's heartbeat says about the retiring shards in its list.</summary>
@@ -50,10 +51,10 @@ internal static class ShardRetirement
 
         // A basic worker reports no epochs, so it releases a shard after a timeout that outlasts the gateways' route
         // caches.
-        var running = new SortedSet<ulong>(worker.IsBasic ? [] : heartbeat.RunningShards);
+        var runningShardIds = new SortedSet<ulong>(worker.IsBasic ? [] : heartbeat.RunningShards);
         foreach (var id in worker.RetiringShards)
         {
-            if (!running.Contains(id) && draft.FindShard(id) is { } shard && HadTimeToStart(draft, worker, shard))
+            if (!runningShardIds.Contains(id) && draft.FindShard(id) is { } shard && HadTimeToStart(draft, worker, shard))
             {
                 Release(draft, shard, worker.Id);
             }
@@ -67,7 +68,7 @@ internal static class ShardRetirement
         {
             if (draft.FindShard(id) is { } shard)
             {
-                FinishIfReleased(draft, shard);
+                RemoveIfReleased(draft, shard);
             }
         }
     }
@@ -85,34 +86,34 @@ internal static class ShardRetirement
 
         var released = shard with { ReleasedBy = shard.ReleasedBy.Add(workerId) };
         draft.Put(released);
-        FinishIfReleased(draft, released);
+        RemoveIfReleased(draft, released);
     }
 
-    private static void FinishIfReleased(PlacementDraft draft, Shard shard)
+    private static void RemoveIfReleased(PlacementDraft draft, Shard shard)
     {
-        foreach (var host in shard.Hosts)
+        foreach (var hostId in shard.Hosts)
         {
-            if (!shard.ReleasedBy.Contains(host) && draft.FindWorker(host) is { Healthy: true })
+            if (!shard.ReleasedBy.Contains(hostId) && draft.FindWorker(hostId) is { Healthy: true })
             {
                 return;
             }
         }
 
-        KeepInEmptyLists(draft, shard);
+        RetainIfLastAssignedShard(draft, shard);
         draft.RemoveShard(shard);
-        draft.MarkListsChanged(shard, instructions: true);
+        draft.MarkListsChanged(shard, requiresAction: true);
     }
 
-    private static void KeepInEmptyLists(PlacementDraft draft, Shard shard)
+    private static void RetainIfLastAssignedShard(PlacementDraft draft, Shard shard)
     {
-        if (draft.FeatureLevel < FeatureLevels.NoEmptiedLists)
+        if (draft.FeatureLevel < FeatureLevels.NonEmptyAssignmentLists)
         {
             return;
         }
 
-        foreach (var host in shard.Hosts)
+        foreach (var hostId in shard.Hosts)
         {
-            if (draft.FindWorker(host) is { Shards.Count: 1 } worker)
+            if (draft.FindWorker(hostId) is { Shards.Count: 1 } worker)
             {
                 draft.Put(worker with { LastShard = shard });
             }

@@ -10,17 +10,17 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
 /// Decides which workers gateways may call for a shard. A gateway calls only one worker and does not fail over, so a
-/// route holds only the replicas of the best <see cref="RouteGroup"/>. Within that group, workers in maintenance are
-/// left out unless all are in maintenance.
+/// route holds only the replicas of the best <see cref="RouteTier"/>. Within that tier, workers in maintenance are
+/// left out unless no other worker is available.
 /// </summary>
 public static class ShardRouter
 {
-    private static readonly (RouteGroup, bool) BestRank = (RouteGroup.Complete, false);
+    private static readonly (RouteTier, bool) BestRank = (RouteTier.Complete, false);
 
     /// <summary>Routes a request for one vector, or for the whole collection. Allocates nothing while the leader is available.</summary>
     /// <param name="snapshot">The state.</param>
-    /// <param name="collection">A collection of that state.</param>
-    /// <param name="vectorId">The vector's id; if empty, the collection's lowest shard is used.</param>
+    /// <param name="collection">The collection, which must exist in that state.</param>
+    /// <param name="vectorId">The vector's id; if empty, the shard with the lowest id is used.</param>
     public static ShardRoute Find(PlacementSnapshot snapshot, Collection collection, ReadOnlySpan<char> vectorId)
     {
         var routes = collection.Routes;
@@ -30,32 +30,32 @@ public static class ShardRouter
             return new ShardRoute(shard, leader);
         }
 
-        var route = RouteOf(snapshot, shard);
+        var route = GetRoute(snapshot, shard);
         return new ShardRoute(
             route.Shard,
             route.Leader is { IsServing: true } ? route.Leader : route.Targets.FirstOrDefault(worker => worker is { IsServing: true, IsSearchOnly: false }));
     }
 
     /// <summary>
-    /// Builds the route of a shard. If the shard's leader is not among the best replicas, the route uses one of the
-    /// best replicas as leader, with the epoch that this replica knows. This works because any member accepts reads and
-    /// writes.
+    /// Builds the route of a shard. If the shard's leader is not among the best replicas, the route names one of
+    /// those replicas as the leader instead, and uses the epoch known to that replica. This works because any member
+    /// accepts reads and writes.
     /// </summary>
     /// <remarks>
     /// Gateways cache routes for half a minute. They refresh earlier only when a worker rejects a route as stale.
     /// </remarks>
-    public static ShardStatus RouteOf(PlacementSnapshot snapshot, Shard shard)
+    public static ShardStatus GetRoute(PlacementSnapshot snapshot, Shard shard)
     {
         var replicas = FindBestReplicas(snapshot, shard);
         var leader = shard.LeaderId == 0 ? null : replicas.FirstOrDefault(worker => worker.Id == shard.LeaderId) ?? replicas.FirstOrDefault();
-        var routed = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
-        var searchOnly = WorkerCopies.FindSearchOnly(snapshot, shard.Id)
-            .Where(worker => worker is { IsServing: true, MayBeStopped: false } && !shard.IsMarkedOn(worker.Id));
+        var routedShard = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
+        var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id)
+            .Where(worker => worker is { IsServing: true, MayBeStoppedForMaintenance: false } && !shard.IsMarkedOn(worker.Id));
 
         // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
         // epoch.
-        var targets = replicas.Concat(searchOnly).Where(worker => leader is null || FindOlderMembership(shard, worker) == FindOlderMembership(shard, leader));
-        return new ShardStatus(routed, leader, [.. targets], snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
+        var targets = replicas.Concat(searchOnlyWorkers).Where(worker => leader is null || FindOlderMembership(shard, worker) == FindOlderMembership(shard, leader));
+        return new ShardStatus(routedShard, leader, [.. targets], snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
     }
 
     /// <summary>The serving workers in the routes of a collection's shards, in order of id.</summary>
@@ -69,14 +69,14 @@ public static class ShardRouter
     ];
 
     private static Worker? FindLeaderIfBestRanked(PlacementSnapshot snapshot, Shard shard) =>
-        shard.Replicas.Contains(shard.LeaderId) && snapshot.FindWorker(shard.LeaderId) is { } leader && RankOf(snapshot, shard, leader) == BestRank
+        shard.Replicas.Contains(shard.LeaderId) && snapshot.FindWorker(shard.LeaderId) is { } leader && GetRank(snapshot, shard, leader) == BestRank
             ? leader
             : null;
 
     private static ImmutableArray<Worker> FindBestReplicas(PlacementSnapshot snapshot, Shard shard)
     {
-        var best = ImmutableArray.CreateBuilder<Worker>(shard.Replicas.Length);
-        var bestRank = (RouteGroup.Unusable, true);
+        var bestReplicas = ImmutableArray.CreateBuilder<Worker>(shard.Replicas.Length);
+        var bestRank = (RouteTier.Unusable, true);
         foreach (var id in shard.Replicas)
         {
             if (snapshot.FindWorker(id) is not { } worker)
@@ -84,45 +84,45 @@ public static class ShardRouter
                 continue;
             }
 
-            var rank = RankOf(snapshot, shard, worker);
+            var rank = GetRank(snapshot, shard, worker);
             if (rank.CompareTo(bestRank) < 0)
             {
                 bestRank = rank;
-                best.Clear();
+                bestReplicas.Clear();
             }
 
             if (rank == bestRank)
             {
-                best.Add(worker);
+                bestReplicas.Add(worker);
             }
         }
 
-        return best.DrainToImmutable();
+        return bestReplicas.DrainToImmutable();
     }
 
-    private static (RouteGroup Group, bool MayBeStopped) RankOf(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
-        (GroupOf(snapshot, shard, worker), worker.MayBeStopped);
+    private static (RouteTier Tier, bool MayBeStopped) GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
+        (GetTier(snapshot, shard, worker), worker.MayBeStoppedForMaintenance);
 
-    private static RouteGroup GroupOf(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    private static RouteTier GetTier(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        var copy = HealthOf.Copy(snapshot, shard, worker);
-        var replica = worker.IsServing && Runs(shard, worker) ? HealthOf.RunningReplica(shard, worker) : ReplicaHealth.Silent;
-        return (replica, MayBeComplete: copy.Allows(Permission.Redundancy)) switch
+        var copyHealth = HealthOf.Copy(snapshot, shard, worker);
+        var replicaHealth = worker.IsServing && IsRunning(shard, worker) ? HealthOf.RunningReplica(shard, worker) : ReplicaHealth.Silent;
+        return (replicaHealth, MayBeComplete: copyHealth.Allows(Permission.Redundancy)) switch
         {
-            _ when replica.Allows(Permission.Route) && copy.Allows(Permission.Route) => RouteGroup.Complete,
-            (ReplicaHealth.Live, true) => RouteGroup.Restarted,
-            (ReplicaHealth.Hung, true) => RouteGroup.Hung,
-            (ReplicaHealth.Silent, true) => RouteGroup.Silent,
-            (ReplicaHealth.Live, false) => RouteGroup.Incomplete,
-            (ReplicaHealth.Hung or ReplicaHealth.CatchingUp, _) => RouteGroup.Lagging,
-            _ => RouteGroup.Unusable,
+            _ when replicaHealth.Allows(Permission.Route) && copyHealth.Allows(Permission.Route) => RouteTier.Complete,
+            (ReplicaHealth.Live, true) => RouteTier.Restarted,
+            (ReplicaHealth.Hung, true) => RouteTier.Hung,
+            (ReplicaHealth.Silent, true) => RouteTier.Silent,
+            (ReplicaHealth.Live, false) => RouteTier.Incomplete,
+            (ReplicaHealth.Hung or ReplicaHealth.CatchingUp, _) => RouteTier.Lagging,
+            _ => RouteTier.Unusable,
         };
     }
 
     // Assume that all initial members run a new shard, because they are about to start it. A leader always runs its
     // shard.
-    private static bool Runs(Shard shard, Worker worker) =>
-        !shard.Bootstrapped || worker.StoppedSince(shard.Id) == 0 || shard.LeaderViewOf(worker.Id) == worker.Id;
+    private static bool IsRunning(Shard shard, Worker worker) =>
+        !shard.Bootstrapped || worker.StoppedSince(shard.Id) == 0 || shard.GetLeaderView(worker.Id) == worker.Id;
 
     // Returns the previous membership if the worker has not learned of the latest change yet. The worker learns of the
     // change with its next heartbeat.

@@ -7,8 +7,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Finds splits and merges that completed after the backup was taken. The restored state still shows them as in
-/// progress, but the workers have deleted the origins, and the successors hold all the vectors.
+/// After a restore, finds the splits and merges that completed after the backup was taken. The restored state still
+/// shows them as in progress, but the workers have deleted the origins (the old shards), and the successors (the new
+/// shards) hold all the vectors.
 /// </summary>
 /// <remarks>
 /// Workers drop an origin only after the split or merge has completed. Also, a worker starts all its assigned shards
@@ -24,14 +25,14 @@ internal static class CompletedReshapes
     /// Whether a shard is an unfinished successor whose origins are still serving. If such a shard is gone, the split
     /// or merge was aborted and no data is lost.
     /// </summary>
-    public static bool IsDisposableSuccessor(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.CompletedReshapes
+    public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.CompletedReshapes
         && shard.IsForming
         && shard.Origins.All(id => state.FindShard(id) is { Reported: not null });
 
     private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
         reshape.Successors.All(id => state.FindShard(id) is { Reported: not null })
         && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin
-            && origin.Replicas.All(replica => state.FindWorker(replica) is { } worker && HasDropped(worker, origin, freeze)));
+            && origin.Replicas.All(workerId => state.FindWorker(workerId) is { } worker && HasDropped(worker, origin, freeze)));
 
     private static bool HasDropped(Worker worker, Shard origin, ClusterFreeze freeze) =>
         worker.IsServing

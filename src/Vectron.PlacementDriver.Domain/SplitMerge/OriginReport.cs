@@ -2,7 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>A successor's progress in copying the vectors of an origin, as reported by a worker.</summary>
+/// <summary>
+/// A worker's report during a split or merge: how far a new shard (the successor) has copied the vectors of an old
+/// shard (the origin).
+/// </summary>
 /// <param name="ShardId">The successor.</param>
 /// <param name="OriginId">The shard that the successor copies from.</param>
 /// <param name="IsFollowing">Whether the successor has caught up with the origin and keeps copying new writes.</param>

@@ -45,29 +45,29 @@ internal static class ReshapeEvidence
     private static void ApplyReports(
         PlacementDraft draft, ShardReshape reshape, Worker worker, ImmutableArray<OriginReport> reports)
     {
-        var ready = reshape.Ready;
+        var readyIds = reshape.Ready;
         foreach (var id in reshape.Successors)
         {
-            if (!ready.Contains(id)
+            if (!readyIds.Contains(id)
                 && draft.FindShard(id) is { } successor
                 && successor.LeaderId == worker.Id
-                && successor.LeaderViewOf(worker.Id) == worker.Id
+                && successor.GetLeaderView(worker.Id) == worker.Id
                 && reshape.Origins.All(origin => IsPhaseComplete(draft, reshape, reports, id, origin)))
             {
-                ready = ready.Add(id);
+                readyIds = readyIds.Add(id);
             }
         }
 
-        // Do not advance if an origin has a marked replica: the successors may have copied from that replica. The next
-        // review aborts the split or merge.
-        if (ready.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && CopyMarks.FindMarkedReplica(origin) != 0))
+        // Do not advance if a scrub found that a replica of an origin lacks vectors, because the successors may have
+        // copied from that replica. The next ReviewReshapes command aborts the split or merge.
+        if (readyIds.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && CopyMarks.FindMarkedReplica(origin) != 0))
         {
             return;
         }
 
-        var updated = reshape with { Ready = ready };
+        var updated = reshape with { Ready = readyIds };
         draft.Put(updated);
-        if (ready.Length < reshape.Successors.Length)
+        if (readyIds.Length < reshape.Successors.Length)
         {
             return;
         }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>Readable names of splits and merges.</summary>
 public static class ReshapeName
 {
-    /// <summary>The name of a kind.</summary>
+    /// <summary>Returns "split" or "merge".</summary>
     public static string Of(ReshapeKind kind) => kind == ReshapeKind.Split ? "split" : "merge";
 
     /// <summary>The name of a phase.</summary>
@@ -20,6 +20,6 @@ public static class ReshapeName
 
     /// <summary>Describes a split or merge that has not begun.</summary>
     public static string Of(ReshapeStart start) => start.Kind == ReshapeKind.Split
-        ? Sentence.Of($"split of shard {start.Origins[0]}")
-        : Sentence.Of($"merge of shards {string.Join(" and ", start.Origins)}");
+        ? InvariantText.Of($"split of shard {start.Origins[0]}")
+        : InvariantText.Of($"merge of shards {string.Join(" and ", start.Origins)}");
 }

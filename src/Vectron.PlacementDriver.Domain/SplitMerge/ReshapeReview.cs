@@ -8,19 +8,19 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// Decides whether to abort a split or merge that is overdue or can no longer succeed. Has no side effects.
 /// </summary>
 /// <remarks>
-/// Until a split or merge completes, the origins hold all the data, so an abort only wastes the copying work. It pays
-/// to abort early, because a dead replica cannot be repaired during a split or merge. However, an abort requires that
-/// every origin has a leader. After a restore, the workers may already have completed the split or merge and deleted
-/// the origins. In that case only the successors hold the vectors.
+/// Until a split or merge completes, the origins hold all the data, so an abort only wastes the copying work. An
+/// early abort is preferred, because a dead replica cannot be repaired during a split or merge. However, an abort is
+/// safe only if every origin has a leader. The reason is that after a restore, the workers may already have completed
+/// the split or merge and deleted the origins, so that only the successors hold the vectors.
 /// </remarks>
 public static class ReshapeReview
 {
-    /// <summary>The splits and merges that should be aborted now, ascending.</summary>
-    public static ImmutableArray<ulong> FindDue(PlacementSnapshot snapshot, long nowUnixMs) =>
-        [.. snapshot.Reshapes.Values.Where(reshape => FindEnd(snapshot, reshape, nowUnixMs) is not null).Select(reshape => reshape.Id)];
+    /// <summary>Returns the ids of the splits and merges that should be aborted now, in ascending order.</summary>
+    public static ImmutableArray<ulong> FindReshapesToAbort(PlacementSnapshot snapshot, long nowUnixMs) =>
+        [.. snapshot.Reshapes.Values.Where(reshape => FindAbortReason(snapshot, reshape, nowUnixMs) is not null).Select(reshape => reshape.Id)];
 
     /// <summary>Explains why a split or merge should be aborted; null if it should continue.</summary>
-    public static CodedMessage? FindEnd(IPlacementState state, ShardReshape reshape, long nowUnixMs)
+    public static CodedMessage? FindAbortReason(IPlacementState state, ShardReshape reshape, long nowUnixMs)
     {
         if (!reshape.Origins.All(id => HasLeader(state, id)))
         {
@@ -29,16 +29,16 @@ public static class ReshapeReview
 
         foreach (var id in reshape.Origins.Concat(reshape.Successors))
         {
-            foreach (var replica in state.FindShard(id)?.Replicas ?? [])
+            foreach (var workerId in state.FindShard(id)?.Replicas ?? [])
             {
-                if (state.IsDead(state.FindShard(id)!, replica))
+                if (state.IsDead(state.FindShard(id)!, workerId))
                 {
-                    return MessageCode.ReplicaOfShardDied.With(id, replica);
+                    return MessageCode.ReplicaOfShardDied.With(id, workerId);
                 }
 
-                if (state.FindShard(id)!.IsMarkedOn(replica))
+                if (state.FindShard(id)!.IsMarkedOn(workerId))
                 {
-                    return MessageCode.ReplicaMightLackVectors.With(replica, id);
+                    return MessageCode.ReplicaMightLackVectors.With(workerId, id);
                 }
             }
         }
@@ -52,5 +52,5 @@ public static class ReshapeReview
     private static bool HasLeader(IPlacementState state, ulong shardId) =>
         state.FindShard(shardId) is { LeaderId: not 0 } shard
         && state.FindWorker(shard.LeaderId) is { IsServing: true }
-        && shard.LeaderViewOf(shard.LeaderId) == shard.LeaderId;
+        && shard.GetLeaderView(shard.LeaderId) == shard.LeaderId;
 }

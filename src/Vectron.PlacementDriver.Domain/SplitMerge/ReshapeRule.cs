@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>The conditions for starting a split or merge.</summary>
 public static class ReshapeRule
 {
-    /// <summary>Splits stop when a collection has this many shards.</summary>
+    /// <summary>A collection with this many shards is not split any further.</summary>
     public const int MaxShardsPerCollection = 4_096;
 
     /// <summary>How long to wait before a failed split or merge of a shard is tried again, in milliseconds.</summary>
@@ -125,15 +125,15 @@ public static class ReshapeRule
         var hostingOrigin = context.State.FindShard(start.HostsOfId)!;
         foreach (var id in hostingOrigin.Replicas)
         {
-            var question = new PlacementQuestion(context, context.State.FindWorker(id)!);
-            if (!context.HasRoomInList(question.Worker, hostingOrigin, start.Kind == ReshapeKind.Split ? 2 : 1))
+            var request = new PlacementRequest(context, context.State.FindWorker(id)!);
+            if (!context.HasRoomInAssignmentList(request.Worker, hostingOrigin, start.Kind == ReshapeKind.Split ? 2 : 1))
             {
-                return MessageCode.DeciderListFull.With(id, question.Worker.Shards.Count);
+                return MessageCode.DeciderListFull.With(id, request.Worker.Shards.Count);
             }
 
-            if (DeciderChain.FindRefusal(question) is { } refusal)
+            if (DeciderChain.FindObjectingDecider(request) is { } refusal)
             {
-                return refusal.Explain(question);
+                return refusal.Explain(request);
             }
         }
 

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <param name="Kind">Split or merge.</param>
 /// <param name="Origins">One shard to split, or two neighbours to merge, in order of their key ranges.</param>
 /// <param name="Epochs">The origins' epochs in the state that the plan is based on.</param>
-/// <param name="HostsOfId">The origin whose workers will host the successors.</param>
+/// <param name="HostsOfId">The id of the origin shard whose workers will host the new shards.</param>
 /// <param name="Reason">The planner's reason, for operators.</param>
 public sealed record ReshapeStart(
     ReshapeKind Kind, ImmutableArray<ulong> Origins, ImmutableArray<ulong> Epochs, ulong HostsOfId, CodedMessage Reason);

@@ -10,13 +10,13 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>The state changes of a split or merge. Callers must check that a step is allowed.</summary>
 internal static class ReshapeSteps
 {
-    /// <summary>Creates the successors on the workers of one origin.</summary>
+    /// <summary>Creates the successors (the new shards) on the workers that host one of the origins.</summary>
     public static void Begin(PlacementDraft draft, ReshapeStart start)
     {
         ImmutableArray<Shard> origins = [.. start.Origins.Select(id => draft.FindShard(id)!)];
         var hosts = draft.FindShard(start.HostsOfId)!.Replicas;
-        var successors = RangesOf(start.Kind, origins)
-            .Select((range, i) => CreateSuccessor(draft, origins[0], range, start.Origins, Rotated(hosts, i), start.Reason)).ToImmutableArray();
+        var successors = GetSuccessorRanges(start.Kind, origins)
+            .Select((range, i) => CreateSuccessor(draft, origins[0], range, start.Origins, Rotate(hosts, i), start.Reason)).ToImmutableArray();
         var reshape = new ShardReshape
         {
             Id = origins[0].Id,
@@ -25,7 +25,7 @@ internal static class ReshapeSteps
             Collection = origins[0].Collection,
             Origins = start.Origins,
             Successors = successors,
-            Reason = draft.Keep(start.Reason),
+            Reason = draft.ToStoredForm(start.Reason),
             StartedUnixMs = draft.ClockUnixMs,
             PhaseSinceUnixMs = draft.ClockUnixMs,
             DeadlineUnixMs = draft.ClockUnixMs + draft.Settings.ReshapePatienceMs,
@@ -34,10 +34,10 @@ internal static class ReshapeSteps
         foreach (var origin in origins)
         {
             draft.Put(origin with { ReshapeId = reshape.Id, PreferredLeaderId = 0 });
-            draft.MarkListsChanged(origin, instructions: origin.PreferredLeaderId != 0);
+            draft.MarkListsChanged(origin, requiresAction: origin.PreferredLeaderId != 0);
         }
 
-        Note(draft, reshape, MessageCode.ReshapeBegun.With(ReshapeName.Of(reshape), start.Reason));
+        AddHistoryEntry(draft, reshape, MessageCode.ReshapeBegun.With(ReshapeName.Of(reshape), start.Reason));
     }
 
     /// <summary>Stops writes to the origins.</summary>
@@ -47,7 +47,7 @@ internal static class ReshapeSteps
         {
             Phase = ReshapePhase.Sealing,
             PhaseSinceUnixMs = draft.ClockUnixMs,
-            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.TimeoutMs(draft, 0),
+            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, 0),
             Ready = [],
         });
         foreach (var id in reshape.Origins)
@@ -83,12 +83,12 @@ internal static class ReshapeSteps
             ShardRetirement.Start(draft, draft.FindShard(id)! with { ReshapeId = 0, Published = null });
         }
 
-        Note(draft, reshape, MessageCode.ReshapeCompleted.With(
+        AddHistoryEntry(draft, reshape, MessageCode.ReshapeCompleted.With(
             ReshapeName.Of(reshape), (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000));
     }
 
     /// <summary>Retires the successors and unseals the origins, which continue as before.</summary>
-    public static void GiveUp(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
+    public static void Abort(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
     {
         RetireSuccessors(draft, reshape);
         foreach (var id in reshape.Origins)
@@ -104,13 +104,13 @@ internal static class ReshapeSteps
             });
         }
 
-        Note(draft, reshape, MessageCode.ReshapeGivenUp.With(ReshapeName.Of(reshape), abortReason));
+        AddHistoryEntry(draft, reshape, MessageCode.ReshapeGivenUp.With(ReshapeName.Of(reshape), abortReason));
     }
 
     /// <summary>
-    /// Retires the successors, which no route uses yet. This is the only cleanup needed when the collection is deleted.
-    /// The successors keep their list of origins. Otherwise a worker that starts a successor late would mistake it for
-    /// an ordinary shard.
+    /// Retires the successors, which no route uses yet. If the collection is deleted during a split or merge, no other
+    /// cleanup is needed. The successors keep their list of origins, so that a worker that starts a successor late does
+    /// not mistake it for an ordinary shard.
     /// </summary>
     public static void RetireSuccessors(PlacementDraft draft, ShardReshape reshape)
     {
@@ -124,10 +124,10 @@ internal static class ReshapeSteps
     private static void PutAndNotify(PlacementDraft draft, Shard shard)
     {
         draft.Put(shard);
-        draft.MarkListsChanged(shard, instructions: true);
+        draft.MarkListsChanged(shard, requiresAction: true);
     }
 
-    private static ImmutableArray<KeyRange> RangesOf(ReshapeKind kind, ImmutableArray<Shard> origins)
+    private static ImmutableArray<KeyRange> GetSuccessorRanges(ReshapeKind kind, ImmutableArray<Shard> origins)
     {
         var (start, end) = (origins[0].Range.Start, origins[^1].Range.End);
         var middle = start + ((end - start) / 2);
@@ -150,7 +150,7 @@ internal static class ReshapeSteps
             ReplicationFactor = template.ReplicationFactor,
             Replicas = hosts,
             BootstrapMembers = hosts,
-            PlacementReason = draft.Keep(reason),
+            PlacementReason = draft.ToStoredForm(reason),
             Origins = origins,
             ReshapeId = origins[0],
         };
@@ -159,9 +159,9 @@ internal static class ReshapeSteps
     }
 
     // A group's first replica tends to become its leader, so the two halves list different replicas first.
-    private static ImmutableArray<ulong> Rotated(ImmutableArray<ulong> hosts, int by) =>
-        [.. hosts.Skip(by % hosts.Length), .. hosts.Take(by % hosts.Length)];
+    private static ImmutableArray<ulong> Rotate(ImmutableArray<ulong> hosts, int offset) =>
+        [.. hosts.Skip(offset % hosts.Length), .. hosts.Take(offset % hosts.Length)];
 
-    private static void Note(PlacementDraft draft, ShardReshape reshape, CodedMessage text) =>
-        draft.Note(HistorySubject.Move, text, shardId: reshape.Id, collection: reshape.Collection);
+    private static void AddHistoryEntry(PlacementDraft draft, ShardReshape reshape, CodedMessage text) =>
+        draft.AddHistoryEntry(HistorySubject.Move, text, shardId: reshape.Id, collection: reshape.Collection);
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Aborts the splits and merges that the leader found overdue or unable to succeed. Each split or merge is checked
+/// Aborts the splits and merges that the leader considers overdue or unable to succeed. Each one is checked
 /// again against the current state, and continues if the problem is gone.
 /// </summary>
 /// <param name="Ids">The splits and merges to review.</param>
@@ -17,15 +17,15 @@ public sealed record ReviewReshapes(ImmutableArray<ulong> Ids) : Command
     {
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.ReshapesNotReviewed.With());
+            return freeze.Reject(MessageCode.ReshapesNotReviewed.With());
         }
 
         foreach (var id in Ids)
         {
             if (draft.Reshapes.TryGetValue(id, out var reshape)
-                && ReshapeReview.FindEnd(draft, reshape, draft.ClockUnixMs) is { } abortReason)
+                && ReshapeReview.FindAbortReason(draft, reshape, draft.ClockUnixMs) is { } abortReason)
             {
-                ReshapeSteps.GiveUp(draft, reshape, abortReason);
+                ReshapeSteps.Abort(draft, reshape, abortReason);
             }
         }
 

@@ -28,13 +28,13 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
 
         foreach (var start in Reshapes)
         {
-            var origins = start.Kind == ReshapeKind.Split ? 1 : 2;
+            var originCount = start.Kind == ReshapeKind.Split ? 1 : 2;
             if (!Enum.IsDefined(start.Kind)
-                || start.Origins.IsDefault || start.Origins.Length != origins
-                || start.Epochs.IsDefault || start.Epochs.Length != origins
+                || start.Origins.IsDefault || start.Origins.Length != originCount
+                || start.Epochs.IsDefault || start.Epochs.Length != originCount
                 || start.Reason.Validate("reason", MaxReasonBytes) is not null)
             {
-                return Sentence.Of(
+                return InvariantText.Of(
                     $"a split names one shard and its epoch, a merge two, and the reason is text of at most {MaxReasonBytes} bytes");
             }
         }
@@ -43,7 +43,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
     }
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => !Reshapes.IsDefault && Reshapes.Any(start => start is { Reason.Code: not null })
+    public override int GetRequiredFeatureLevel() => !Reshapes.IsDefault && Reshapes.Any(start => start is { Reason.Code: not null })
         ? FeatureLevels.CodedMessages
         : FeatureLevels.First;
 
@@ -51,38 +51,38 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
     {
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.NothingReshaped.With());
+            return freeze.Reject(MessageCode.NothingReshaped.With());
         }
 
-        ulong started = 0;
-        CommandOutcome? refusal = null;
+        ulong startedCount = 0;
+        CommandOutcome? firstRejection = null;
         foreach (var start in Reshapes)
         {
             if (FindExceededLimit(draft, start) is { } limit)
             {
-                refusal ??= CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
+                firstRejection ??= CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
             }
             else if (ReshapeRule.FindObstacle(new PlacementContext(draft), start) is { } obstacle)
             {
-                refusal ??= CommandOutcome.Rejected(RejectionReason.Outdated, obstacle);
+                firstRejection ??= CommandOutcome.Rejected(RejectionReason.Outdated, obstacle);
             }
             else
             {
                 ReshapeSteps.Begin(draft, start);
-                started++;
+                startedCount++;
             }
         }
 
-        return started == 0 && refusal is not null ? refusal : CommandOutcome.Accepted(started);
+        return startedCount == 0 && firstRejection is not null ? firstRejection : CommandOutcome.Accepted(startedCount);
     }
 
     // Shard ids must fit in 32 bits, because two protocol messages use 32-bit fields for them.
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ReshapeStart start)
     {
-        var successors = start.Kind == ReshapeKind.Split ? 2 : 1;
-        return draft.ShardCount + successors > draft.Settings.MaxShards
+        var successorCount = start.Kind == ReshapeKind.Split ? 2 : 1;
+        return draft.ShardCount + successorCount > draft.Settings.MaxShards
             ? MessageCode.TooManyShards.With(draft.ShardCount, draft.Settings.MaxShards)
-            : draft.NextShardId + (uint)successors - 1 > uint.MaxValue
+            : draft.NextShardId + (uint)successorCount - 1 > uint.MaxValue
                 ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue)
                 : null;
     }

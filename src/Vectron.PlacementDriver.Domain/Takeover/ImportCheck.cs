@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 internal static class ImportCheck
 {
     /// <summary>Returns a rejection; null if the part can be imported.</summary>
-    public static CommandOutcome? Of(PlacementDraft draft, ImportCluster part) =>
-        Refuse(FindOrderError(draft, part) ?? FindContradiction(draft, part), RejectionReason.FailedPrecondition)
-        ?? Refuse(FindExceededLimit(draft, part), RejectionReason.LimitReached);
+    public static CommandOutcome? FindRejection(PlacementDraft draft, ImportCluster part) =>
+        ToRejection(FindOrderError(draft, part) ?? FindConflict(draft, part), RejectionReason.FailedPrecondition)
+        ?? ToRejection(FindExceededLimit(draft, part), RejectionReason.LimitReached);
 
-    private static CommandOutcome? Refuse(CodedMessage? message, RejectionReason reason) =>
+    private static CommandOutcome? ToRejection(CodedMessage? message, RejectionReason reason) =>
         message is null ? null : CommandOutcome.Rejected(reason, message);
 
     private static CodedMessage? FindOrderError(PlacementDraft draft, ImportCluster part)
@@ -22,21 +22,21 @@ internal static class ImportCheck
             ? currentImport?.ImportId == part.ImportId && currentImport.NextPart == part.Part
                 ? null
                 : MessageCode.ImportPartNotNext.With(part.Part)
-            : draft.Incoming is not null
+            : draft.IncomingBackup is not null
                 ? MessageCode.ImportDuringRestore.With()
-            : currentImport is not null || RestoreRule.IsNew(draft)
+            : currentImport is not null || RestoreRule.IsNewCluster(draft)
                 ? null
                 : MessageCode.ImportIntoUsedCluster.With(
                     draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
     }
 
     // The first part replaces any earlier import, so it is not compared with the existing state.
-    private static CodedMessage? FindContradiction(PlacementDraft draft, ImportCluster part)
+    private static CodedMessage? FindConflict(PlacementDraft draft, ImportCluster part)
     {
-        var isFirst = part.Part == 0;
+        var isFirstPart = part.Part == 0;
         foreach (var worker in part.Workers)
         {
-            if (!isFirst && (draft.FindWorker(worker.Id) ?? draft.FindByRaftAddress(worker.RaftAddress)) is { } duplicate)
+            if (!isFirstPart && (draft.FindWorker(worker.Id) ?? draft.FindByRaftAddress(worker.RaftAddress)) is { } duplicate)
             {
                 return MessageCode.ImportedWorkerTwice.With(worker.Id, worker.RaftAddress, duplicate.Id, duplicate.RaftAddress);
             }
@@ -44,7 +44,7 @@ internal static class ImportCheck
 
         foreach (var reranker in part.Rerankers)
         {
-            if (!isFirst && (draft.FindReranker(reranker.Id) ?? draft.FindReranker(reranker.GrpcAddress)) is { } duplicate)
+            if (!isFirstPart && (draft.FindReranker(reranker.Id) ?? draft.FindReranker(reranker.GrpcAddress)) is { } duplicate)
             {
                 return MessageCode.ImportedRerankerTwice.With(reranker.Id, reranker.GrpcAddress, duplicate.Id, duplicate.GrpcAddress);
             }
@@ -53,16 +53,16 @@ internal static class ImportCheck
         var workers = part.Workers.ToImmutableSortedDictionary(worker => worker.Id, worker => worker);
         foreach (var collection in part.Collections)
         {
-            if (!isFirst && draft.FindCollection(collection.Name) is not null)
+            if (!isFirstPart && draft.FindCollection(collection.Name) is not null)
             {
                 return MessageCode.ImportedCollectionTwice.With(collection.Name);
             }
 
             foreach (var shard in collection.Shards)
             {
-                if (FindContradiction(draft, shard, isFirst, workers) is { } contradiction)
+                if (FindConflict(draft, shard, isFirstPart, workers) is { } conflict)
                 {
-                    return contradiction;
+                    return conflict;
                 }
             }
         }
@@ -70,10 +70,10 @@ internal static class ImportCheck
         return null;
     }
 
-    private static CodedMessage? FindContradiction(
-        PlacementDraft draft, ImportedShard shard, bool isFirst, ImmutableSortedDictionary<ulong, ImportedWorker> workers)
+    private static CodedMessage? FindConflict(
+        PlacementDraft draft, ImportedShard shard, bool isFirstPart, ImmutableSortedDictionary<ulong, ImportedWorker> workers)
     {
-        if (!isFirst && draft.FindShard(shard.Id) is { } duplicate)
+        if (!isFirstPart && draft.FindShard(shard.Id) is { } duplicate)
         {
             return MessageCode.ImportedShardTwice.With(shard.Id, duplicate.Collection);
         }
@@ -82,7 +82,7 @@ internal static class ImportCheck
         {
             var canHoldReplica = workers.TryGetValue(id, out var worker)
                 ? worker is { SearchOnly: false, Healthy: true }
-                : !isFirst && draft.FindWorker(id) is { IsSearchOnly: false, Healthy: true };
+                : !isFirstPart && draft.FindWorker(id) is { IsSearchOnly: false, Healthy: true };
             if (!canHoldReplica)
             {
                 return MessageCode.ImportedReplicaWithoutWorker.With(shard.Id, id);
@@ -94,14 +94,14 @@ internal static class ImportCheck
 
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ImportCluster part)
     {
-        var isFirst = part.Part == 0;
-        var workers = part.Workers.Length + (isFirst ? 0 : draft.WorkerCount);
-        var collections = part.Collections.Length + (isFirst ? 0 : draft.CollectionCount);
-        var shards = part.Collections.Sum(collection => collection.Shards.Length) + (isFirst ? 0 : draft.ShardCount);
+        var isFirstPart = part.Part == 0;
+        var workerCount = part.Workers.Length + (isFirstPart ? 0 : draft.WorkerCount);
+        var collectionCount = part.Collections.Length + (isFirstPart ? 0 : draft.CollectionCount);
+        var shardCount = part.Collections.Sum(collection => collection.Shards.Length) + (isFirstPart ? 0 : draft.ShardCount);
         var settings = draft.Settings;
-        return workers > settings.MaxWorkers ? MessageCode.ImportTooManyWorkers.With(workers, settings.MaxWorkers)
-            : collections > settings.MaxCollections ? MessageCode.ImportTooManyCollections.With(collections, settings.MaxCollections)
-            : shards > settings.MaxShards ? MessageCode.ImportTooManyShards.With(shards, settings.MaxShards)
+        return workerCount > settings.MaxWorkers ? MessageCode.ImportTooManyWorkers.With(workerCount, settings.MaxWorkers)
+            : collectionCount > settings.MaxCollections ? MessageCode.ImportTooManyCollections.With(collectionCount, settings.MaxCollections)
+            : shardCount > settings.MaxShards ? MessageCode.ImportTooManyShards.With(shardCount, settings.MaxShards)
             : null;
     }
 }

@@ -24,10 +24,10 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// not empty, or the part is out of order or contradicts an earlier part. Rejected with
 /// <see cref="RejectionReason.LimitReached"/> if the import exceeds the cluster's limits.</para>
 /// </remarks>
-/// <param name="ImportId">Identifies the parts of one import: 32 lower-case hex digits.</param>
+/// <param name="ImportId">The id shared by all parts of one import: 32 lower-case hex digits.</param>
 /// <param name="Source">The name of the other driver, for messages.</param>
-/// <param name="Part">The number of this part, from 0.</param>
-/// <param name="Parts">How many parts there are.</param>
+/// <param name="Part">The zero-based index of this part.</param>
+/// <param name="Parts">The total number of parts.</param>
 /// <param name="Workers">
 /// The workers of this part. A worker must be in the same part as its shards, or in an earlier part.
 /// </param>
@@ -46,9 +46,9 @@ public sealed record ImportCluster(
     /// The amount by which ids and shard epochs are raised. The other driver cannot advance them this far during
     /// the switchover.
     /// </summary>
-    public const ulong Margin = EpochBump.Step;
+    public const ulong IdAndEpochMargin = EpochBump.Increment;
 
-    // A generous estimate for an address, a name or a list of replicas of the usual length.
+    // A generous size estimate for one item, assuming addresses, names and replica lists of typical length.
     private const int BytesPerItem = 512;
 
     // The other driver does not reveal its assignments epoch, so the margin must exceed any value that its epoch could
@@ -64,13 +64,13 @@ public sealed record ImportCluster(
 
     /// <summary>Explains why a state cannot accept this part.</summary>
     /// <returns>The reason; null if it can.</returns>
-    public string? FindObstacle(PlacementSnapshot state) => ImportCheck.Of(new PlacementDraft(state, state.ClockUnixMs), this)?.Message;
+    public string? FindObstacle(PlacementSnapshot state) => ImportCheck.FindRejection(new PlacementDraft(state, state.ClockUnixMs), this)?.Message;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        if (ImportCheck.Of(draft, this) is { } refusal)
+        if (ImportCheck.FindRejection(draft, this) is { } rejection)
         {
-            return refusal;
+            return rejection;
         }
 
         if (Part == 0)
@@ -80,7 +80,7 @@ public sealed record ImportCluster(
 
         foreach (var worker in Workers)
         {
-            draft.Index(ToWorker(worker, draft.ClockUnixMs));
+            draft.PutAndIndex(ToWorker(worker, draft.ClockUnixMs));
         }
 
         foreach (var reranker in Rerankers)
@@ -90,7 +90,7 @@ public sealed record ImportCluster(
 
         foreach (var collection in Collections)
         {
-            Put(draft, collection);
+            AddCollection(draft, collection);
         }
 
         if (Part + 1 == Parts)
@@ -102,7 +102,7 @@ public sealed record ImportCluster(
             draft.SetFreeze(new ClusterFreeze
             {
                 SinceUnixMs = draft.Freeze?.SinceUnixMs ?? draft.ClockUnixMs,
-                Reason = draft.Keep(MessageCode.ImportUnderWay.With(Source, Part + 1, Parts)),
+                Reason = draft.ToStoredForm(MessageCode.ImportUnderWay.With(Source, Part + 1, Parts)),
                 Import = new ImportProgress(ImportId, Source, Part + 1, Parts),
             });
         }
@@ -131,9 +131,9 @@ public sealed record ImportCluster(
         LastHeartbeatUnixMs = nowUnixMs,
     };
 
-    private void Put(PlacementDraft draft, ImportedCollection collection)
+    private void AddCollection(PlacementDraft draft, ImportedCollection collection)
     {
-        var reason = draft.Keep(MessageCode.ShardImported.With(Source));
+        var reason = draft.ToStoredForm(MessageCode.ShardImported.With(Source));
         foreach (var imported in collection.Shards)
         {
             var shard = new Shard
@@ -143,7 +143,7 @@ public sealed record ImportCluster(
                 Dimension = collection.Dimension,
                 Distance = collection.Distance,
                 Range = imported.Range,
-                Epoch = imported.Epoch + Margin,
+                Epoch = imported.Epoch + IdAndEpochMargin,
                 ReplicationFactor = collection.ReplicationFactor,
                 Replicas = imported.Replicas,
                 BootstrapMembers = imported.Replicas,
@@ -153,7 +153,7 @@ public sealed record ImportCluster(
                 PlacementReason = reason,
             };
             draft.Put(shard);
-            draft.MarkListsChanged(shard, instructions: true);
+            draft.MarkListsChanged(shard, requiresAction: true);
         }
 
         draft.Put(new Collection
@@ -167,23 +167,23 @@ public sealed record ImportCluster(
         });
     }
 
-    // The other driver starts a shard at epoch 1, adds one for each membership change, and lists new members last. New
-    // members may be empty, so only the original members count as complete. A shard's only replica always counts as
-    // complete.
+    // The other driver starts a shard at epoch 1, increments the epoch for each membership change, and lists new
+    // members last. New members may be empty, so only the original members count as complete. If a shard has a single
+    // replica, that replica always counts as complete.
     private static ImmutableArray<ulong>? FindCompleteCopies(ImportedShard shard)
     {
-        var changes = shard.Epoch <= 1 || shard.Replicas.Length == 1 ? 0 : shard.Epoch - 1;
-        return changes == 0 ? null : [.. shard.Replicas.Take(shard.Replicas.Length - (int)Math.Min(changes, (ulong)shard.Replicas.Length)).Order()];
+        var membershipChanges = shard.Epoch <= 1 || shard.Replicas.Length == 1 ? 0 : shard.Epoch - 1;
+        return membershipChanges == 0 ? null : [.. shard.Replicas.Take(shard.Replicas.Length - (int)Math.Min(membershipChanges, (ulong)shard.Replicas.Length)).Order()];
     }
 
     private void Finish(PlacementDraft draft)
     {
-        draft.RaiseCountersAfterImport(Margin, AssignmentsEpochMargin);
+        draft.RaiseCountersAfterImport(IdAndEpochMargin, AssignmentsEpochMargin);
         var pauses = Enum.GetValues<SchedulingKind>().Select(kind =>
             draft.Pauses.FirstOrDefault(pause => pause.Kind == kind)
-            ?? new SchedulingPause(kind, draft.ClockUnixMs, draft.Keep(MessageCode.ImportedResumeLater.With(Source))));
+            ?? new SchedulingPause(kind, draft.ClockUnixMs, draft.ToStoredForm(MessageCode.ImportedResumeLater.With(Source))));
         draft.SetPauses([.. pauses]);
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Cluster,
             MessageCode.ClusterImported.With(
                 Source,
@@ -191,7 +191,7 @@ public sealed record ImportCluster(
                 draft.RerankerCount,
                 draft.CollectionCount,
                 draft.ShardCount,
-                Margin,
+                IdAndEpochMargin,
                 draft.NextWorkerId,
                 draft.NextShardId));
     }

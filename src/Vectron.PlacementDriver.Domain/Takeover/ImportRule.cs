@@ -12,7 +12,7 @@ public static class ImportRule
     /// The maximum total of workers, rerankers and shards in one part, so that the part fits into one message and one
     /// log entry.
     /// </summary>
-    public const int MaxItems = 10_000;
+    public const int MaxItemsPerPart = 10_000;
 
     /// <summary>The maximum number of parts.</summary>
     public const int MaxParts = 1_000;
@@ -21,10 +21,10 @@ public static class ImportRule
     /// The highest id that can be imported. Ids are sent as 32 bits, and some ids must remain free for new workers and
     /// shards.
     /// </summary>
-    public const ulong HighestId = uint.MaxValue - (2 * ImportCluster.Margin);
+    public const ulong MaxId = uint.MaxValue - (2 * ImportCluster.IdAndEpochMargin);
 
     /// <summary>The highest epoch that can be imported.</summary>
-    public const ulong HighestEpoch = long.MaxValue;
+    public const ulong MaxEpoch = long.MaxValue;
 
     private const int MaxReplicas = 7;
 
@@ -35,10 +35,10 @@ public static class ImportRule
         : part.Workers.Contains(null!) || part.Rerankers.Contains(null!) || part.Collections.Contains(null!) ? "a list holds a null"
         : TextRule.ValidateHex("import_id", part.ImportId, 32)
         ?? TextRule.ValidateRequired("source", part.Source)
-        ?? FindPartFault(part)
-        ?? part.Workers.Select(Validate).FirstOrDefault(fault => fault is not null)
-        ?? part.Rerankers.Select(Validate).FirstOrDefault(fault => fault is not null)
-        ?? part.Collections.Select(Validate).FirstOrDefault(fault => fault is not null)
+        ?? ValidatePartNumberAndSize(part)
+        ?? part.Workers.Select(Validate).FirstOrDefault(error => error is not null)
+        ?? part.Rerankers.Select(Validate).FirstOrDefault(error => error is not null)
+        ?? part.Collections.Select(Validate).FirstOrDefault(error => error is not null)
         ?? FindDuplicate("worker id", part.Workers.Select(worker => worker.Id))
         ?? FindDuplicate("raft_address", part.Workers.Select(worker => worker.RaftAddress))
         ?? FindDuplicate("grpc_address", part.Workers.Select(worker => worker.GrpcAddress))
@@ -47,14 +47,14 @@ public static class ImportRule
         ?? FindDuplicate("collection", part.Collections.Select(collection => collection.Name))
         ?? FindDuplicate("shard id", part.Collections.SelectMany(collection => collection.Shards).Select(shard => shard.Id));
 
-    private static string? FindPartFault(ImportCluster part)
+    private static string? ValidatePartNumberAndSize(ImportCluster part)
     {
-        var items = part.Workers.Length + part.Rerankers.Length
+        var itemCount = part.Workers.Length + part.Rerankers.Length
             + part.Collections.Sum(collection => collection.Shards.IsDefault ? 0 : collection.Shards.Length);
         return part.Parts is < 1 or > MaxParts || part.Part < 0 || part.Part >= part.Parts
-            ? Sentence.Of($"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}")
-            : items > MaxItems
-                ? Sentence.Of($"a part holds {items} workers, rerankers and shards, at most {MaxItems} are allowed")
+            ? InvariantText.Of($"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}")
+            : itemCount > MaxItemsPerPart
+                ? InvariantText.Of($"a part holds {itemCount} workers, rerankers and shards, at most {MaxItemsPerPart} are allowed")
                 : null;
     }
 
@@ -72,42 +72,42 @@ public static class ImportRule
         ?? (Enum.IsDefined(collection.Distance) ? null : $"distance must be {DistanceName.Allowed}")
         ?? (collection.ReplicationFactor is >= 1 and <= MaxReplicas
             ? null
-            : Sentence.Of($"replication_factor {collection.ReplicationFactor} must be from 1 to {MaxReplicas}"))
+            : InvariantText.Of($"replication_factor {collection.ReplicationFactor} must be from 1 to {MaxReplicas}"))
         ?? (collection.Shards.IsDefaultOrEmpty || collection.Shards.Contains(null!)
             ? $"collection {QuotedText.Of(collection.Name)} has no shards"
-            : collection.Shards.Select(shard => Validate(shard, collection.ReplicationFactor)).FirstOrDefault(fault => fault is not null))
-        ?? FindRangeFault(collection);
+            : collection.Shards.Select(shard => Validate(shard, collection.ReplicationFactor)).FirstOrDefault(error => error is not null))
+        ?? ValidateKeyRanges(collection);
 
     private static string? Validate(ImportedShard shard, int replicationFactor) =>
         ValidateId("shard", shard.Id)
-        ?? (shard.Epoch <= HighestEpoch ? null : Sentence.Of($"shard {shard.Id} has epoch {shard.Epoch}, at most {HighestEpoch} is allowed"))
+        ?? (shard.Epoch <= MaxEpoch ? null : InvariantText.Of($"shard {shard.Id} has epoch {shard.Epoch}, at most {MaxEpoch} is allowed"))
         ?? (shard.Replicas.IsDefaultOrEmpty || shard.Replicas.Length > replicationFactor
-            ? Sentence.Of($"shard {shard.Id} has {(shard.Replicas.IsDefault ? 0 : shard.Replicas.Length)} replicas, must have from 1 to {replicationFactor}")
+            ? InvariantText.Of($"shard {shard.Id} has {(shard.Replicas.IsDefault ? 0 : shard.Replicas.Length)} replicas, must have from 1 to {replicationFactor}")
             : null)
-        ?? FindDuplicate(Sentence.Of($"shard {shard.Id}'s replica"), shard.Replicas)
+        ?? FindDuplicate(InvariantText.Of($"shard {shard.Id}'s replica"), shard.Replicas)
         ?? (shard.Replicas.Contains(shard.LeaderId)
             ? null
-            : Sentence.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is none of its replicas"));
+            : InvariantText.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is none of its replicas"));
 
-    private static string? FindRangeFault(ImportedCollection collection)
+    private static string? ValidateKeyRanges(ImportedCollection collection)
     {
         try
         {
             _ = RouteTable.Create(collection.Shards.Select(shard => (shard.Id, shard.Range)));
             return null;
         }
-        catch (ArgumentException gap)
+        catch (ArgumentException exception)
         {
-            // Omit the parameter name, which means nothing to the sender.
-            return $"key ranges of collection {QuotedText.Of(collection.Name)}: {gap.Message.Split(" (Parameter ")[0]}";
+            // Omit the parameter name, which means nothing to the client that sent the import.
+            return $"key ranges of collection {QuotedText.Of(collection.Name)}: {exception.Message.Split(" (Parameter ")[0]}";
         }
     }
 
-    private static string? ValidateId(string what, ulong id) => id is >= 1 and <= HighestId
+    private static string? ValidateId(string entityName, ulong id) => id is >= 1 and <= MaxId
         ? null
-        : Sentence.Of($"{what} id {id} must be from 1 to {HighestId}");
+        : InvariantText.Of($"{entityName} id {id} must be from 1 to {MaxId}");
 
-    private static string? FindDuplicate<T>(string what, IEnumerable<T> values)
+    private static string? FindDuplicate<T>(string fieldName, IEnumerable<T> values)
     {
         var seen = ImmutableSortedSet.CreateBuilder<T>(
             typeof(T) == typeof(string) ? (IComparer<T>)StringComparer.Ordinal : Comparer<T>.Default);
@@ -115,7 +115,7 @@ public static class ImportRule
         {
             if (!seen.Add(value))
             {
-                return Sentence.Of($"{what} {value} is there twice");
+                return InvariantText.Of($"{fieldName} {value} is there twice");
             }
         }
 

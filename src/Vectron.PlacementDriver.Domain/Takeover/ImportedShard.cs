@@ -5,11 +5,11 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>A shard imported from the driver that is being replaced. Its Raft group is already running.</summary>
-/// <param name="Id">Its existing id, from 1 to <see cref="ImportRule.HighestId"/>.</param>
+/// <param name="Id">Its existing id, from 1 to <see cref="ImportRule.MaxId"/>.</param>
 /// <param name="Range">The key hashes that belong to it.</param>
-/// <param name="Epoch">The newest known epoch, 0 to <see cref="ImportRule.HighestEpoch"/>.</param>
+/// <param name="Epoch">The newest known epoch, 0 to <see cref="ImportRule.MaxEpoch"/>.</param>
 /// <param name="Replicas">The members of its group, 1 to 7 worker ids in the order of placement.</param>
-/// <param name="LeaderId">The replica that leads.</param>
+/// <param name="LeaderId">The worker id of the shard's leader.</param>
 [method: JsonConstructor]
 public sealed record ImportedShard(ulong Id, KeyRange Range, ulong Epoch, ImmutableArray<ulong> Replicas, ulong LeaderId)
 {

@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>A worker imported from the driver that is being replaced.</summary>
-/// <param name="Id">Its existing id, from 1 to <see cref="ImportRule.HighestId"/>.</param>
-/// <param name="GrpcAddress">host:port that gateways dial.</param>
-/// <param name="RaftAddress">host:port of its shard groups. Identifies the worker.</param>
+/// <param name="Id">Its existing id, from 1 to <see cref="ImportRule.MaxId"/>.</param>
+/// <param name="GrpcAddress">The host:port that gateways connect to.</param>
+/// <param name="RaftAddress">The host:port for its Raft traffic. This address identifies the worker.</param>
 /// <param name="SearchOnly">Whether it only serves searches and holds no replicas.</param>
 /// <param name="Healthy">
 /// Whether the old driver received a heartbeat from this worker recently. An unhealthy worker must not hold replicas.

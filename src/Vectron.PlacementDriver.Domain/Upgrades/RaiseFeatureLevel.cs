@@ -8,23 +8,24 @@ namespace Vectron.PlacementDriver.Domain.Upgrades;
 /// Raises the cluster's feature level once the leader has found that every member supports it. The level never goes
 /// down. The outcome is the resulting level. Changes nothing if the cluster is already at that level.
 /// </summary>
-/// <param name="Level">From <see cref="FeatureLevels.First"/> + 1 to <see cref="FeatureLevels.Newest"/>.</param>
+/// <param name="Level">The new level, from <see cref="FeatureLevels.First"/> + 1 to
+/// <see cref="FeatureLevels.Newest"/>.</param>
 public sealed record RaiseFeatureLevel(int Level) : Command
 {
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => Level;
+    public override int GetRequiredFeatureLevel() => Level;
 
     /// <inheritdoc/>
     public override string? Validate() => Level is > FeatureLevels.First and <= FeatureLevels.Newest
         ? null
-        : Sentence.Of($"feature level {Level} must be from {FeatureLevels.First + 1} to {FeatureLevels.Newest}");
+        : InvariantText.Of($"feature level {Level} must be from {FeatureLevels.First + 1} to {FeatureLevels.Newest}");
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (Level > draft.FeatureLevel)
         {
             draft.RaiseFeatureLevel(Level);
-            draft.Note(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
+            draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }
 
         return CommandOutcome.Accepted((ulong)draft.FeatureLevel);

@@ -2,28 +2,30 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Domain.Validation;
 
-/// <summary>Validates network addresses: host:port with a name, an IPv4 address or an IPv6 address in brackets.</summary>
+/// <summary>
+/// Validates host:port addresses. The host is a name, an IPv4 address, or an IPv6 address in brackets.
+/// </summary>
 public static class AddressRule
 {
     /// <summary>Validates an address. Names are not resolved.</summary>
-    /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
+    /// <returns>An error message with the field, the value and the violated rule; null when valid.</returns>
     public static string? Validate(string field, string value)
     {
-        if (TextRule.ValidateRequired(field, value) is { } fault)
+        if (TextRule.ValidateRequired(field, value) is { } error)
         {
-            return fault;
+            return error;
         }
 
-        var colon = value.LastIndexOf(':');
-        return colon > 0 && IsHost(value.AsSpan(0, colon)) && IsPort(value.AsSpan(colon + 1))
+        var colonIndex = value.LastIndexOf(':');
+        return colonIndex > 0 && IsValidHost(value.AsSpan(0, colonIndex)) && IsValidPort(value.AsSpan(colonIndex + 1))
             ? null
             : $"{field} {QuotedText.Of(value)} must be host:port with a port from 1 to 65535";
     }
 
-    private static bool IsHost(ReadOnlySpan<char> host)
+    private static bool IsValidHost(ReadOnlySpan<char> host)
     {
-        var bracketed = host[0] == '[';
-        if (bracketed)
+        var isBracketed = host[0] == '[';
+        if (isBracketed)
         {
             if (host.Length < 4 || host[^1] != ']')
             {
@@ -35,10 +37,10 @@ public static class AddressRule
 
         foreach (var character in host)
         {
-            var allowed = char.IsAsciiLetterOrDigit(character)
+            var isAllowed = char.IsAsciiLetterOrDigit(character)
                 || character is '.' or '-' or '_'
-                || (bracketed && character is ':' or '%');
-            if (!allowed)
+                || (isBracketed && character is ':' or '%');
+            if (!isAllowed)
             {
                 return false;
             }
@@ -47,6 +49,6 @@ public static class AddressRule
         return true;
     }
 
-    private static bool IsPort(ReadOnlySpan<char> port) =>
+    private static bool IsValidPort(ReadOnlySpan<char> port) =>
         ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0;
 }

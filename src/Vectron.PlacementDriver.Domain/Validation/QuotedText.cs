@@ -8,7 +8,7 @@ public static class QuotedText
 {
     private const int MaxLength = 64;
 
-    /// <summary>Quotes a value. Control characters are escaped, broken surrogates are replaced, and long values are cut off.</summary>
+    /// <summary>Quotes a value. Control characters are escaped, unpaired surrogates are replaced, and long values are truncated.</summary>
     public static string Of(string value)
     {
         var text = new StringBuilder("'");

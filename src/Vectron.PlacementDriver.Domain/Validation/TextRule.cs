@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Vectron.PlacementDriver.Domain.Validation;
 
-/// <summary>Validates text. An error message names the field, the value and the bound.</summary>
+/// <summary>Validates text. An error message names the field, the value and the violated rule.</summary>
 public static class TextRule
 {
     /// <summary>The maximum length of a name, an address or a label, in UTF-8 bytes.</summary>
@@ -13,12 +13,12 @@ public static class TextRule
     /// <returns>The error message; null when valid.</returns>
     public static string? Validate(string field, string value, int maxBytes = MaxBytes)
     {
-        var bytes = Encoding.UTF8.GetByteCount(value);
-        if (bytes > maxBytes)
+        var byteCount = Encoding.UTF8.GetByteCount(value);
+        if (byteCount > maxBytes)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{field} {QuotedText.Of(value)} has {bytes} bytes, at most {maxBytes} are allowed");
+                $"{field} {QuotedText.Of(value)} has {byteCount} bytes, at most {maxBytes} are allowed");
         }
 
         foreach (var rune in value.EnumerateRunes())

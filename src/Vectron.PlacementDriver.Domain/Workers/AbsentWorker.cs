@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// A worker that is no longer listed. Its id is bound to its disk and never reused. A forgotten worker is listed again
-/// when it sends a heartbeat or registers. A removed worker must register. A retired worker must register with its old
-/// disk.
+/// A worker that is no longer listed. Its id is bound to its disk and never reused. A worker that was forgotten after a
+/// long silence is listed again when it sends a heartbeat or registers. A removed worker returns only by registering
+/// again. A retired worker returns only by registering with its old disk.
 /// </summary>
 /// <param name="Worker">Its last known state, without replicas.</param>
-/// <param name="SinceUnixMs">When it was unlisted, by the cluster clock.</param>
+/// <param name="SinceUnixMs">When it was removed from the list of workers, by the cluster clock.</param>
 /// <param name="Removed">
 /// True if an operator removed the worker or its disk is lost. Its heartbeats are then rejected.
 /// </param>

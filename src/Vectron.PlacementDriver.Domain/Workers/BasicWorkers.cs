@@ -17,28 +17,28 @@ internal static class BasicWorkers
     /// <summary>
     /// The protocol of a worker after a heartbeat; null until the worker has reported enough to identify its protocol.
     /// </summary>
-    public static WorkerProtocol? Detect(IPlacementState state, Worker worker, RecordHeartbeat heartbeat) =>
+    public static WorkerProtocol? DetectProtocol(IPlacementState state, Worker worker, RecordHeartbeat heartbeat) =>
         state.FeatureLevel < FeatureLevels.BasicWorkers ? null
-        : worker.Protocol == WorkerProtocol.Extended || IsExtended(heartbeat) || WasExtended(worker) ? WorkerProtocol.Extended
+        : worker.Protocol == WorkerProtocol.Extended || HasExtendedFields(heartbeat) || HasReportedExtendedFields(worker) ? WorkerProtocol.Extended
         : heartbeat.Leaders.IsEmpty ? worker.Protocol
         : WorkerProtocol.Basic;
 
     /// <summary>The shards that a basic worker runs.</summary>
-    public static ImmutableArray<ulong> FindRunning(RecordHeartbeat heartbeat) =>
+    public static ImmutableArray<ulong> FindRunningShards(RecordHeartbeat heartbeat) =>
         [.. heartbeat.Leaders.Select(report => report.ShardId).Distinct()];
 
     /// <summary>
-    /// Explains why a shard's members must not change. Only the leader reports a change, and the leader may be a basic
-    /// worker.
+    /// Explains why a shard's members must not change. Only the shard's leader can confirm a membership change, and a
+    /// basic worker that is or becomes the leader would never confirm it.
     /// </summary>
     /// <returns>Null when no basic worker can lead the shard.</returns>
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard) =>
-        FindHost(state, shard) is var id and not 0 ? MessageCode.BasicWorkerInShard.With(id, shard.Id) : null;
+        FindBasicHost(state, shard) is var id and not 0 ? MessageCode.BasicWorkerInShard.With(id, shard.Id) : null;
 
     /// <summary>
-    /// Finds a basic worker among the shard's replicas or joining the shard, ignoring dead replicas; 0 for none.
+    /// Finds a basic worker that holds a replica of the shard or is joining it; 0 for none. Dead replicas are ignored.
     /// </summary>
-    public static ulong FindHost(IPlacementState state, Shard shard)
+    public static ulong FindBasicHost(IPlacementState state, Shard shard)
     {
         foreach (var id in shard.Replicas)
         {
@@ -48,22 +48,22 @@ internal static class BasicWorkers
             }
         }
 
-        return state.FindWorker(shard.JoiningId) is { IsBasic: true } ? shard.JoiningId : 0;
+        return state.FindWorker(shard.JoiningWorkerId) is { IsBasic: true } ? shard.JoiningWorkerId : 0;
     }
 
-    private static bool IsExtended(RecordHeartbeat heartbeat) =>
+    private static bool HasExtendedFields(RecordHeartbeat heartbeat) =>
         !(heartbeat.RunningShards.IsEmpty && heartbeat.Memberships.IsEmpty && heartbeat.Progress.IsEmpty
             && heartbeat.ShardLoads.IsEmpty && heartbeat.Origins.IsEmpty)
-        || IsExtended(heartbeat.Load);
+        || HasExtendedFields(heartbeat.Load);
 
     // Looks at the registration, and at what earlier heartbeats left in the state.
-    private static bool WasExtended(Worker worker) =>
+    private static bool HasReportedExtendedFields(Worker worker) =>
         worker.Resources is not (0, 0, 0)
         || worker.Location is not ("", "", "")
         || worker.DataIncarnation.Length > 0
         || worker.Indexes is { IsEmpty: false }
-        || IsExtended(worker.Load);
+        || HasExtendedFields(worker.Load);
 
-    private static bool IsExtended(WorkerLoad load) =>
+    private static bool HasExtendedFields(WorkerLoad load) =>
         load is not { CpuMilliPercent: 0, MemoryMilliPercent: 0, DiskMilliPercent: 0, MilliQueriesPerSecond: 0, ActiveShards: 0 };
 }

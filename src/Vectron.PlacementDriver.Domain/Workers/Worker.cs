@@ -16,10 +16,10 @@ public sealed record Worker
     /// </summary>
     public required ulong Id { get; init; }
 
-    /// <summary>host:port that gateways dial; may change when the worker registers again.</summary>
+    /// <summary>The host:port that gateways connect to. It may change when the worker registers again.</summary>
     public required string GrpcAddress { get; init; }
 
-    /// <summary>host:port of the worker's shard groups. Identifies the worker.</summary>
+    /// <summary>The host:port on which the worker's Raft groups listen. It identifies the worker.</summary>
     public required string RaftAddress { get; init; }
 
     /// <summary>The capabilities that the worker announced, sorted ordinally without duplicates.</summary>
@@ -31,7 +31,7 @@ public sealed record Worker
     /// <summary>The worker's failure domains.</summary>
     public WorkerLocation Location { get; init; } = new("", "", "");
 
-    /// <summary>The random id of the worker's data disk; empty when it announced none.</summary>
+    /// <summary>The random id of the worker's data disk; empty if the worker did not report one.</summary>
     public string DataIncarnation { get; init; } = "";
 
     /// <summary>Whether the worker has sent a heartbeat since it last started.</summary>
@@ -67,8 +67,8 @@ public sealed record Worker
     public long RegisteredUnixMs { get; init; }
 
     /// <summary>
-    /// The time of the worker's last heartbeat, by the cluster clock. The first registration after a heartbeat also
-    /// sets this time. For a worker without replicas, every registration does.
+    /// The time of the worker's last heartbeat, by the cluster clock. A registration also updates this time, unless
+    /// the worker has replicas and has sent no heartbeat since its previous registration.
     /// </summary>
     public long LastHeartbeatUnixMs { get; init; }
 
@@ -76,7 +76,7 @@ public sealed record Worker
     public WorkerLoad Load { get; init; } = WorkerLoad.None;
 
     /// <summary>
-    /// The vectors and smoothed query rates of the worker's replicas, as last reported; ascending by shard.
+    /// The vector counts and smoothed query rates of the worker's replicas, as last reported; ascending by shard.
     /// </summary>
     public ImmutableArray<ShardLoad> ShardLoads { get; init; } = [];
 
@@ -88,17 +88,17 @@ public sealed record Worker
     public ImmutableArray<ReplicaIndex>? Indexes { get; init; }
 
     /// <summary>
-    /// The applied indexes from before the worker's last restart. They are kept until the driver knows whether the
-    /// replicas can catch up from their groups' logs; null otherwise.
+    /// The applied indexes from before the worker's last restart. Reset to null once the driver knows whether the
+    /// replicas can catch up from their groups' logs.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ReplicaIndex>? EarlierIndexes { get; init; }
 
     /// <summary>
-    /// A deleted shard that stays in the worker's list to keep the list from becoming empty; null for none. A worker
-    /// ignores an empty list, and would keep all the shards of its previous list.
+    /// A deleted shard that stays in the worker's assignment list so that the list is not empty; null for none. This is
+    /// needed because a worker ignores an empty list, and would keep all the shards of its previous list.
     /// </summary>
-    [SinceLevel(FeatureLevels.NoEmptiedLists)]
+    [SinceLevel(FeatureLevels.NonEmptyAssignmentLists)]
     public Shard? LastShard { get; init; }
 
     /// <summary>The shards for which the worker must host a replica, ascending.</summary>
@@ -114,7 +114,8 @@ public sealed record Worker
     public ImmutableArray<StoppedShard> StoppedShards { get; init; } = [];
 
     /// <summary>
-    /// When the worker last failed to start the shard of a move, by the cluster clock. Reset to 0 when a move succeeds.
+    /// When the worker last failed to start a replica that was being moved to it, by the cluster clock. Reset to 0 when
+    /// a move succeeds.
     /// </summary>
     public long StartFailedUnixMs { get; init; }
 
@@ -122,15 +123,15 @@ public sealed record Worker
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
 
     /// <summary>
-    /// A shard that the worker runs but was never assigned; 0 for none. Such a shard means that the disk holds data
-    /// from another cluster, or data newer than the restored backup. The worker gets no new replicas, and gets an empty
-    /// assignment list so that it deletes nothing.
+    /// The id of an unexpected shard, which the worker runs although it was never assigned; 0 for none. Such a shard
+    /// means that the disk holds data from another cluster, or data newer than the restored backup. The worker gets no
+    /// new replicas, and gets an empty assignment list so that it deletes nothing.
     /// </summary>
     public ulong StrangeShardId { get; init; }
 
     /// <summary>
     /// True if the worker's last heartbeat showed a state newer than the driver's; otherwise null. The worker then gets
-    /// an empty list, and a second such worker freezes the cluster.
+    /// an empty assignment list. If a second worker also reports a newer state, the cluster is frozen.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public bool? ShowsLaterState { get; init; }
@@ -143,11 +144,11 @@ public sealed record Worker
     public ImmutableSortedSet<ulong>? HungShards { get; init; }
 
     /// <summary>
-    /// The cluster's revision at which the content of this worker's assignment list last changed. Equal revisions mean equal lists.
+    /// The state revision at which this worker's assignment list last changed. Equal revisions mean equal lists.
     /// </summary>
     public long AssignmentsRevision { get; init; }
 
-    /// <summary>Which fields of the protocol the worker uses; null until the reports are enough to tell.</summary>
+    /// <summary>Which fields of the protocol the worker uses; null until its heartbeats have shown this.</summary>
     [SinceLevel(FeatureLevels.BasicWorkers)]
     public WorkerProtocol? Protocol { get; init; }
 
@@ -158,9 +159,9 @@ public sealed record Worker
     [SinceLevel(FeatureLevels.ReturnFromMaintenance)]
     public bool? UnheardSinceMaintenance { get; init; }
 
-    /// <summary>The worker's recent restarts and silences; null if it has had none.</summary>
+    /// <summary>The worker's recent restarts and periods of silence; null if it has had none.</summary>
     [SinceLevel(FeatureLevels.ReturningWorkers)]
-    public WorkerReturn? LastReturn { get; init; }
+    public WorkerRestartHistory? LastReturn { get; init; }
 
     /// <summary>
     /// True from when the worker's disk reaches the high-water mark until its usage is below half of that mark;
@@ -175,9 +176,12 @@ public sealed record Worker
     [JsonIgnore]
     public bool IsBasic => Protocol == WorkerProtocol.Basic;
 
-    /// <summary>Whether an operator may stop the worker at any moment, or may already have stopped it without the driver noticing.</summary>
+    /// <summary>
+    /// Whether an operator may stop the worker at any moment, or may already have stopped it without the driver
+    /// noticing.
+    /// </summary>
     [JsonIgnore]
-    public bool MayBeStopped => IsInMaintenance || UnheardSinceMaintenance == true;
+    public bool MayBeStoppedForMaintenance => IsInMaintenance || UnheardSinceMaintenance == true;
 
     /// <summary>
     /// Whether the worker can take requests: it is healthy, and has sent a heartbeat since it last started.
@@ -204,11 +208,11 @@ public sealed record Worker
     public bool IsInMaintenance => MaintenanceUntilUnixMs != 0;
 
     /// <summary>
-    /// Whether the worker gets only empty lists, because it reports shards or epochs that this state does not know.
-    /// Empty lists prevent the worker from deleting data.
+    /// Whether the worker gets only empty assignment lists, because it reports shards or epochs that the driver does
+    /// not know. Workers ignore an empty list, so the worker deletes no data.
     /// </summary>
     [JsonIgnore]
-    public bool IsHeldBack => StrangeShardId != 0 || ShowsLaterState == true;
+    public bool AreAssignmentsWithheld => StrangeShardId != 0 || ShowsLaterState == true;
 
     /// <summary>Whether the worker's id is retired because its disk was lost or replaced.</summary>
     [JsonIgnore]
@@ -223,10 +227,10 @@ public sealed record Worker
     public bool HasFullSnapshots => Capabilities.Contains(WorkerCapability.FullSnapshots);
 
     /// <summary>Whether, at the given time, the worker gets no new replicas because it keeps restarting.</summary>
-    public bool IsUnsteadyAt(long unixMs) => LastReturn?.UnsteadyUntilUnixMs > unixMs;
+    public bool IsUnstableAt(long unixMs) => LastReturn?.UnsteadyUntilUnixMs > unixMs;
 
     /// <summary>How many vectors the worker's replica of a shard holds; null when not reported.</summary>
-    public long? CountVectors(ulong shardId) => IOfShard.Find(ShardLoads.AsSpan(), shardId)?.Vectors;
+    public long? CountVectors(ulong shardId) => IShardKeyed.Find(ShardLoads.AsSpan(), shardId)?.Vectors;
 
     /// <summary>Whether the worker does not serve a shard although it sends heartbeats.</summary>
     internal bool IsHungOn(ulong shardId) => HungShards?.Contains(shardId) == true;
@@ -235,7 +239,7 @@ public sealed record Worker
     /// The time of the first heartbeat that did not report an assigned shard as running; 0 if the last heartbeat
     /// reported the shard.
     /// </summary>
-    public long StoppedSince(ulong shardId) => IOfShard.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
+    public long StoppedSince(ulong shardId) => IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
 
     /// <summary>
     /// Whether another version of this worker differs only in routine heartbeat data: the heartbeat time, the worker's
@@ -247,9 +251,9 @@ public sealed record Worker
     /// Copies the routine heartbeat data from another version of this worker, unless that version is older or from an
     /// earlier registration.
     /// </summary>
-    public Worker WithHeartbeatDataOf(Worker? heard) =>
-        heard is not null && heard.RegisteredUnixMs == RegisteredUnixMs && heard.LastHeartbeatUnixMs >= LastHeartbeatUnixMs
-            ? CopyHeartbeatData(heard)
+    public Worker WithHeartbeatDataOf(Worker? other) =>
+        other is not null && other.RegisteredUnixMs == RegisteredUnixMs && other.LastHeartbeatUnixMs >= LastHeartbeatUnixMs
+            ? CopyHeartbeatData(other)
             : this;
 
     private Worker CopyHeartbeatData(Worker other) => this with

@@ -6,12 +6,12 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 public static class WorkerCollections
 {
     /// <summary>
-    /// Returns the collection names in ordinal order, without deleted collections. The cost depends on what the worker
-    /// hosts.
+    /// Returns the collection names in ordinal order, without deleted collections. The cost depends only on the number
+    /// of shards that the worker hosts.
     /// </summary>
     /// <param name="snapshot">The state.</param>
-    /// <param name="worker">A worker as it is in that state.</param>
-    public static ImmutableArray<string> Of(PlacementSnapshot snapshot, Worker worker)
+    /// <param name="worker">A worker from that snapshot.</param>
+    public static ImmutableArray<string> GetNames(PlacementSnapshot snapshot, Worker worker)
     {
         var names = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var id in worker.Shards)

@@ -4,13 +4,13 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// The load that a worker last reported. Fractions are stored as whole thousandths so that every node computes the same
 /// results from them.
 /// </summary>
-/// <param name="VectorCount">Vectors held.</param>
+/// <param name="VectorCount">The number of vectors that the worker holds.</param>
 /// <param name="MemoryBytes">Memory in use.</param>
-/// <param name="CpuMilliPercent">0 to 100,000.</param>
-/// <param name="MemoryMilliPercent">0 to 100,000.</param>
-/// <param name="DiskMilliPercent">0 to 100,000.</param>
-/// <param name="MilliQueriesPerSecond">Thousandths of a query per second.</param>
-/// <param name="ActiveShards">Shards that served traffic.</param>
+/// <param name="CpuMilliPercent">CPU usage in thousandths of a percent, 0 to 100,000.</param>
+/// <param name="MemoryMilliPercent">Memory usage in thousandths of a percent, 0 to 100,000.</param>
+/// <param name="DiskMilliPercent">Disk usage in thousandths of a percent, 0 to 100,000.</param>
+/// <param name="MilliQueriesPerSecond">The query rate in thousandths of a query per second.</param>
+/// <param name="ActiveShards">The number of shards that served traffic.</param>
 public sealed record WorkerLoad(
     long VectorCount,
     long MemoryBytes,
@@ -20,13 +20,13 @@ public sealed record WorkerLoad(
     long MilliQueriesPerSecond,
     long ActiveShards)
 {
-    /// <summary>Nothing reported yet.</summary>
+    /// <summary>The load of a worker that has not reported yet.</summary>
     public static WorkerLoad None { get; } = new(0, 0, 0, 0, 0, 0, 0);
 
     /// <summary>
-    /// The same load with out-of-range values set to the nearest bound, so that a wrong metric does no harm.
+    /// Returns a copy with all values clamped to their valid ranges, so that a faulty metric is harmless.
     /// </summary>
-    internal WorkerLoad Clamped() => new(
+    internal WorkerLoad Clamp() => new(
         Math.Max(VectorCount, 0),
         Math.Max(MemoryBytes, 0),
         Math.Clamp(CpuMilliPercent, 0, 100_000),

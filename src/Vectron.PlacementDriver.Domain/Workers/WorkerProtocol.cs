@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Which fields of the protocol a worker uses. A value that a worker cannot report counts as unknown, not as a failure.
+/// Which fields of the protocol a worker uses. If a worker does not support a field, the driver treats the missing
+/// value as unknown, not as a failure.
 /// </summary>
 public enum WorkerProtocol
 {
@@ -11,7 +12,8 @@ public enum WorkerProtocol
     Basic,
 
     /// <summary>
-    /// The worker has sent a newer field at least once, so an empty list in its heartbeat means "none".
+    /// The worker has sent a newer field at least once, so an empty list in its heartbeat means "none" rather than
+    /// "not supported".
     /// </summary>
     Extended,
 }

@@ -6,14 +6,14 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>Checks what a registering worker announces.</summary>
+/// <summary>Validates worker registrations and worker ids.</summary>
 public static class WorkerRule
 {
     /// <summary>The maximum number of capabilities of one worker.</summary>
     public const int MaxCapabilities = 64;
 
     /// <summary>Validates a registration.</summary>
-    /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
+    /// <returns>An error message that names the field, its value and the limit; null when valid.</returns>
     public static string? Validate(RegisterWorker worker) =>
         AddressRule.Validate("worker grpc_address", worker.GrpcAddress)
         ?? AddressRule.Validate("worker raft_address", worker.RaftAddress)
@@ -21,7 +21,7 @@ public static class WorkerRule
         ?? TextRule.Validate("worker data_incarnation", worker.DataIncarnation);
 
     /// <summary>Validates the fields that workers and rerankers have in common.</summary>
-    /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
+    /// <returns>An error message that names the field, its value and the limit; null when valid.</returns>
     internal static string? Validate(
         string subject, ImmutableArray<string> capabilities, WorkerResources resources, WorkerLocation location) =>
         ValidateCapabilities(subject, capabilities)
@@ -32,7 +32,7 @@ public static class WorkerRule
         ?? TextRule.Validate($"{subject} zone", location.Zone)
         ?? TextRule.Validate($"{subject} region", location.Region);
 
-    /// <summary>Reads a worker's or a reranker's id: a positive decimal number with no sign, spaces or leading zeros.</summary>
+    /// <summary>Parses a worker or reranker id: a positive decimal with no sign, spaces or leading zeros.</summary>
     /// <returns>An error message; null when valid.</returns>
     public static string? ValidateId(string text, out ulong id, string field = "worker_id")
     {
@@ -66,9 +66,9 @@ public static class WorkerRule
         foreach (var capability in capabilities)
         {
             // A null may come from another node's JSON, whose array elements the serializer does not check.
-            if (TextRule.ValidateRequired($"{subject} capability", capability ?? "") is { } fault)
+            if (TextRule.ValidateRequired($"{subject} capability", capability ?? "") is { } error)
             {
-                return fault;
+                return error;
             }
         }
 

@@ -1,8 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Whether a worker has sent a heartbeat since it last started. Persisted by name. Draining, maintenance, down and
-/// retired are separate properties of <see cref="Worker"/>, because they survive a restart.
+/// Whether a worker has sent a heartbeat since it last started. The values are persisted by name. Whether a worker is
+/// draining, in maintenance, down or retired is stored in separate properties of <see cref="Worker"/>, because those
+/// conditions survive a restart.
 /// </summary>
 public enum WorkerState
 {

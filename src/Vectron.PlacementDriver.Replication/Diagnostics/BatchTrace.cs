@@ -14,17 +14,17 @@ internal static class BatchTrace
     /// <summary>Starts the span; null when none of the proposals is traced.</summary>
     public static Activity? Start(List<PendingProposal> batch)
     {
-        if (!ReplicationTracing.Source.HasListeners() || batch.Find(static pending => pending.Trace is not null) is not { Trace: { } first })
+        if (!ReplicationTracing.Source.HasListeners() || batch.Find(static pending => pending.TraceSpan is not null) is not { TraceSpan: { } parentSpan })
         {
             return null;
         }
 
         var links = batch
-            .Where(pending => pending.Trace is { } trace && trace != first)
+            .Where(pending => pending.TraceSpan is { } trace && trace != parentSpan)
             .Take(MaxLinks)
-            .Select(pending => new ActivityLink(pending.Trace!.Context));
+            .Select(pending => new ActivityLink(pending.TraceSpan!.Context));
         return ReplicationTracing.Source
-            .StartActivity("send batch", ActivityKind.Internal, first.Context, links: links)?
+            .StartActivity("send batch", ActivityKind.Internal, parentSpan.Context, links: links)?
             .SetTag("vectron.proposals", batch.Count);
     }
 }

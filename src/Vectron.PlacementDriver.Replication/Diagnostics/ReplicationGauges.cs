@@ -24,17 +24,17 @@ internal sealed class ReplicationGauges : IDisposable
         meter.CreateObservableGauge(
             "vectron.pd.proposal.queue.capacity", () => queue.Capacity, "{proposal}", "Most writes that may wait.");
         meter.CreateObservableGauge(
-            "vectron.pd.peer.reachable", Reachable, description: "1 for each other member that answered its last call, else 0, by peer; on the leader only.");
+            "vectron.pd.peer.reachable", MeasureReachability, description: "1 for each other member that answered its last call, else 0, by peer; on the leader only.");
         meter.CreateObservableGauge(
-            "vectron.pd.peer.lag", Lag, "{entry}", "Entries that each other member lacks, by peer; on the leader only.");
+            "vectron.pd.peer.lag", MeasureLag, "{entry}", "Entries that each other member lacks, by peer; on the leader only.");
         meter.CreateObservableGauge(
             "vectron.pd.snapshot.index", () => node.SnapshotIndex, "{entry}", "The last entry that the newest snapshot contains.");
         meter.CreateObservableGauge(
-            "vectron.pd.snapshot.size", () => node.Snapshots.Current?.Bytes ?? 0, "By", "Size of the newest snapshot's file.");
+            "vectron.pd.snapshot.size", () => node.Snapshots.Current?.SizeBytes ?? 0, "By", "Size of the newest snapshot's file.");
         meter.CreateObservableGauge(
-            "vectron.pd.disk.free", DiskFree, "By", "Free space where the data directory is.");
+            "vectron.pd.disk.free", GetFreeDiskBytes, "By", "Free space where the data directory is.");
         meter.CreateObservableGauge(
-            "vectron.pd.disk.size", DiskSize, "By", "Size of the file system where the data directory is.");
+            "vectron.pd.disk.size", GetTotalDiskBytes, "By", "Size of the file system where the data directory is.");
     }
 
     /// <inheritdoc/>
@@ -43,19 +43,19 @@ internal sealed class ReplicationGauges : IDisposable
     // Only a leader calls its peers regularly.
     private IEnumerable<PeerMember> Peers => node.IsLeader ? node.Engine.Members.Where(member => member.IsRemote) : [];
 
-    private IEnumerable<Measurement<int>> Reachable() =>
-        Peers.Select(peer => new Measurement<int>(peer.IsAnswering ? 1 : 0, Tag(peer)));
+    private IEnumerable<Measurement<int>> MeasureReachability() =>
+        Peers.Select(peer => new Measurement<int>(peer.IsResponding ? 1 : 0, CreatePeerTag(peer)));
 
-    private IEnumerable<Measurement<long>> Lag()
+    private IEnumerable<Measurement<long>> MeasureLag()
     {
-        var last = node.LastIndex;
-        return Peers.Select(peer => new Measurement<long>(Math.Max(0, last - peer.MatchIndex), Tag(peer)));
+        var lastIndex = node.LastIndex;
+        return Peers.Select(peer => new Measurement<long>(Math.Max(0, lastIndex - peer.MatchIndex), CreatePeerTag(peer)));
     }
 
-    private long DiskFree() => new DriveInfo(directory).AvailableFreeSpace;
+    private long GetFreeDiskBytes() => new DriveInfo(directory).AvailableFreeSpace;
 
-    private long DiskSize() => new DriveInfo(directory).TotalSize;
+    private long GetTotalDiskBytes() => new DriveInfo(directory).TotalSize;
 
-    private static KeyValuePair<string, object?> Tag(PeerMember peer) =>
+    private static KeyValuePair<string, object?> CreatePeerTag(PeerMember peer) =>
         ReplicationMetrics.Tag("peer", peer.Identity.NodeId.ToString(CultureInfo.InvariantCulture));
 }

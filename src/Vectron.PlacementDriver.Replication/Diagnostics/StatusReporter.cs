@@ -7,46 +7,46 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 /// <summary>Reports this node's role and why it is not serving, for operators and health checks.</summary>
 internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong nodeId)
 {
-    /// <summary>This node's current status.</summary>
-    public RaftNodeStatus Describe() => new(
+    /// <summary>Returns this node's current status.</summary>
+    public RaftNodeStatus GetStatus() => new(
         nodeId, Role, node.Term, node.Leader?.Identity.NodeId ?? 0, node.LastIndex, node.CommitIndex, node.AppliedIndex,
-        WaitingFor);
+        NotServingReason);
 
     /// <summary>Why this node cannot serve now; empty when it can.</summary>
-    public string WaitingFor =>
-        node.Broken.IsCompleted ? "the log or the state machine failed; the process is stopping"
+    public string NotServingReason =>
+        node.Failure.IsCompleted ? "the log or the state machine failed; the process is stopping"
         : BlockedReason is { Length: > 0 } blockedReason ? blockedReason
-        : !node.Local.IsAdmitted ? node.FirstStart.WaitingFor
-        : node.Disk.Stall is { Length: > 0 } stall ? stall
+        : !node.Local.IsAdmitted ? node.FirstStart.WaitReason
+        : node.Disk.StallMessage is { Length: > 0 } stall ? stall
         : node.Leader is null
-            ? $"no leader is known: an election is under way, or a majority of the nodes cannot be reached{AddressMismatchHint}"
+            ? $"no leader is known: an election is in progress, or a majority of the nodes cannot be reached{AddressMismatchHint}"
             : node.StateMachine.SnapshotProblem;
 
     /// <summary>Why this node cannot serve until an operator intervenes; empty if no intervention is needed.</summary>
     public string BlockedReason =>
-        node.History.Reason is { Length: > 0 } conflict ? conflict
-        : quarantine.Reason is { Length: > 0 } difference ? difference
+        node.History.ConflictReason is { Length: > 0 } conflict ? conflict
+        : quarantine.Reason is { Length: > 0 } quarantineReason ? quarantineReason
         : node.Engine.WasRemoved ? "this node was removed from the cluster: stop it"
-        : node is { Local: { IsAdmitted: false, Members.Version: not MemberList.NoVersion } }
+        : node is { Local: { IsAdmitted: false, Members.Version: not MemberListStore.NoVersion } }
             ? "this node is not a member of the cluster: add it (vectron-pd members add) or stop it"
         : "";
 
     /// <summary>Why this node is still waiting to join the cluster; empty once it has been admitted.</summary>
     public string NotStartedReason => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
 
-    private string AddressMismatchHint => node.Local.FormerAddress is { } former
-        ? $"; the other nodes expect this node at {former}, but it runs at {node.Local.Identity.Address}: restart it at the old address, "
+    private string AddressMismatchHint => node.Local.FormerAddress is { } formerAddress
+        ? $"; the other nodes expect this node at {formerAddress}, but it runs at {node.Local.Identity.Address}: restart it at the old address, "
             + "or remove it and add it again with the new address (vectron-pd members)"
         : "";
 
     /// <summary>The reason to give a caller whose request timed out.</summary>
-    public string UnavailableReason => WaitingFor is { Length: > 0 } reason
+    public string UnavailableReason => NotServingReason is { Length: > 0 } reason
         ? reason
         : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or try another node";
 
     /// <summary>This node's role in the cluster.</summary>
     public RaftRole Role =>
-        node.Broken.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted ? RaftRole.Stopped
+        node.Failure.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted ? RaftRole.Stopped
         : node.IsLeader ? RaftRole.Leader
         : node.Leader is null ? RaftRole.Candidate
         : RaftRole.Follower;

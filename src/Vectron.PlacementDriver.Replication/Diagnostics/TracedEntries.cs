@@ -8,7 +8,10 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 /// </summary>
 internal sealed class TracedEntries
 {
-    /// <summary>Only a few entries are in flight at once. If an entry is evicted, only its spans are lost.</summary>
+    /// <summary>
+    /// A small capacity is enough, because only a few entries are in flight at once. If an entry is evicted, only its
+    /// spans are lost.
+    /// </summary>
     private const int Capacity = 64;
 
     private readonly Lock sync = new();
@@ -31,7 +34,7 @@ internal sealed class TracedEntries
     /// Starts the span for appending the entries after <paramref name="prevIndex"/>, or returns null if none is traced.
     /// Dispose of the span in the calling method. Otherwise it remains the current span of the sender's loop.
     /// </summary>
-    public Activity? StartAppend(long prevIndex, int count, ulong peer)
+    public Activity? StartAppendSpan(long prevIndex, int count, ulong peerId)
     {
         if (count == 0 || Volatile.Read(ref newestIndex) <= prevIndex || !TryFindTraces(prevIndex, count, out var parent, out var links))
         {
@@ -39,7 +42,7 @@ internal sealed class TracedEntries
         }
 
         var span = ReplicationTracing.Source.StartActivity("append to peer", ActivityKind.Internal, parent, links: links);
-        return span?.SetTag("vectron.peer", peer).SetTag("vectron.index.first", prevIndex + 1).SetTag("vectron.entries", count);
+        return span?.SetTag("vectron.peer", peerId).SetTag("vectron.index.first", prevIndex + 1).SetTag("vectron.entries", count);
     }
 
     private bool TryFindTraces(long prevIndex, int count, out ActivityContext parent, out List<ActivityLink>? links)

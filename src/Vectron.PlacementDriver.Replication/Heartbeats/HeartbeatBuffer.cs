@@ -26,24 +26,26 @@ public sealed class HeartbeatBuffer
     /// </summary>
     private const int MaxBytesPerCommand = 3 << 20;
 
-    /// <summary>Small changes of a worker's load are written only once every three intervals.</summary>
+    /// <summary>
+    /// Small changes in a worker's load are written only once every three intervals (see <see cref="GetWriteIntervalMs"/>).
+    /// </summary>
     private const int IntervalsPerLoadWrite = 3;
 
     private const long MaxIntervalMs = 10_000;
-    private const int IntervalsUntilUnhealthy = 3;
+    private const int IntervalsPerUnhealthyTimeout = 3;
 
     private readonly ConcurrentDictionary<ulong, Worker> buffered = new();
-    private readonly ConcurrentDictionary<ulong, long> loadWrittenAt = new();
+    private readonly ConcurrentDictionary<ulong, long> lastLoadWriteUnixMs = new();
 
     /// <summary>
     /// How far a worker's stored heartbeat time may lag behind its latest heartbeat: a third of the unhealthy timeout,
     /// but at most 10 s.
     /// </summary>
-    public static long IntervalMs(PlacementSnapshot state) =>
-        Math.Min(state.Settings.UnhealthyAfterMs / IntervalsUntilUnhealthy, MaxIntervalMs);
+    public static long GetWriteIntervalMs(PlacementSnapshot state) =>
+        Math.Min(state.Settings.UnhealthyAfterMs / IntervalsPerUnhealthyTimeout, MaxIntervalMs);
 
-    /// <summary>Whether the command is full, in which case more workers may be due.</summary>
-    public static bool IsFull(RecordSteadyBeats heartbeats) =>
+    /// <summary>Whether the command is full, in which case more heartbeats may be waiting to be written.</summary>
+    public static bool IsFull(RecordSteadyHeartbeats heartbeats) =>
         heartbeats.WorkerIds.Length >= MaxWorkersPerCommand || heartbeats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
 
     /// <summary>
@@ -67,41 +69,41 @@ public sealed class HeartbeatBuffer
     }
 
     /// <summary>
-    /// Filters out the workers that only look silent because their latest heartbeat is still in this buffer. That
-    /// heartbeat must be written first. A buffered heartbeat is ignored if it can no longer be written, because the
-    /// worker has registered again or is already marked as silent.
+    /// Returns the candidates that really are silent. A worker whose latest heartbeat is still in this buffer only
+    /// looks silent, and is left out until that heartbeat is written. A buffered heartbeat is ignored if it can no
+    /// longer be written, because the worker has registered again or is already marked as silent.
     /// </summary>
     public ImmutableArray<SilentWorker> FilterStillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
-        silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNewer(written, worker));
+        silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } stored && HasUnwrittenHeartbeat(stored, worker));
 
     /// <summary>
-    /// Builds a command for the heartbeats that are due, starting with the workers whose stored time is oldest. Returns
-    /// null if none is due.
+    /// Builds a command for the heartbeats that are due to be written, starting with the workers whose stored
+    /// heartbeat time is oldest. Returns null if none is due.
     /// </summary>
     /// <param name="state">The current state.</param>
     /// <param name="unixMs">The current time of the cluster clock.</param>
-    public RecordSteadyBeats? FindDue(PlacementSnapshot state, long unixMs)
+    public RecordSteadyHeartbeats? BuildDueCommand(PlacementSnapshot state, long unixMs)
     {
-        var intervalMs = IntervalMs(state);
-        var due = new List<(Worker Written, Worker Heard)>();
+        var intervalMs = GetWriteIntervalMs(state);
+        var due = new List<(Worker Stored, Worker Buffered)>();
         foreach (var (id, worker) in buffered)
         {
-            if (state.FindWorker(id) is not { } written)
+            if (state.FindWorker(id) is not { } stored)
             {
                 buffered.TryRemove(id, out _);
-                loadWrittenAt.TryRemove(id, out _);
+                lastLoadWriteUnixMs.TryRemove(id, out _);
             }
-            else if (unixMs - written.LastHeartbeatUnixMs >= intervalMs && IsNewer(written, worker))
+            else if (unixMs - stored.LastHeartbeatUnixMs >= intervalMs && HasUnwrittenHeartbeat(stored, worker))
             {
-                due.Add((written, worker));
+                due.Add((stored, worker));
             }
         }
 
         return due.Count == 0 ? null : BuildCommand(
-            due.OrderBy(pair => pair.Written.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
+            due.OrderBy(pair => pair.Stored.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
             unixMs,
             MaxBytesPerCommand,
-            pair => unixMs - loadWrittenAt.GetValueOrDefault(pair.Heard.Id) >= intervalMs * IntervalsPerLoadWrite);
+            pair => unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
     }
 
     /// <summary>
@@ -109,50 +111,50 @@ public sealed class HeartbeatBuffer
     /// the state machine needs the last reported progress of its replicas.
     /// </summary>
     /// <returns>Null when there is nothing to write.</returns>
-    public RecordSteadyBeats? FindHeartbeatsToWriteFirst(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
+    public RecordSteadyHeartbeats? BuildPrerequisiteCommand(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
-        SortedDictionary<ulong, (Worker Written, Worker Heard)>? needed = null;
+        SortedDictionary<ulong, (Worker Stored, Worker Buffered)>? needed = null;
         foreach (var proposal in proposals)
         {
-            if (proposal.Command is RegisterWorker register
-                && state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var id)
+            if (proposal.Command is RegisterWorker registration
+                && state.WorkerIdsByRaftAddress.TryGetValue(registration.RaftAddress, out var id)
                 && buffered.TryGetValue(id, out var worker)
-                && state.FindWorker(id) is { } written
-                && written.WithHeartbeatDataOf(worker) != written)
+                && state.FindWorker(id) is { } stored
+                && stored.WithHeartbeatDataOf(worker) != stored)
             {
-                (needed ??= [])[id] = (written, worker);
+                (needed ??= [])[id] = (stored, worker);
             }
         }
 
         return needed is null ? null : BuildCommand(needed.Values, unixMs, long.MaxValue, _ => true);
     }
 
-    private static bool IsNewer(Worker written, Worker buffered) =>
-        written.IsServing
-        && buffered.RegisteredUnixMs == written.RegisteredUnixMs && buffered.LastHeartbeatUnixMs > written.LastHeartbeatUnixMs;
+    private static bool HasUnwrittenHeartbeat(Worker stored, Worker buffered) =>
+        stored.IsServing
+        && buffered.RegisteredUnixMs == stored.RegisteredUnixMs && buffered.LastHeartbeatUnixMs > stored.LastHeartbeatUnixMs;
 
     // Adds workers in the given order until the command is full.
-    private RecordSteadyBeats BuildCommand(
-        IEnumerable<(Worker Written, Worker Heard)> workers, long unixMs, long remainingBytes,
-        Func<(Worker Written, Worker Heard), bool> includesFullLoad)
+    private RecordSteadyHeartbeats BuildCommand(
+        IEnumerable<(Worker Stored, Worker Buffered)> workers, long unixMs, long remainingBytes,
+        Func<(Worker Stored, Worker Buffered), bool> shouldIncludeFullLoad)
     {
-        var heartbeats = new SortedDictionary<ulong, (long AgeMs, RenewedLoad? Load)>();
+        var heartbeats = new SortedDictionary<ulong, (long AgeMs, WorkerLoadUpdate? Load)>();
         foreach (var pair in workers.TakeWhile(_ => remainingBytes > 0))
         {
-            var isFullLoad = includesFullLoad(pair);
-            var load = RenewedLoad.Find(pair.Written, pair.Heard, isFullLoad);
-            heartbeats[pair.Heard.Id] = (Math.Max(0, unixMs - pair.Heard.LastHeartbeatUnixMs), load);
+            var isFullLoad = shouldIncludeFullLoad(pair);
+            var load = WorkerLoadUpdate.Find(pair.Stored, pair.Buffered, isFullLoad);
+            heartbeats[pair.Buffered.Id] = (Math.Max(0, unixMs - pair.Buffered.LastHeartbeatUnixMs), load);
             remainingBytes -= load?.EstimateBytes() ?? 0;
             if (isFullLoad)
             {
-                loadWrittenAt[pair.Heard.Id] = unixMs;
+                lastLoadWriteUnixMs[pair.Buffered.Id] = unixMs;
             }
         }
 
-        return new RecordSteadyBeats(
+        return new RecordSteadyHeartbeats(
             unixMs,
             [.. heartbeats.Keys],
-            [.. heartbeats.Values.Select(beat => beat.AgeMs)],
-            [.. heartbeats.Values.Select(beat => beat.Load).OfType<RenewedLoad>()]);
+            [.. heartbeats.Values.Select(heartbeat => heartbeat.AgeMs)],
+            [.. heartbeats.Values.Select(heartbeat => heartbeat.Load).OfType<WorkerLoadUpdate>()]);
     }
 }

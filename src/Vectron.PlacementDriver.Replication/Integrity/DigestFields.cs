@@ -9,18 +9,18 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 /// </summary>
 internal static class DigestFields
 {
-    /// <summary>Reads a hash.</summary>
-    public static StateHash HashOf(StateDigest digest) => new(Math.Max(StateHash.WholeSnapshot, (int)digest.Version), digest.Hash);
+    /// <summary>Converts a digest from a message to a state hash.</summary>
+    public static StateHash ToStateHash(StateDigest digest) => new(Math.Max(StateHash.WholeSnapshotVersion, (int)digest.Version), digest.Hash);
 
-    /// <summary>Adds a hash to an answer.</summary>
+    /// <summary>Adds a hash to a response.</summary>
     public static void Add(CompareStateResponse response, long index, StateHash hash) =>
-        (hash.Version == StateHash.WholeSnapshot ? response.Digests : response.VersionedDigests).Add(Digest(index, hash));
+        (hash.Version == StateHash.WholeSnapshotVersion ? response.Digests : response.VersionedDigests).Add(CreateDigest(index, hash));
 
     /// <summary>Builds the request that makes a node check its state against the majority's hash.</summary>
-    public static CompareStateRequest ToVerdict(long index, StateHash hash) => hash.Version == StateHash.WholeSnapshot
-        ? new CompareStateRequest { Verdict = Digest(index, hash) }
-        : new CompareStateRequest { VersionedVerdict = Digest(index, hash) };
+    public static CompareStateRequest CreateVerdictRequest(long index, StateHash hash) => hash.Version == StateHash.WholeSnapshotVersion
+        ? new CompareStateRequest { Verdict = CreateDigest(index, hash) }
+        : new CompareStateRequest { VersionedVerdict = CreateDigest(index, hash) };
 
-    private static StateDigest Digest(long index, StateHash hash) =>
-        new() { Index = index, Hash = hash.Hash, Version = hash.Version == StateHash.WholeSnapshot ? 0 : (uint)hash.Version };
+    private static StateDigest CreateDigest(long index, StateHash hash) =>
+        new() { Index = index, Hash = hash.Hash, Version = hash.Version == StateHash.WholeSnapshotVersion ? 0 : (uint)hash.Version };
 }

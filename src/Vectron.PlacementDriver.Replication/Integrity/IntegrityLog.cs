@@ -13,7 +13,7 @@ internal static partial class IntegrityLog
     public static partial void Differs(ILogger logger, ulong nodeId, long index, string found, string expected);
 
     [LoggerMessage(2402, LogLevel.Critical,
-        "The nodes have different states after log entry {Index}, and there is no majority for any of them: {Hashes}. Start all nodes so that a majority can form")]
+        "The nodes have different states after log entry {Index}, and no state is shared by a majority: {Hashes}. Start all nodes so that a majority can form")]
     public static partial void Undecided(ILogger logger, long index, string hashes);
 
     [LoggerMessage(2403, LogLevel.Debug, "States after log entry {Index} are equal on {Nodes} nodes")]

@@ -9,8 +9,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// Handles this node's side of the state comparison by reporting its hashes. If its hash differs from the majority's,
-/// the node gives up leadership, stops serving, and marks its data directory as unusable.
+/// Reports this node's state hashes when the leader compares the nodes' states. If this node's hash differs from the
+/// majority's, the node is quarantined: it gives up leadership, stops serving, and marks its data directory as
+/// unusable.
 /// </summary>
 internal sealed class Quarantine(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, ulong nodeId, ILogger logger)
@@ -21,7 +22,7 @@ internal sealed class Quarantine(
     public string Reason => Volatile.Read(ref reason);
 
     /// <summary>Answers the leader's comparison request.</summary>
-    public async Task<CompareStateResponse> HandleAsync(CompareStateRequest request, ServerCallContext context)
+    public async Task<CompareStateResponse> HandleCompareStateAsync(CompareStateRequest request, ServerCallContext context)
     {
         var current = placement.Current;
         if (request.WantedIndex > 0 && request.WantedIndex == current.AppliedIndex)
@@ -31,11 +32,11 @@ internal sealed class Quarantine(
 
         if ((request.VersionedVerdict ?? request.Verdict) is { } verdict)
         {
-            await CheckAsync(verdict.Index, DigestFields.HashOf(verdict));
+            await QuarantineOnMismatchAsync(verdict.Index, DigestFields.ToStateHash(verdict));
         }
 
         var response = new CompareStateResponse();
-        foreach (var (index, hash) in digests.Known)
+        foreach (var (index, hash) in digests.RecentHashes)
         {
             DigestFields.Add(response, index, hash);
         }
@@ -47,9 +48,9 @@ internal sealed class Quarantine(
     /// Quarantines this node if its hash differs from the majority's hash. Does nothing if this node has no hash for
     /// that index.
     /// </summary>
-    public async Task CheckAsync(long index, StateHash expected)
+    public async Task QuarantineOnMismatchAsync(long index, StateHash expected)
     {
-        if (!digests.Known.TryGetValue(index, out var actual) || actual.Version != expected.Version || actual == expected)
+        if (!digests.RecentHashes.TryGetValue(index, out var actual) || actual.Version != expected.Version || actual == expected)
         {
             return;
         }

@@ -18,9 +18,9 @@ internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
     TimeProvider time, ILogger logger)
 {
-    private long lastIndex;
-    private (long Index, int Nodes) lastCompared;
-    private long lastUndecidedIndex;
+    private long previousAppliedIndex;
+    private (long Index, int NodeCount) lastCompared;
+    private long lastNoMajorityIndex;
 
     /// <summary>Runs until the node stops, and compares states at regular intervals while it is the leader.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -42,11 +42,11 @@ internal sealed class StateComparison(
         }
     }
 
-    /// <summary>Asks every member once and evaluates the hashes that are known by then.</summary>
+    /// <summary>Requests the hashes that each member has computed so far, and compares them.</summary>
     public async Task CompareOnceAsync(CancellationToken cancellationToken)
     {
         var current = placement.Current;
-        var isIdle = current.AppliedIndex == Interlocked.Exchange(ref lastIndex, current.AppliedIndex);
+        var isIdle = current.AppliedIndex == Interlocked.Exchange(ref previousAppliedIndex, current.AppliedIndex);
         var wantedIndex = isIdle ? current.AppliedIndex : 0;
         if (wantedIndex > 0)
         {
@@ -55,37 +55,37 @@ internal sealed class StateComparison(
 
         var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();
-        var answers = await Task.WhenAll(peers.Select(peer => AskAsync(peer, request, cancellationToken)));
-        var hashes = answers.SelectMany(answer => answer)
-            .Concat(digests.Known.Select(own => (NodeId: nodeId, Index: own.Key, Hash: own.Value)))
+        var responses = await Task.WhenAll(peers.Select(peer => RequestHashesAsync(peer, request, cancellationToken)));
+        var hashes = responses.SelectMany(response => response)
+            .Concat(digests.RecentHashes.Select(own => (NodeId: nodeId, Index: own.Key, Hash: own.Value)))
             .ToLookup(digest => (digest.Index, digest.Hash.Version));
         foreach (var digest in hashes.Where(group => group.Count() > 1).OrderBy(group => group.Key))
         {
-            await ResolveAsync(digest.Key.Index, [.. digest.Select(each => (each.NodeId, each.Hash))], peers, cancellationToken);
+            await CompareHashesAsync(digest.Key.Index, [.. digest.Select(each => (each.NodeId, each.Hash))], peers, cancellationToken);
         }
     }
 
-    private static async Task<(ulong NodeId, long Index, StateHash Hash)[]> AskAsync(
+    private static async Task<(ulong NodeId, long Index, StateHash Hash)[]> RequestHashesAsync(
         PeerMember peer, CompareStateRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = await peer.Channel!.CompareStateAsync(request, cancellationToken);
+            var response = await peer.Channel!.CompareStateAsync(request, cancellationToken);
             return
             [
-                .. answer.Digests.Concat(answer.VersionedDigests)
-                    .Select(digest => (peer.Identity.NodeId, digest.Index, DigestFields.HashOf(digest))),
+                .. response.Digests.Concat(response.VersionedDigests)
+                    .Select(digest => (peer.Identity.NodeId, digest.Index, DigestFields.ToStateHash(digest))),
             ];
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {
-            // The call also fails like this when this node is stopping.
+            // These exceptions are also thrown when this node is stopping.
             cancellationToken.ThrowIfCancellationRequested();
             return []; // The peer is down or cut off; the next comparison asks it again.
         }
     }
 
-    private async Task ResolveAsync(
+    private async Task CompareHashesAsync(
         long index, ImmutableArray<(ulong NodeId, StateHash Hash)> hashes, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
     {
         var groups = hashes.GroupBy(each => each.Hash).OrderByDescending(group => group.Count()).ToList();
@@ -97,7 +97,7 @@ internal sealed class StateComparison(
 
         if (groups[0].Count() * 2 <= peers.Length + 1)
         {
-            if (Interlocked.Exchange(ref lastUndecidedIndex, index) != index)
+            if (Interlocked.Exchange(ref lastNoMajorityIndex, index) != index)
             {
                 IntegrityLog.Undecided(logger, index, string.Join(", ", hashes.Select(each => $"node {each.NodeId} {each.Hash.Hash}")));
             }
@@ -109,35 +109,35 @@ internal sealed class StateComparison(
         foreach (var (differingNodeId, hash) in hashes.Where(each => each.Hash != expected))
         {
             IntegrityLog.Differs(logger, differingNodeId, index, hash.Hash, expected.Hash);
-            ReplicationMetrics.StatesDiffering.Add(1, new KeyValuePair<string, object?>("node", differingNodeId));
-            await NotifyAsync(differingNodeId, index, expected, peers, cancellationToken);
+            ReplicationMetrics.StateMismatches.Add(1, new KeyValuePair<string, object?>("node", differingNodeId));
+            await NotifyDifferingNodeAsync(differingNodeId, index, expected, peers, cancellationToken);
         }
     }
 
-    private async Task NotifyAsync(
+    private async Task NotifyDifferingNodeAsync(
         ulong differingNodeId, long index, StateHash expected, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
     {
         if (differingNodeId == nodeId)
         {
-            await quarantine.CheckAsync(index, expected);
+            await quarantine.QuarantineOnMismatchAsync(index, expected);
             return;
         }
 
-        var verdict = DigestFields.ToVerdict(index, expected);
+        var verdictRequest = DigestFields.CreateVerdictRequest(index, expected);
         foreach (var peer in peers.Where(peer => peer.Identity.NodeId == differingNodeId))
         {
-            _ = await AskAsync(peer, verdict, cancellationToken);
+            _ = await RequestHashesAsync(peer, verdictRequest, cancellationToken);
         }
     }
 
     // A node that had not applied the entry yet is counted at the next comparison.
-    private void RecordMatch(long index, int nodes)
+    private void RecordMatch(long index, int nodeCount)
     {
-        if ((index, nodes).CompareTo(lastCompared) > 0)
+        if ((index, nodeCount).CompareTo(lastCompared) > 0)
         {
-            lastCompared = (index, nodes);
-            ReplicationMetrics.StatesCompared.Add(1);
-            IntegrityLog.Equal(logger, index, nodes);
+            lastCompared = (index, nodeCount);
+            ReplicationMetrics.StateMatches.Add(1);
+            IntegrityLog.Equal(logger, index, nodeCount);
         }
     }
 }

@@ -11,29 +11,29 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 /// </summary>
 internal sealed class StateDigests
 {
-    /// <summary>Length of a period of the cluster's clock, milliseconds.</summary>
+    /// <summary>The length of one hashing period on the cluster clock, in milliseconds.</summary>
     public const long PeriodMs = 20_000;
 
     private const int MaxHashes = 8;
 
     private readonly Lock sync = new();
-    private ImmutableSortedDictionary<long, StateHash> known = ImmutableSortedDictionary<long, StateHash>.Empty;
-    private Task hashing = Task.CompletedTask;
+    private ImmutableSortedDictionary<long, StateHash> recentHashes = ImmutableSortedDictionary<long, StateHash>.Empty;
+    private Task hashingTask = Task.CompletedTask;
 
     /// <summary>The newest hashes by log index.</summary>
-    public ImmutableSortedDictionary<long, StateHash> Known
+    public ImmutableSortedDictionary<long, StateHash> RecentHashes
     {
         get
         {
             lock (sync)
             {
-                return known;
+                return recentHashes;
             }
         }
     }
 
-    /// <summary>Called when an entry was applied. Returns at once.</summary>
-    public void Applied(PlacementSnapshot before, PlacementSnapshot after)
+    /// <summary>Called after each applied entry. Starts hashing if a new period has begun; never blocks.</summary>
+    public void OnApplied(PlacementSnapshot before, PlacementSnapshot after)
     {
         if (before.ClockUnixMs / PeriodMs != after.ClockUnixMs / PeriodMs)
         {
@@ -49,24 +49,24 @@ internal sealed class StateDigests
     {
         lock (sync)
         {
-            if (!known.ContainsKey(snapshot.AppliedIndex) && hashing.IsCompleted)
+            if (!recentHashes.ContainsKey(snapshot.AppliedIndex) && hashingTask.IsCompleted)
             {
-                hashing = Task.Run(() => Hash(snapshot));
+                hashingTask = Task.Run(() => ComputeAndStoreHash(snapshot));
             }
 
-            return hashing;
+            return hashingTask;
         }
     }
 
-    private void Hash(PlacementSnapshot snapshot)
+    private void ComputeAndStoreHash(PlacementSnapshot snapshot)
     {
         var hash = StateHash.Of(snapshot);
         lock (sync)
         {
-            known = known.SetItem(snapshot.AppliedIndex, hash);
-            while (known.Count > MaxHashes)
+            recentHashes = recentHashes.SetItem(snapshot.AppliedIndex, hash);
+            while (recentHashes.Count > MaxHashes)
             {
-                known = known.Remove(known.Keys.First());
+                recentHashes = recentHashes.Remove(recentHashes.Keys.First());
             }
         }
     }

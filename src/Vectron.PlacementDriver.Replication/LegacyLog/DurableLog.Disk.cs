@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 internal sealed partial class DurableLog
 {
     // Detects failures: WaitForApplyAsync throws as soon as a flush or the state machine has failed.
-    private async Task WatchAsync()
+    private async Task MonitorFailuresAsync()
     {
         try
         {
@@ -26,12 +26,12 @@ internal sealed partial class DurableLog
         await waitingForDisk.WaitAsync(cancellationToken);
         try
         {
-            Disk.Begin();
+            Disk.BeginWrite();
             await flush(cancellationToken);
         }
         finally
         {
-            Disk.End();
+            Disk.EndWrite();
             _ = waitingForDisk.Release();
         }
     }
@@ -47,9 +47,9 @@ internal sealed partial class DurableLog
         }
     }
 
-    // Finishes a replacement, including one that was abandoned or interrupted by a power failure. Until it is finished,
-    // a restart discards the appended entries, so they must not be acknowledged.
-    private async ValueTask SettleAsync(CancellationToken cancellationToken)
+    // Finishes a replacement, including one that was abandoned or interrupted by a power failure. Until the replacement
+    // is finished, a restart would discard the appended entries, so they must not be acknowledged yet.
+    private async ValueTask FinishReplacementAsync(CancellationToken cancellationToken)
     {
         if (seal.Current.IsReplacing)
         {

@@ -16,35 +16,38 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>
 /// The log format of the first release. Clusters below <see cref="FeatureLevels.SegmentLog"/> keep using it, so that a
-/// node can be rolled back. It is DotNext's log with six extra guarantees. (1) A follower's append returns only after
-/// the whole log is on disk, so acknowledged entries are durable. (2) Terms never decrease within the log, so an old
-/// leader's entry cannot follow a newer leader's entry. (3) No entry is applied until all entries have been verified
-/// against their hashes. (4) The <see cref="LogSeal"/> records what was acknowledged. (5) Replaced entries do not
-/// reappear after a power failure. (6) Any number of callers may wait for a flush. In DotNext's log, a second waiter
-/// crashes the process.
+/// node can be rolled back. It extends the write-ahead log of the DotNext library with these guarantees:
+/// <list type="number">
+/// <item>A follower's append returns only after the whole log is on disk, so acknowledged entries are durable.</item>
+/// <item>Terms never decrease within the log, so an old leader's entry cannot follow a newer leader's entry.</item>
+/// <item>No entry is applied until all entries have been verified against their hashes.</item>
+/// <item>A separate checksummed file (<see cref="LogSeal"/>) records which entries were acknowledged.</item>
+/// <item>Replaced entries do not reappear after a power failure.</item>
+/// <item>Any number of callers may wait for a flush. In DotNext's log, a second waiter crashes the process.</item>
+/// </list>
 /// </summary>
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
 {
-    private readonly LibraryStateMachine stateMachine;
+    private readonly DotNextStateMachineAdapter stateMachine;
     private readonly Func<CancellationToken, Task> flush;
     private readonly SemaphoreSlim appendLock = new(1);
     private readonly SemaphoreSlim waitingForDisk = new(1);
     private readonly EntryGate copyGate = new();
-    private readonly FreeSpace space;
+    private readonly FreeSpaceGuard freeSpace;
     private readonly LogSeal seal;
     private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly string location;
     private long lastTerm;
 
     private DurableLog(
-        Options options, LibraryStateMachine stateMachine, LogSeal seal, DiskMonitor disk, Func<CancellationToken, Task>? beforeFlush)
+        Options options, DotNextStateMachineAdapter stateMachine, LogSeal seal, DiskMonitor disk, Func<CancellationToken, Task>? beforeFlush)
         : base(options, stateMachine)
     {
         this.stateMachine = stateMachine;
         this.seal = seal;
         Disk = disk;
         location = options.Location;
-        space = new FreeSpace(location);
+        freeSpace = new FreeSpaceGuard(location);
         flush = beforeFlush is null ? FlushAsync : async cancellationToken =>
         {
             await beforeFlush(cancellationToken);
@@ -68,18 +71,18 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <param name="pageSize">The size of the log's pages.</param>
     /// <param name="logger">Where to log.</param>
     /// <param name="beforeFlush">Awaited before each flush of a follower's append; may be null.</param>
-    /// <param name="isReading">Opens the log for reading only, without applying entries.</param>
+    /// <param name="isReadOnly">Opens the log for reading only, without applying entries.</param>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static DurableLog Open(
         DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, int pageSize, ILogger logger,
-        Func<CancellationToken, Task>? beforeFlush, bool isReading = false)
+        Func<CancellationToken, Task>? beforeFlush, bool isReadOnly = false)
     {
-        LogFiles.Prepare(directory.LegacyLogPath, directory.IsMarked);
+        LogFiles.Prepare(directory.LegacyLogPath, directory.HasMarker);
         var seal = LogSeal.Open(directory.SealPath);
         try
         {
             LogCheck.Run(directory.LegacyLogPath, seal.Current, logger);
-            return new DurableLog(OptionsFor(directory.LegacyLogPath, pageSize), new LibraryStateMachine(machine, seal, isReading), seal, disk, beforeFlush);
+            return new DurableLog(CreateOptions(directory.LegacyLogPath, pageSize), new DotNextStateMachineAdapter(machine, seal, isReadOnly), seal, disk, beforeFlush);
         }
         catch
         {
@@ -89,9 +92,9 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     }
 
     /// <inheritdoc/>
-    public void Voted(long term, ClusterMemberId candidate) => seal.Vote(term, candidate);
+    public void OnVoted(long term, ClusterMemberId candidate) => seal.RecordVote(term, candidate);
 
-    private static Options OptionsFor(string path, int pageSize) => new()
+    private static Options CreateOptions(string path, int pageSize) => new()
     {
         Location = path,
         ChunkSize = pageSize,
@@ -103,21 +106,21 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     };
 
     /// <inheritdoc/>
-    public void RequireSpace()
+    public void ThrowIfDiskFull()
     {
         try
         {
-            space.Require();
+            freeSpace.ThrowIfDiskFull();
         }
-        catch (IOException full)
+        catch (IOException diskFullException)
         {
-            _ = failed.TrySetResult(full);
+            _ = failed.TrySetResult(diskFullException);
             throw;
         }
     }
 
     /// <inheritdoc/>
-    public async ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken)
+    public async ValueTask<bool> TryCopyEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         if (!copyGate.TryEnter())
         {
@@ -126,7 +129,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
 
         try
         {
-            return await ReadAsync(new EntryCopier(request), first, last, cancellationToken);
+            return await ReadAsync(new EntryCopier(request), firstIndex, lastIndex, cancellationToken);
         }
         finally
         {
@@ -138,28 +141,28 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <exception cref="DataDirectoryException">An entry is damaged or missing.</exception>
     public override async Task InitializeAsync(CancellationToken cancellationToken)
     {
-        // The base class verifies the entries before its first await. So a failure is visible here, before the state
-        // machine is opened.
-        var initialized = base.InitializeAsync(cancellationToken);
-        if (!initialized.IsFaulted)
+        // The base class verifies the entries before its first await. So a failure is visible here, before any entry
+        // is applied.
+        var initialization = base.InitializeAsync(cancellationToken);
+        if (!initialization.IsFaulted)
         {
-            stateMachine.Open();
+            stateMachine.StartApplying();
         }
 
         try
         {
-            await initialized;
+            await initialization;
             if (LastEntryIndex > 0)
             {
                 lastTerm = await ReadAsync(LastTermReader.Instance, LastEntryIndex, LastEntryIndex, cancellationToken);
             }
 
-            _ = WatchAsync();
+            _ = MonitorFailuresAsync();
         }
         catch (Exception e) when (e is not (OperationCanceledException or DataDirectoryException))
         {
             // Damaged metadata makes DotNext throw various exceptions, not just a hash mismatch.
-            throw LogFailure.Explain(location, e);
+            throw LogFailure.CreateException(location, e);
         }
     }
 
@@ -176,17 +179,17 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         await appendLock.WaitAsync(cancellationToken);
         try
         {
-            RequireSpace();
-            await SettleAsync(cancellationToken);
+            ThrowIfDiskFull();
+            await FinishReplacementAsync(cancellationToken);
             if (entry.Term < lastTerm)
             {
                 throw new StaleTermException(entry.Term, lastTerm);
             }
 
-            var began = Stopwatch.GetTimestamp();
+            var startTimestamp = Stopwatch.GetTimestamp();
             var index = await AppendAsync(entry, cancellationToken);
-            ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
-            if (entry is BinaryLogEntry { Context: PendingBatch { Trace: { } trace } })
+            ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
+            if (entry is BinaryLogEntry { Context: PendingBatch { TraceSpan: { } trace } })
             {
                 Traced.Add(index, trace.Context);
             }
@@ -205,8 +208,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         await appendLock.WaitAsync(cancellationToken);
         try
         {
-            RequireSpace();
-            await SettleAsync(cancellationToken);
+            ThrowIfDiskFull();
+            await FinishReplacementAsync(cancellationToken);
             if (!entry.IsSnapshot)
             {
                 await PrepareReplacementAsync(startIndex, cancellationToken);
@@ -214,7 +217,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
 
             await AppendAsync(entry, startIndex, cancellationToken);
             lastTerm = Math.Max(lastTerm, entry.Term);
-            await SettleAsync(cancellationToken);
+            await FinishReplacementAsync(cancellationToken);
         }
         finally
         {
@@ -225,22 +228,22 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken cancellationToken)
     {
-        int replacements;
+        int replacementCount;
         await appendLock.WaitAsync(cancellationToken);
         try
         {
-            await SettleAsync(cancellationToken);
+            await FinishReplacementAsync(cancellationToken);
             if (entries.RemainingCount > 0)
             {
-                RequireSpace();
+                ThrowIfDiskFull();
                 await PrepareReplacementAsync(startIndex, cancellationToken);
-                var observed = new TermObserver<TEntry>(entries);
-                await AppendAsync(observed, startIndex, skipCommitted, cancellationToken);
-                lastTerm = observed.LastTerm;
-                await SettleAsync(cancellationToken);
+                var termObserver = new TermObserver<TEntry>(entries);
+                await AppendAsync(termObserver, startIndex, skipCommitted, cancellationToken);
+                lastTerm = termObserver.LastTerm;
+                await FinishReplacementAsync(cancellationToken);
             }
 
-            replacements = seal.Replacements;
+            replacementCount = seal.ReplacementCount;
         }
         finally
         {
@@ -251,7 +254,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         var (last, commit, term) = (LastEntryIndex, LastCommittedEntryIndex, ((IPersistentState)this).Term);
         var flushStart = Stopwatch.GetTimestamp();
         await WaitForDiskAsync(cancellationToken);
-        seal.Reach(last, commit, term, replacements);
+        seal.Advance(last, commit, term, replacementCount);
         ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(flushStart).TotalSeconds);
     }
 

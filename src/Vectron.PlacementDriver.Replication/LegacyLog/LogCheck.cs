@@ -5,20 +5,23 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>Checks the log's checkpoint and state file against the seal before DotNext reads these files.</summary>
+/// <summary>
+/// Checks the log's checkpoint and state file before DotNext reads them. They are compared with the seal, which is a
+/// checksummed copy of the same values (see <see cref="LogSeal"/>).
+/// </summary>
 internal static class LogCheck
 {
     /// <summary>
     /// Repairs the checkpoint if it is behind the seal, and throws if a file cannot be repaired. A last index that is
     /// too high is detected later, when the entries are verified. If entries were being replaced, the seal determines
-    /// where the log ends. A commit index above the seal's is lowered. That is harmless, because the leader sends it
-    /// again.
+    /// where the log ends. A commit index above the seal's is lowered. That is harmless, because the leader sends the
+    /// commit index again.
     /// </summary>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static void Run(string logPath, LogSealRecord seal, ILogger logger)
     {
-        CheckVote(Path.Combine(logPath, LogFiles.NodeState), seal);
-        RepairCheckpoint(Path.Combine(logPath, LogFiles.Checkpoint), seal, logger);
+        CheckVote(Path.Combine(logPath, LogFiles.NodeStateFileName), seal);
+        RepairCheckpoint(Path.Combine(logPath, LogFiles.CheckpointFileName), seal, logger);
     }
 
     private static void RepairCheckpoint(string path, LogSealRecord seal, ILogger logger)
@@ -29,7 +32,7 @@ internal static class LogCheck
         var last = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(uint) + sizeof(long)));
         if (version != LogFiles.CheckpointVersion)
         {
-            throw DataDirectoryException.Damaged($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
+            throw DataDirectoryException.CreateForDamage($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
         // Entries that are being replaced cannot be committed. If the commit index is higher anyway, the node must have
@@ -51,7 +54,7 @@ internal static class LogCheck
     {
         if (!File.Exists(path))
         {
-            return; // There is no file before the first start. Later, a missing file is an error.
+            return; // There is no file before the first start. After that, the data directory checks that it exists.
         }
 
         var bytes = File.ReadAllBytes(path);

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>
 /// Converts the first release's log to segments. It copies the term, the vote and all entries after the newest
-/// snapshot. The copy is renamed only when it is complete, so an interrupted conversion simply starts over.
+/// snapshot. The copy is written to a temporary folder that is renamed only when it is complete, so an interrupted
+/// conversion simply starts over.
 /// </summary>
 internal static class LogConversion
 {
@@ -18,10 +19,10 @@ internal static class LogConversion
     private const int EntriesPerRead = 1024;
 
     /// <summary>Whether the disk has room for both logs. If not, the node keeps using the old log.</summary>
-    public static bool HasRoom(DataDirectory directory, ILogger logger)
+    public static bool HasEnoughDiskSpace(DataDirectory directory, ILogger logger)
     {
         var requiredBytes = new DirectoryInfo(directory.LegacyLogPath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
-        if (new FreeSpace(directory.Path).HasRoomFor(requiredBytes))
+        if (new FreeSpaceGuard(directory.Path).HasRoomFor(requiredBytes))
         {
             return true;
         }
@@ -38,22 +39,22 @@ internal static class LogConversion
     private static async Task RunAsync(DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, int pageSize, ILogger logger)
     {
         var tempFolder = Directory.CreateDirectory(directory.UnfinishedLogPath).FullName;
-        var legacyLog = DurableLog.Open(directory, machine, disk, pageSize, logger, beforeFlush: null, isReading: true);
+        var legacyLog = DurableLog.Open(directory, machine, disk, pageSize, logger, beforeFlush: null, isReadOnly: true);
         await using (legacyLog)
         {
             await legacyLog.InitializeAsync(CancellationToken.None);
             var content = new LogContent { Vote = LogFiles.ReadVote(directory.LegacyLogPath) };
             content.Reset(machine.Snapshot?.Index ?? 0, machine.Snapshot?.Term ?? 0);
-            using var segments = LogSegments.Open(tempFolder, known: 0, content, logger);
+            using var segments = LogSegments.Open(tempFolder, knownEndPosition: 0, content, logger);
             var copier = new Copier(segments, content);
             for (var index = content.BaseIndex + 1; index <= legacyLog.LastEntryIndex; index += EntriesPerRead)
             {
                 _ = await legacyLog.ReadAsync(copier, index, Math.Min(legacyLog.LastEntryIndex, index + EntriesPerRead - 1), CancellationToken.None);
             }
 
-            using var endMarker = new LogEnd(Path.Combine(tempFolder, LogEnd.FileName));
-            endMarker.Reach(segments.End, legacyLog.LastCommittedEntryIndex);
-            endMarker.Synchronize();
+            using var endMarker = new LogEndMarker(Path.Combine(tempFolder, LogEndMarker.FileName));
+            endMarker.Advance(segments.EndPosition, legacyLog.LastCommittedEntryIndex);
+            endMarker.FlushToDisk();
             StorageLog.LogConverted(logger, legacyLog.LastEntryIndex - content.BaseIndex, content.BaseIndex);
         }
 
@@ -73,12 +74,12 @@ internal static class LogConversion
             where TEntry : IRaftLogEntry
             where TList : IReadOnlyList<TEntry>
         {
-            var frame = LogFrame.New();
+            var frame = LogFrame.Create();
             for (var i = 0; i < entries.Count; i++)
             {
-                if (frame.WrittenCount == LogFrame.HeaderSize && segments.IsFull)
+                if (frame.WrittenCount == LogFrame.HeaderSize && segments.IsLastSegmentFull)
                 {
-                    segments.Begin(new LogStart(lastIndex, lastTerm, content.Vote));
+                    segments.StartSegment(new SegmentStart(lastIndex, lastTerm, content.Vote));
                 }
 
                 var entry = await LogEntry.CopyAsync(entries[i], cancellationToken);
@@ -87,7 +88,7 @@ internal static class LogConversion
                 if (frame.WrittenCount >= BytesPerFrame || i == entries.Count - 1)
                 {
                     _ = segments.Write(frame);
-                    frame = LogFrame.New();
+                    frame = LogFrame.Create();
                 }
             }
 

@@ -9,15 +9,15 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 internal static class LogFiles
 {
     /// <summary>The file that holds a format version, the commit index and the last index.</summary>
-    public const string Checkpoint = "checkpoint";
+    public const string CheckpointFileName = "checkpoint";
 
     /// <summary>The file that holds a vote flag, the id of the member voted for, and the term.</summary>
-    public const string NodeState = "state";
+    public const string NodeStateFileName = "state";
 
     /// <summary>The checkpoint version that DotNext writes.</summary>
     public const uint CheckpointVersion = 1;
 
-    private const string Metadata = "metadata";
+    private const string MetadataFolderName = "metadata";
 
     private const int CheckpointSize = 4 + 8 + 8;
     private const int NodeStateSize = 1 + 28 + 8;
@@ -25,7 +25,7 @@ internal static class LogFiles
     /// <summary>Whether entries were ever stored.</summary>
     public static bool HasEntries(string logPath)
     {
-        var metadata = Path.Combine(logPath, Metadata);
+        var metadata = Path.Combine(logPath, MetadataFolderName);
         return Directory.Exists(metadata) && Directory.EnumerateFiles(metadata).Any();
     }
 
@@ -34,18 +34,18 @@ internal static class LogFiles
     /// empty file would look truncated.
     /// </summary>
     /// <param name="logPath">The log's folder.</param>
-    /// <param name="isMarked">
-    /// Whether the directory's marker shows that these files were written completely. Without the marker, a crash may
-    /// have truncated the files, but they hold no data yet.
+    /// <param name="hasMarkerFile">
+    /// Whether the data directory has its marker file, which is created after the log's files have been written
+    /// completely. Without the marker, a crash may have truncated those files, but they hold no data yet.
     /// </param>
-    public static void Prepare(string logPath, bool isMarked)
+    public static void Prepare(string logPath, bool hasMarkerFile)
     {
         _ = Directory.CreateDirectory(logPath);
-        var path = Path.Combine(logPath, Checkpoint);
-        if (!isMarked)
+        var path = Path.Combine(logPath, CheckpointFileName);
+        if (!hasMarkerFile)
         {
-            DeleteUnfinished(path, CheckpointSize);
-            DeleteUnfinished(Path.Combine(logPath, NodeState), NodeStateSize);
+            DeleteIfTruncated(path, CheckpointSize);
+            DeleteIfTruncated(Path.Combine(logPath, NodeStateFileName), NodeStateSize);
         }
 
         if (!File.Exists(path))
@@ -57,7 +57,7 @@ internal static class LogFiles
     /// <summary>Reads the newest term and this node's vote in it.</summary>
     public static LogVote ReadVote(string logPath)
     {
-        var path = Path.Combine(logPath, NodeState);
+        var path = Path.Combine(logPath, NodeStateFileName);
         if (!File.Exists(path))
         {
             return default;
@@ -81,13 +81,13 @@ internal static class LogFiles
 
     /// <summary>Throws when the log's checkpoint or state file is missing or truncated.</summary>
     /// <exception cref="DataDirectoryException">The message names the file.</exception>
-    public static void Require(string logPath)
+    public static void ThrowIfIncomplete(string logPath)
     {
-        RequireSize(Path.Combine(logPath, NodeState), NodeStateSize);
-        RequireSize(Path.Combine(logPath, Checkpoint), CheckpointSize);
+        ThrowIfMissingOrTruncated(Path.Combine(logPath, NodeStateFileName), NodeStateSize);
+        ThrowIfMissingOrTruncated(Path.Combine(logPath, CheckpointFileName), CheckpointSize);
     }
 
-    private static void DeleteUnfinished(string path, int size)
+    private static void DeleteIfTruncated(string path, int size)
     {
         if (new FileInfo(path) is { Exists: true } file && file.Length < size)
         {
@@ -95,7 +95,7 @@ internal static class LogFiles
         }
     }
 
-    private static void RequireSize(string path, int size)
+    private static void ThrowIfMissingOrTruncated(string path, int size)
     {
         var file = new FileInfo(path);
         if (!file.Exists)
@@ -107,7 +107,7 @@ internal static class LogFiles
 
         if (file.Length < size)
         {
-            throw DataDirectoryException.Damaged($"{path} is damaged: it has only {file.Length} of {size} bytes");
+            throw DataDirectoryException.CreateForDamage($"{path} is damaged: it has only {file.Length} of {size} bytes");
         }
     }
 }

@@ -5,16 +5,16 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>
-/// A checksummed second record of the log's last index, commit index and vote. DotNext's checkpoint and state file have
-/// neither a checksum nor a copy. A flipped bit in those files could make a healthy-looking node forget acknowledged
-/// entries, apply uncommitted ones or vote twice.
+/// The seal is a file with a checksummed copy of the log's last index, commit index and vote. DotNext's checkpoint and
+/// state file have neither a checksum nor a copy. A flipped bit in those files could make a healthy-looking node forget
+/// acknowledged entries, apply uncommitted ones or vote twice.
 /// </summary>
 /// <remarks>
 /// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
 /// may be behind the log after a power failure. The seal is a lower bound: log files that are behind it are damaged.
-/// The exception is a replacement of entries by a new leader. Before a replacement starts, the exact end of the log is
-/// flushed to both slots, and is not updated until the new entries are on disk. After a power failure in between, the
-/// log is cut off at that index, so that old entries cannot reappear after the new ones.
+/// While a new leader replaces entries, however, the seal is exact. Before the replacement starts, the last index to
+/// keep is flushed to both slots, and is not updated until the new entries are on disk. After a power failure in
+/// between, the log is truncated at that index, so that old entries cannot reappear after the new ones.
 /// </remarks>
 internal sealed class LogSeal : IDisposable
 {
@@ -27,7 +27,7 @@ internal sealed class LogSeal : IDisposable
     private readonly SafeFileHandle writeThroughFile;
     private readonly byte[] buffer = new byte[LogSealRecord.Size];
     private LogSealRecord current;
-    private int replacements;
+    private int replacementCount;
 
     private LogSeal(SafeFileHandle file, SafeFileHandle writeThroughFile, LogSealRecord current)
     {
@@ -49,18 +49,20 @@ internal sealed class LogSeal : IDisposable
     }
 
     /// <summary>The number of replacements since the file was opened.</summary>
-    public int Replacements
+    public int ReplacementCount
     {
         get
         {
             lock (sync)
             {
-                return replacements;
+                return replacementCount;
             }
         }
     }
 
-    /// <summary>Opens the file and creates it if it does not exist. The data directory checks whether it should exist.</summary>
+    /// <summary>
+    /// Opens the file, or creates it if it does not exist. Detecting a lost file is the job of the data directory.
+    /// </summary>
     /// <exception cref="DataDirectoryException">Neither record is intact.</exception>
     public static LogSeal Open(string path)
     {
@@ -90,37 +92,37 @@ internal sealed class LogSeal : IDisposable
     /// <param name="lastIndex">The last index on disk.</param>
     /// <param name="commitIndex">The last committed index.</param>
     /// <param name="term">The newest term.</param>
-    /// <param name="since">
-    /// The value of <see cref="Replacements"/> when <paramref name="lastIndex"/> was read. If it has changed since,
-    /// those entries may have been replaced.
+    /// <param name="expectedReplacementCount">
+    /// The value of <see cref="ReplacementCount"/> when <paramref name="lastIndex"/> was read. If the value has changed,
+    /// the entries up to that index may have been replaced, so only the commit index is trusted.
     /// </param>
-    public void Reach(long lastIndex, long commitIndex, long term, int since)
+    public void Advance(long lastIndex, long commitIndex, long term, int expectedReplacementCount)
     {
         lock (sync)
         {
-            Reach(since == replacements ? lastIndex : commitIndex, commitIndex, term);
+            Advance(expectedReplacementCount == replacementCount ? lastIndex : commitIndex, commitIndex, term);
         }
     }
 
     /// <summary>Records that an entry is committed.</summary>
-    public void Commit(long index, long term)
+    public void RecordCommit(long index, long term)
     {
         lock (sync)
         {
-            Reach(index, index, term);
+            Advance(index, index, term);
         }
     }
 
     /// <summary>
-    /// Records that a leader's entries will replace those after an index. All entries up to that index must be on disk. The record is
-    /// on disk when this returns.
+    /// Records that a leader's entries will replace those after an index. All entries up to that index must be on disk.
+    /// The record is on disk when this method returns.
     /// </summary>
     /// <exception cref="IOException">The disk reported an error; no entry may be replaced.</exception>
     public void BeginReplacement(long lastIndex)
     {
         lock (sync)
         {
-            replacements++;
+            replacementCount++;
             WriteThrough(current with { LastIndex = lastIndex, IsReplacing = true });
         }
     }
@@ -136,7 +138,7 @@ internal sealed class LogSeal : IDisposable
     }
 
     /// <summary>Records this node's vote.</summary>
-    public void Vote(long term, ClusterMemberId candidate)
+    public void RecordVote(long term, ClusterMemberId candidate)
     {
         var vote = new byte[ClusterMemberId.Size];
         candidate.Format(vote);
@@ -173,7 +175,7 @@ internal sealed class LogSeal : IDisposable
         return newest;
     }
 
-    private void Reach(long lastIndex, long commitIndex, long term)
+    private void Advance(long lastIndex, long commitIndex, long term)
     {
         if (lastIndex > current.LastIndex || commitIndex > current.CommitIndex || term > current.Term)
         {

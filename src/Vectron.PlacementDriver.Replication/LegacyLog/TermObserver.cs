@@ -3,7 +3,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>Passes entries on and remembers the term of the last one.</summary>
+/// <summary>Wraps an entry producer and remembers the term of the last entry that it produced.</summary>
 internal sealed class TermObserver<TEntry>(ILogEntryProducer<TEntry> entries) : ILogEntryProducer<TEntry>
     where TEntry : IRaftLogEntry
 {

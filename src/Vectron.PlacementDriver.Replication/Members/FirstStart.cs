@@ -7,20 +7,20 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Builds the member list on a node that has no list yet. Every initial member must either be empty too, or already
-/// know this node by its current incarnation. Otherwise this node may have lost its data directory, and its vote could
-/// undo writes that it acknowledged earlier. The node stays out of Raft until it has built the list or received it from
-/// the leader.
+/// Builds the member list on a node that has no list yet. Every initial member must either have no data yet, or
+/// already know this node by its current incarnation (the random id of its data directory). Otherwise this node may
+/// have lost its data directory, and its vote could undo writes that it acknowledged earlier. The node does not take
+/// part in Raft until it has built the list or received it from the leader.
 /// </summary>
 internal sealed class FirstStart(
-    ReplicationOptions options, LocalPeer local, MemberList members, PeerHello hello, TimeProvider time, ILogger logger)
+    ReplicationOptions options, LocalPeer local, MemberListStore members, PeerHelloClient hello, TimeProvider time, ILogger logger)
 {
     private volatile string problem = "";
 
-    /// <summary>What this node is waiting for before it can join, as a message for the operator.</summary>
-    public string WaitingFor => problem is { Length: > 0 } found ? found : "the other initial members to answer";
+    /// <summary>Why this node cannot join yet, as a message for the operator.</summary>
+    public string WaitReason => problem is { Length: > 0 } found ? found : "waiting for the other initial members to answer";
 
-    /// <summary>The problems found in the initial members' answers; empty before the first round.</summary>
+    /// <summary>The problems found in the initial members' responses; empty before the first round.</summary>
     public string Problem => problem;
 
     /// <summary>
@@ -28,26 +28,26 @@ internal sealed class FirstStart(
     /// </summary>
     public void WarnIfInitialMembersIgnored()
     {
-        var known = string.Join(',', members.Current.Sorted.Select(member => new InitialMember(member.NodeId, member.Address)));
-        if (members.Current.Version != MemberList.NoVersion && known != local.InitialMembers)
+        var storedMembers = string.Join(',', members.Current.SortedMembers.Select(member => new InitialMember(member.NodeId, member.Address)));
+        if (members.Current.Version != MemberListStore.NoVersion && storedMembers != local.InitialMembers)
         {
-            TransportLog.InitialMembersIgnored(logger, local.InitialMembers, known);
+            TransportLog.InitialMembersIgnored(logger, local.InitialMembers, storedMembers);
         }
     }
 
     /// <summary>
-    /// Polls the initial members until this node has a member list, either from their answers or from the leader.
+    /// Polls the initial members until this node has a member list, either from their responses or from the leader.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var lastLogged = long.MinValue;
-        while (members.Current.Version == MemberList.NoVersion)
+        var lastLogTimestamp = long.MinValue;
+        while (members.Current.Version == MemberListStore.NoVersion)
         {
-            var answers = await Task.WhenAll(options.InitialMembers.Select(member => AskAsync(member, cancellationToken)));
-            var waiting = answers.Where(answer => answer.Problem is not null).ToList();
-            if (waiting.Count == 0)
+            var responses = await Task.WhenAll(options.InitialMembers.Select(member => QueryMemberAsync(member, cancellationToken)));
+            var notReady = responses.Where(response => response.Problem is not null).ToList();
+            if (notReady.Count == 0)
             {
-                var list = new MemberConfiguration(answers.Select(answer => answer.Identity!));
+                var list = new MemberConfiguration(responses.Select(response => response.Identity!));
                 if (await members.SaveInitialAsync(list, cancellationToken))
                 {
                     TransportLog.FirstStartDone(logger, list.ToString());
@@ -56,10 +56,10 @@ internal sealed class FirstStart(
                 return;
             }
 
-            problem = string.Join("; ", waiting.Select(answer => answer.Problem));
-            if (lastLogged == long.MinValue || time.GetElapsedTime(lastLogged) >= options.Timings.WaitingLogInterval)
+            problem = string.Join("; ", notReady.Select(response => response.Problem));
+            if (lastLogTimestamp == long.MinValue || time.GetElapsedTime(lastLogTimestamp) >= options.Timings.WaitingLogInterval)
             {
-                lastLogged = time.GetTimestamp();
+                lastLogTimestamp = time.GetTimestamp();
                 TransportLog.FirstStartWaits(logger, local.InitialMembers, problem);
             }
 
@@ -68,11 +68,11 @@ internal sealed class FirstStart(
     }
 
     /// <summary>
-    /// Checks an initial member's answer. Returns why the member cannot be accepted, or null if it can.
+    /// Checks an initial member's response. Returns why the member cannot be accepted, or null if it can.
     /// </summary>
-    internal static string? FindProblem(InitialMember member, HelloResponse answer, LocalPeer local)
+    internal static string? FindProblem(InitialMember member, HelloResponse response, LocalPeer local)
     {
-        var other = answer.Receiver;
+        var other = response.Receiver;
 
         // Each problem is shown after the words "waiting for".
         var name = $"node {member.NodeId} at {member.Address}, which";
@@ -91,31 +91,31 @@ internal sealed class FirstStart(
             return $"{name} speaks protocol {other.MinProtocol} to {other.MaxProtocol}, but this node speaks {LocalPeer.ProtocolVersion}";
         }
 
-        return answer.KnownIncarnations.Count > 0 ? FindMembershipProblem(name, answer, local) : FindInitialStateProblem(name, other, local);
+        return response.KnownIncarnations.Count > 0 ? FindMembershipProblem(name, response, local) : FindInitialStateProblem(name, other, local);
     }
 
-    private static string? FindMembershipProblem(string name, HelloResponse answer, LocalPeer local)
+    private static string? FindMembershipProblem(string name, HelloResponse response, LocalPeer local)
     {
         var self = local.Identity;
-        if (!answer.KnownIncarnations.TryGetValue(self.NodeId, out var known))
+        if (!response.KnownIncarnations.TryGetValue(self.NodeId, out var knownIncarnation))
         {
-            return $"{name} belongs to a cluster that does not include this node (members: {FormatMemberIds(answer)})";
+            return $"{name} belongs to a cluster that does not include this node (members: {FormatMemberIds(response)})";
         }
 
-        if (known == self.Incarnation.ToString("N"))
+        if (knownIncarnation == self.Incarnation.ToString("N"))
         {
             // A member that knows this node must also agree on the other members. Otherwise two different initial lists
             // could each form a majority.
-            return local.InitialIds.SetEquals(answer.KnownIncarnations.Keys) ? null
-                : $"{name} belongs to a cluster with the members {FormatMemberIds(answer)}, but this node's -initial-members lists {string.Join(", ", local.InitialIds)}";
+            return local.InitialMemberIds.SetEquals(response.KnownIncarnations.Keys) ? null
+                : $"{name} belongs to a cluster with the members {FormatMemberIds(response)}, but this node's -initial-members lists {string.Join(", ", local.InitialMemberIds)}";
         }
 
-        return $"{name} knows this node as {known}, but this data directory is new and has incarnation {self.Incarnation:N}" +
-              $"{(local.Neighbours.Length > 0 ? $". It is next to {local.Neighbours}: check whether volumes were swapped" : "")}. Restore the " +
+        return $"{name} knows this node as {knownIncarnation}, but this data directory is new and has incarnation {self.Incarnation:N}" +
+              $"{(local.Neighbours.Length > 0 ? $". Its parent folder also contains {local.Neighbours}: check whether volumes were swapped" : "")}. Restore the " +
               $"old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
     }
 
-    private static string FormatMemberIds(HelloResponse answer) => string.Join(", ", answer.KnownIncarnations.Keys.Order());
+    private static string FormatMemberIds(HelloResponse response) => string.Join(", ", response.KnownIncarnations.Keys.Order());
 
     private static string? FindInitialStateProblem(string name, NodeIdentity other, LocalPeer local)
     {
@@ -128,24 +128,24 @@ internal sealed class FirstStart(
             : $"{name} was started with -initial-members {other.InitialMembers}, but this node was started with {local.InitialMembers}";
     }
 
-    private async Task<FirstStartAnswer> AskAsync(InitialMember member, CancellationToken cancellationToken)
+    private async Task<InitialMemberResult> QueryMemberAsync(InitialMember member, CancellationToken cancellationToken)
     {
         if (member.NodeId == local.Identity.NodeId)
         {
-            return new FirstStartAnswer(local.Identity, Problem: null);
+            return new InitialMemberResult(local.Identity, Problem: null);
         }
 
         try
         {
-            var answer = await hello.AskAsync(member.NodeId, member.Address, isEmpty: true, cancellationToken);
-            return FindProblem(member, answer, local) is { } problem
-                ? new FirstStartAnswer(Identity: null, problem)
-                : new FirstStartAnswer(new PeerIdentity(member.NodeId, Guid.Parse(answer.Receiver.Incarnation), member.Address), Problem: null);
+            var response = await hello.SendHelloAsync(member.NodeId, member.Address, isEmpty: true, cancellationToken);
+            return FindProblem(member, response, local) is { } problem
+                ? new InitialMemberResult(Identity: null, problem)
+                : new InitialMemberResult(new PeerIdentity(member.NodeId, Guid.Parse(response.Receiver.Incarnation), member.Address), Problem: null);
         }
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return new FirstStartAnswer(Identity: null, $"node {member.NodeId} at {member.Address}, {UnsentCall.FindMisconfiguration(e) ?? $"which does not answer ({e.StatusCode})"}");
+            return new InitialMemberResult(Identity: null, $"node {member.NodeId} at {member.Address}, {PeerCallFailure.FindMisconfiguration(e) ?? $"which does not answer ({e.StatusCode})"}");
         }
     }
 }

@@ -8,24 +8,24 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Members;
 
-/// <summary>Asks all members for their status in parallel, and answers when another node asks.</summary>
+/// <summary>Queries the status of all members in parallel, and reports this node's status to other nodes.</summary>
 internal sealed class MemberSurvey(RaftNode node, StatusReporter status, ReplicationOptions options, TimeProvider time)
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly DriveInfo disk = new(Path.GetFullPath(options.DataDirectory));
 
     /// <summary>Returns every member's report, ordered by node id; takes a second at most.</summary>
-    public async Task<ImmutableArray<MemberReport>> AskAllAsync(CancellationToken cancellationToken)
+    public async Task<ImmutableArray<MemberReport>> QueryAllAsync(CancellationToken cancellationToken)
     {
-        var reports = await Task.WhenAll(node.Local.Members.Sorted.Select(member => AskAsync(member, cancellationToken)));
+        var reports = await Task.WhenAll(node.Local.Members.SortedMembers.Select(member => QueryMemberAsync(member, cancellationToken)));
         return [.. reports.OrderBy(report => report.NodeId)];
     }
 
-    /// <summary>This node's own answer.</summary>
+    /// <summary>Builds this node's status response.</summary>
     public DescribeResponse Describe()
     {
-        var localStatus = status.Describe();
+        var localStatus = status.GetStatus();
         return new DescribeResponse
         {
             Version = options.Version,
@@ -40,19 +40,19 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
             UnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             DiskFreeBytes = disk.AvailableFreeSpace,
             DiskTotalBytes = disk.TotalSize,
-            CertificateEndUnixMs = options.CertificateEnd?.Invoke().ToUnixTimeMilliseconds() ?? 0,
+            CertificateEndUnixMs = options.GetCertificateExpiry?.Invoke().ToUnixTimeMilliseconds() ?? 0,
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
             SlowDisk = node.Disk.SlowWritesMessage,
-            Notices = { options.Notices?.Invoke() ?? [] },
+            Notices = { options.GetOperatorNotices?.Invoke() ?? [] },
         };
     }
 
-    private async Task<MemberReport> AskAsync(PeerIdentity member, CancellationToken cancellationToken)
+    private async Task<MemberReport> QueryMemberAsync(PeerIdentity member, CancellationToken cancellationToken)
     {
         var report = new MemberReport(member.NodeId, member.Address.ToString(), member.Incarnation.ToString("N"));
         if (member.MemberId == node.Local.Identity.MemberId)
         {
-            return WithAnswer(report, Describe(), time.GetUtcNow(), TimeSpan.Zero);
+            return WithResponse(report, Describe(), time.GetUtcNow(), TimeSpan.Zero);
         }
 
         if (node.Engine.Members.FirstOrDefault(known => known.Identity == member)?.Channel is not { } channel)
@@ -62,50 +62,50 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
 
         try
         {
-            var sentAt = time.GetTimestamp();
-            var answer = await channel.DescribeAsync(AnswerTimeout, cancellationToken);
-            var roundTrip = time.GetElapsedTime(sentAt);
-            return WithAnswer(report, answer, time.GetUtcNow() - (roundTrip / 2), roundTrip);
+            var startTimestamp = time.GetTimestamp();
+            var response = await channel.DescribeAsync(ResponseTimeout, cancellationToken);
+            var roundTrip = time.GetElapsedTime(startTimestamp);
+            return WithResponse(report, response, time.GetUtcNow() - (roundTrip / 2), roundTrip);
         }
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return report with { Problem = Describe(failure), ProblemKind = KindOf(failure) };
+            return report with { Problem = Describe(failure), ProblemKind = GetProblemKind(failure) };
         }
     }
 
     /// <summary>Explains why a member did not answer.</summary>
-    internal static string Describe(RpcException failure) => UnsentCall.IsUnknownHost(failure)
+    internal static string Describe(RpcException failure) => PeerCallFailure.IsUnknownHost(failure)
         ? "its host name cannot be resolved"
-        : UnsentCall.FindCertificateRejection(failure)
+        : PeerCallFailure.FindCertificateRejection(failure)
             ?? (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded ? "does not answer" : failure.Status.Detail);
 
-    private static MemberProblem KindOf(RpcException failure) =>
-        UnsentCall.FindCertificateRejection(failure) is not null ? MemberProblem.Certificate
+    private static MemberProblem GetProblemKind(RpcException failure) =>
+        PeerCallFailure.FindCertificateRejection(failure) is not null ? MemberProblem.Certificate
         : CallGuard.IsDirectoryMismatch(failure) ? MemberProblem.OtherDirectory
         : MemberProblem.Silent;
 
-    private static MemberReport WithAnswer(MemberReport report, DescribeResponse answer, DateTimeOffset answeredAt, TimeSpan roundTrip) =>
+    private static MemberReport WithResponse(MemberReport report, DescribeResponse response, DateTimeOffset respondedAt, TimeSpan roundTrip) =>
         report with
         {
-            Version = answer.Version,
+            Version = response.Version,
             Status = new RaftNodeStatus(
                 report.NodeId,
-                Enum.TryParse<RaftRole>(answer.Role, out var role) ? role : RaftRole.Stopped,
-                answer.Term,
-                answer.LeaderNodeId,
-                answer.LastIndex,
-                answer.CommitIndex,
-                answer.AppliedIndex,
-                answer.WaitingFor),
-            SnapshotIndex = answer.SnapshotIndex,
-            ClockOffset = TimeSpan.FromMilliseconds(answer.UnixMs - answeredAt.ToUnixTimeMilliseconds()),
+                Enum.TryParse<RaftRole>(response.Role, out var role) ? role : RaftRole.Stopped,
+                response.Term,
+                response.LeaderNodeId,
+                response.LastIndex,
+                response.CommitIndex,
+                response.AppliedIndex,
+                response.WaitingFor),
+            SnapshotIndex = response.SnapshotIndex,
+            ClockOffset = TimeSpan.FromMilliseconds(response.UnixMs - respondedAt.ToUnixTimeMilliseconds()),
             RoundTrip = roundTrip,
-            DiskFreeBytes = answer.DiskFreeBytes,
-            DiskTotalBytes = answer.DiskTotalBytes,
-            CertificateEndUnixMs = answer.CertificateEndUnixMs,
-            MaxFeatureLevel = Math.Max(FeatureLevels.First, (int)answer.MaxFeatureLevel),
-            SlowDisk = answer.SlowDisk,
-            Notices = [.. answer.Notices],
+            DiskFreeBytes = response.DiskFreeBytes,
+            DiskTotalBytes = response.DiskTotalBytes,
+            CertificateExpiryUnixMs = response.CertificateEndUnixMs,
+            MaxFeatureLevel = Math.Max(FeatureLevels.First, (int)response.MaxFeatureLevel),
+            SlowDiskWarning = response.SlowDisk,
+            Notices = [.. response.Notices],
         };
 }

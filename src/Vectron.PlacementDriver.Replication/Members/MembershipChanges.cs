@@ -8,19 +8,19 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Changes the member list through the log, one change at a time. Each change waits until Raft uses the previous list.
-/// A change that was interrupted by a crash is safe to retry, because two incarnations of a node are never members at
-/// the same time.
+/// Changes the member list through the log, one change at a time. Each change waits until the previous change has
+/// taken effect. A change that was interrupted by a crash is safe to retry, because two incarnations of a node are
+/// never members at the same time.
 /// </summary>
 internal sealed class MembershipChanges(
-    RaftEngine engine, LocalPeer local, MemberList members, PeerHello hello, ILogger logger) : IDisposable
+    RaftEngine engine, LocalPeer local, MemberListStore members, PeerHelloClient hello, ILogger logger) : IDisposable
 {
     /// <summary>The maximum number of members: five, plus one while a node is being replaced.</summary>
     public const int MaxClusterSize = 6;
 
-    // A snapshot transfer needs many rounds, because each round waits only briefly. For an unreachable member, the
-    // rounds fail fast.
-    private const int CatchUpRounds = 1000;
+    // The maximum number of replication rounds for bringing a new member up to date. A snapshot transfer needs many
+    // rounds, because each round waits only briefly. For an unreachable member, the rounds fail fast.
+    private const int MaxCatchUpRounds = 1000;
 
     private readonly SemaphoreSlim changeLock = new(1);
 
@@ -35,18 +35,18 @@ internal sealed class MembershipChanges(
     {
         try
         {
-            var leadership = await engine.WaitForLeadershipAsync(cancellationToken);
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
-            await changeLock.WaitAsync(linked.Token);
+            var leadershipToken = await engine.WaitForLeadershipAsync(cancellationToken);
+            using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipToken);
+            await changeLock.WaitAsync(linkedCancellation.Token);
             try
             {
                 // Commit an empty entry, so that any list from an earlier leader is applied first.
-                await CommitEmptyEntryAsync(linked.Token);
-                if (NeedsPublishing && !await AnswersAtFormerAddressAsync(linked.Token))
+                await CommitEmptyEntryAsync(linkedCancellation.Token);
+                if (NeedsPublishing && !await IsReachableAtFormerAddressAsync(linkedCancellation.Token))
                 {
-                    var list = new MemberConfiguration(members.Current.Sorted.Select(
+                    var list = new MemberConfiguration(members.Current.SortedMembers.Select(
                         member => member.MemberId == local.Identity.MemberId ? local.Identity : member));
-                    await engine.ReplicateAsync(new MembersEntry(list, engine.LeadershipTerm), linked.Token);
+                    await engine.ReplicateAsync(new MembersEntry(list, engine.LeadershipTerm), linkedCancellation.Token);
                 }
             }
             finally
@@ -77,10 +77,10 @@ internal sealed class MembershipChanges(
         {
             if (members.Current.Find(member.NodeId) is { } old && old.Incarnation != member.Incarnation)
             {
-                var removed = await RemoveCoreAsync(member.NodeId, cancellationToken);
-                if (removed is not MemberChangeOutcome.Done)
+                var removalOutcome = await RemoveCoreAsync(member.NodeId, cancellationToken);
+                if (removalOutcome is not MemberChangeOutcome.Done)
                 {
-                    return removed;
+                    return removalOutcome;
                 }
             }
 
@@ -119,9 +119,9 @@ internal sealed class MembershipChanges(
 
     // If this node still answers at its former address, it has not moved. The configured address is then wrong, and
     // must not be sent to the other nodes.
-    private async Task<bool> AnswersAtFormerAddressAsync(CancellationToken cancellationToken)
+    private async Task<bool> IsReachableAtFormerAddressAsync(CancellationToken cancellationToken)
     {
-        if (local.FormerAddress is not { } former)
+        if (local.FormerAddress is not { } formerAddress)
         {
             return false;
         }
@@ -129,11 +129,11 @@ internal sealed class MembershipChanges(
         try
         {
             var self = local.Identity;
-            var answer = await hello.AskAsync(self.NodeId, former, isEmpty: false, cancellationToken);
-            var isThisNode = answer.Receiver?.Incarnation == self.Incarnation.ToString("N");
+            var response = await hello.SendHelloAsync(self.NodeId, formerAddress, isEmpty: false, cancellationToken);
+            var isThisNode = response.Receiver?.Incarnation == self.Incarnation.ToString("N");
             if (isThisNode)
             {
-                ConsensusLog.NotMoved(logger, self.NodeId, former, self.Address);
+                ConsensusLog.NotMoved(logger, self.NodeId, formerAddress, self.Address);
             }
 
             return isThisNode;
@@ -161,7 +161,7 @@ internal sealed class MembershipChanges(
         }
 
         using var joining = engine.CreateMember(member);
-        if (!await engine.AddAsync(joining, CatchUpRounds, cancellationToken))
+        if (!await engine.AddAsync(joining, MaxCatchUpRounds, cancellationToken))
         {
             return MemberChangeOutcome.Unreachable;
         }

@@ -11,13 +11,13 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// </summary>
 /// <param name="NodeId">The node's id, at least 1.</param>
 /// <param name="Incarnation">A random id, created with the data directory and stored in it.</param>
-/// <param name="Address">Where its peers reach it.</param>
+/// <param name="Address">The address at which other nodes reach this node.</param>
 internal sealed record PeerIdentity(ulong NodeId, Guid Incarnation, PeerAddress Address)
 {
     private const int GuidSize = 16;
 
     /// <summary>
-    /// The member's id in DotNext. It excludes the address, so that a member keeps its id when it moves.
+    /// The member's id in DotNext. It excludes the address, so that a member keeps its id when its address changes.
     /// </summary>
     [JsonIgnore]
     public ClusterMemberId MemberId => ToMemberId(NodeId, Incarnation);

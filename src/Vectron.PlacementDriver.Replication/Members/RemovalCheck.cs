@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// the removal may never reach the member's log. So the node asks the other members whether they have a newer member
 /// list that excludes it.
 /// </summary>
-internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHello hello, RaftTimings timings, TimeProvider time)
+internal sealed class RemovalCheck(RaftEngine engine, LocalPeer local, PeerHelloClient hello, RaftTimings timings, TimeProvider time)
 {
     /// <summary>Checks periodically until the node stops, because a removed node may be added again.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -20,21 +20,21 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             var current = local.Members;
-            if (local.IsAdmitted && cluster.Leader is null && await IsExcludedAsync(current, cancellationToken))
+            if (local.IsAdmitted && engine.Leader is null && await IsExcludedAsync(current, cancellationToken))
             {
-                cluster.RecordRemoval(current.Version);
+                engine.RecordRemoval(current.Version);
             }
         }
     }
 
     private async Task<bool> IsExcludedAsync(MemberConfiguration members, CancellationToken cancellationToken)
     {
-        foreach (var member in members.Sorted.Where(member => member.NodeId != local.Identity.NodeId))
+        foreach (var member in members.SortedMembers.Where(member => member.NodeId != local.Identity.NodeId))
         {
             try
             {
-                var answer = await hello.AskAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken);
-                if (BelongsToThisCluster(answer) && answer.MembersVersion > members.Version && !ListsThisNode(answer))
+                var response = await hello.SendHelloAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken);
+                if (BelongsToThisCluster(response) && response.MembersVersion > members.Version && !ContainsThisNode(response))
                 {
                     return true;
                 }
@@ -48,9 +48,9 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
         return false;
     }
 
-    private bool BelongsToThisCluster(HelloResponse answer) => answer.Receiver?.ClusterNumber == local.ClusterNumber;
+    private bool BelongsToThisCluster(HelloResponse response) => response.Receiver?.ClusterNumber == local.ClusterNumber;
 
-    private bool ListsThisNode(HelloResponse answer) =>
-        answer.KnownIncarnations.TryGetValue(local.Identity.NodeId, out var incarnation)
+    private bool ContainsThisNode(HelloResponse response) =>
+        response.KnownIncarnations.TryGetValue(local.Identity.NodeId, out var incarnation)
         && incarnation == local.Identity.Incarnation.ToString("N");
 }

@@ -12,19 +12,19 @@ namespace Vectron.PlacementDriver.Replication.Members;
 internal sealed class WipedMemberMonitor(
     RaftNode node, MemberSurvey survey, MemberAdministration administration, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ObservationTime = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReadmissionDelay = TimeSpan.FromSeconds(20);
 
-    private (PeerIdentity Member, long Since, long Term)? suspect;
+    private (PeerIdentity Member, long FirstSeenTimestamp, long Term)? candidate;
 
-    /// <summary>Watches until the node stops.</summary>
+    /// <summary>Checks periodically for a member with an empty data directory, until this node stops.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
-                await Task.Delay(Period, time, cancellationToken);
+                await Task.Delay(CheckInterval, time, cancellationToken);
                 await CheckAsync(cancellationToken);
             }
             catch (OperationCanceledException)
@@ -42,20 +42,20 @@ internal sealed class WipedMemberMonitor(
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        if (!node.IsLeader || await FindWipedAsync(cancellationToken) is not { } wiped)
+        if (!node.IsLeader || await FindWipedMemberAsync(cancellationToken) is not { } wiped)
         {
-            suspect = null;
+            candidate = null;
             return;
         }
 
-        if (suspect is not { } known || known.Member != wiped || known.Term != node.LeadershipTerm)
+        if (candidate is not { } previous || previous.Member != wiped || previous.Term != node.LeadershipTerm)
         {
-            suspect = (wiped, time.GetTimestamp(), node.LeadershipTerm);
-            ConsensusLog.MemberWiped(logger, wiped, (long)ObservationTime.TotalSeconds);
+            candidate = (wiped, time.GetTimestamp(), node.LeadershipTerm);
+            ConsensusLog.MemberWiped(logger, wiped, (long)ReadmissionDelay.TotalSeconds);
         }
-        else if (time.GetElapsedTime(known.Since) >= ObservationTime)
+        else if (time.GetElapsedTime(previous.FirstSeenTimestamp) >= ReadmissionDelay)
         {
-            suspect = null;
+            candidate = null;
             var result = await administration.ReadmitAsync(wiped.NodeId, wiped.Incarnation, dryRun: false, cancellationToken);
             ConsensusLog.WipedMemberReadmitted(logger, result.Outcome, result.Message);
         }
@@ -63,10 +63,10 @@ internal sealed class WipedMemberMonitor(
 
     // Returns the member's new identity if exactly one member is not serving and that member has a new, empty
     // directory.
-    private async Task<PeerIdentity?> FindWipedAsync(CancellationToken cancellationToken)
+    private async Task<PeerIdentity?> FindWipedMemberAsync(CancellationToken cancellationToken)
     {
         var members = node.Local.Members;
-        var reports = await survey.AskAllAsync(cancellationToken);
+        var reports = await survey.QueryAllAsync(cancellationToken);
         if (members.Count < 3 || reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray() is not [var notServing]
             || members.Find(notServing.NodeId) is not { } member)
         {
@@ -75,9 +75,9 @@ internal sealed class WipedMemberMonitor(
 
         try
         {
-            var answer = (await node.Hello.AskAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken)).Receiver;
-            return answer is { Empty: true } && answer.NodeId == member.NodeId && answer.ClusterNumber == node.Local.ClusterNumber
-                && Guid.TryParseExact(answer.Incarnation, "N", out var incarnation) && incarnation != member.Incarnation
+            var responder = (await node.HelloClient.SendHelloAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken)).Receiver;
+            return responder is { Empty: true } && responder.NodeId == member.NodeId && responder.ClusterNumber == node.Local.ClusterNumber
+                && Guid.TryParseExact(responder.Incarnation, "N", out var incarnation) && incarnation != member.Incarnation
                 ? member with { Incarnation = incarnation }
                 : null;
         }

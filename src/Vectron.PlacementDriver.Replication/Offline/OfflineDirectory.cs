@@ -10,43 +10,43 @@ namespace Vectron.PlacementDriver.Replication.Offline;
 /// </summary>
 public static class OfflineDirectory
 {
-    private const string IdentityName = "identity.json";
+    private const string IdentityFileName = "identity.json";
 
-    /// <summary>Replays a directory up to an index.</summary>
-    /// <param name="path">The folder <c>node-&lt;id&gt;</c>, or its parent if that holds no other node.</param>
+    /// <summary>Replays the log in a data directory up to an index, and returns the resulting state.</summary>
+    /// <param name="path">The folder <c>node-&lt;id&gt;</c>, or a parent folder that contains only one such folder.</param>
     /// <param name="index">The last entry to apply; null for the last one that the node knew to be committed.</param>
     /// <param name="withUncommitted">
     /// Whether to include entries that the node did not know to be committed. They may or may not have been acknowledged.
     /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <param name="seen">Called in order with the index and the commands of each applied entry; may be null.</param>
+    /// <param name="onEntryApplied">Called in order with the index and the commands of each applied entry; may be null.</param>
     /// <exception cref="DataDirectoryException">The directory is in use, incomplete or damaged, or does not hold that index.</exception>
     public static async Task<OfflineState> ReadAsync(
-        string path, long? index, bool withUncommitted, CancellationToken cancellationToken, Action<long, CommandBatch>? seen = null)
+        string path, long? index, bool withUncommitted, CancellationToken cancellationToken, Action<long, CommandBatch>? onEntryApplied = null)
     {
         var directory = FindNodeDirectory(path);
         var identity = DataDirectory.ReadIdentity(directory);
-        var scratch = CreateTempDirectory();
+        var tempDirectory = CreateTempDirectory();
 
         // The source directory may have any name, but DataDirectory expects a directory that is named after the node
         // id.
-        var copy = DataDirectory.PathIn(scratch, identity.NodeId);
+        var copyPath = DataDirectory.GetNodePath(tempDirectory, identity.NodeId);
         try
         {
             using (DirectoryLock.Acquire(directory))
             {
-                await Task.Run(() => Copy(directory, copy, cancellationToken), cancellationToken);
+                await Task.Run(() => CopyDirectory(directory, copyPath, cancellationToken), cancellationToken);
             }
 
-            return await ReplayAsync(scratch, identity, index, withUncommitted, seen, cancellationToken);
+            return await ReplayAsync(tempDirectory, identity, index, withUncommitted, onEntryApplied, cancellationToken);
         }
-        catch (DataDirectoryException e) when (e.Message.Contains(copy, StringComparison.Ordinal))
+        catch (DataDirectoryException e) when (e.Message.Contains(copyPath, StringComparison.Ordinal))
         {
-            throw new DataDirectoryException(e.Message.Replace(copy, directory, StringComparison.Ordinal), e);
+            throw new DataDirectoryException(e.Message.Replace(copyPath, directory, StringComparison.Ordinal), e);
         }
         finally
         {
-            Directory.Delete(scratch, recursive: true);
+            Directory.Delete(tempDirectory, recursive: true);
         }
     }
 
@@ -66,73 +66,73 @@ public static class OfflineDirectory
     private static string FindNodeDirectory(string path)
     {
         var fullPath = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (File.Exists(Path.Combine(fullPath, IdentityName)))
+        if (File.Exists(Path.Combine(fullPath, IdentityFileName)))
         {
             return fullPath;
         }
 
-        string[] nodes = Directory.Exists(fullPath)
-            ? [.. Directory.GetDirectories(fullPath, "node-*").Where(folder => File.Exists(Path.Combine(folder, IdentityName)))]
+        string[] nodeDirectories = Directory.Exists(fullPath)
+            ? [.. Directory.GetDirectories(fullPath, "node-*").Where(folder => File.Exists(Path.Combine(folder, IdentityFileName)))]
             : throw new DataDirectoryException($"{path} {(File.Exists(fullPath) ? "is not a directory" : "does not exist")}");
-        return nodes switch
+        return nodeDirectories switch
         {
             [var only] => only,
-            [] => throw new DataDirectoryException($"{path} is not a node's data directory: {IdentityName} is missing"),
+            [] => throw new DataDirectoryException($"{path} is not a node's data directory: {IdentityFileName} is missing"),
             _ => throw new DataDirectoryException(
-                $"{path} holds {nodes.Length} nodes: name one of {string.Join(", ", nodes.Order(StringComparer.Ordinal))}"),
+                $"{path} holds {nodeDirectories.Length} nodes: name one of {string.Join(", ", nodeDirectories.Order(StringComparer.Ordinal))}"),
         };
     }
 
-    private static void Copy(string from, string to, CancellationToken cancellationToken)
+    private static void CopyDirectory(string sourceDirectory, string targetDirectory, CancellationToken cancellationToken)
     {
-        foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
+        foreach (var file in Directory.EnumerateFiles(sourceDirectory, "*", SearchOption.AllDirectories))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var relative = Path.GetRelativePath(from, file);
-            var copy = Path.Combine(to, relative);
+            var relative = Path.GetRelativePath(sourceDirectory, file);
+            var targetFile = Path.Combine(targetDirectory, relative);
             if (!Path.GetFileName(file).StartsWith("lock", StringComparison.Ordinal)
-                && !relative.StartsWith(ReplacedCopies.FolderName + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+                && !relative.StartsWith(DataDirectoryBackups.FolderName + Path.DirectorySeparatorChar, StringComparison.Ordinal))
             {
-                _ = Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-                File.Copy(file, copy);
+                _ = Directory.CreateDirectory(Path.GetDirectoryName(targetFile)!);
+                File.Copy(file, targetFile);
             }
         }
     }
 
     private static async Task<OfflineState> ReplayAsync(
-        string root, DirectoryIdentity identity, long? index, bool withUncommitted, Action<long, CommandBatch>? seen,
+        string root, DirectoryIdentity identity, long? index, bool includeUncommitted, Action<long, CommandBatch>? onEntryApplied,
         CancellationToken cancellationToken)
     {
         using var directory = DataDirectory.Open(root, identity.ClusterNumber, identity.NodeId);
-        using var members = new MemberList(directory, NullLogger.Instance);
+        using var members = new MemberListStore(directory, NullLogger.Instance);
         var snapshots = new SnapshotStore(directory.SnapshotPath, NullLogger.Instance);
-        var oldest = snapshots.Current?.Index ?? 0;
-        if (index < oldest)
+        var oldestIndex = snapshots.Current?.Index ?? 0;
+        if (index < oldestIndex)
         {
-            throw new DataDirectoryException($"the state at index {index} is no longer available: the oldest state is at index {oldest}");
+            throw new DataDirectoryException($"the state at index {index} is no longer available: the oldest state is at index {oldestIndex}");
         }
 
-        var placement = new BoundedPlacement(index ?? long.MaxValue, seen);
-        var machine = new ReplicatedStateMachine(placement, snapshots, members, long.MaxValue, TimeProvider.System, NullLogger.Instance);
-        await using var machineScope = machine;
-        var log = NodeLogs.Open(directory, machine, new ReplicationOptions { NodeId = identity.NodeId, ClusterNumber = identity.ClusterNumber, InitialMembers = [], DataDirectory = root }, NullLogger.Instance);
+        var placement = new PointInTimePlacement(index ?? long.MaxValue, onEntryApplied);
+        var stateMachine = new ReplicatedStateMachine(placement, snapshots, members, long.MaxValue, TimeProvider.System, NullLogger.Instance);
+        await using var machineScope = stateMachine;
+        var log = NodeLogFactory.Open(directory, stateMachine, new ReplicationOptions { NodeId = identity.NodeId, ClusterNumber = identity.ClusterNumber, InitialMembers = [], DataDirectory = root }, NullLogger.Instance);
         await using var logScope = log;
         await log.InitializeAsync(cancellationToken);
-        var (committed, last) = (log.LastCommittedEntryIndex, log.LastEntryIndex);
-        var lastAvailable = withUncommitted ? last : committed;
-        if (index > lastAvailable)
+        var (commitIndex, lastIndex) = (log.LastCommittedEntryIndex, log.LastEntryIndex);
+        var lastAvailableIndex = includeUncommitted ? lastIndex : commitIndex;
+        if (index > lastAvailableIndex)
         {
-            throw new DataDirectoryException($"index {index} does not exist yet: the last index is {lastAvailable}");
+            throw new DataDirectoryException($"index {index} does not exist yet: the last index is {lastAvailableIndex}");
         }
 
-        if (lastAvailable > committed)
+        if (lastAvailableIndex > commitIndex)
         {
-            _ = await log.CommitAsync(lastAvailable, cancellationToken);
+            _ = await log.CommitAsync(lastAvailableIndex, cancellationToken);
         }
 
-        await log.WaitForApplyAsync(lastAvailable, cancellationToken);
+        await log.WaitForApplyAsync(lastAvailableIndex, cancellationToken);
         return new OfflineState(
-            identity.NodeId, identity.ClusterNumber, directory.LearnedClusterUid ?? "", oldest, committed, last,
+            identity.NodeId, identity.ClusterNumber, directory.BoundClusterUid ?? "", oldestIndex, commitIndex, lastIndex,
             placement.Current);
     }
 }

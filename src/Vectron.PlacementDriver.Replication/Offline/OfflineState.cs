@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Offline;
 /// <param name="ClusterNumber">The number given by <c>-cluster-id</c>.</param>
 /// <param name="ClusterUid">The cluster's random id; empty if the node had not learned it yet.</param>
 /// <param name="OldestIndex">
-/// The index of the snapshot, which is the oldest available state; 0 if the log is complete.
+/// The index of the snapshot, which is the oldest available state; 0 if there is no snapshot.
 /// </param>
 /// <param name="CommitIndex">The last entry that the node knew to be committed.</param>
 /// <param name="LastIndex">The last entry in its log. Entries after <paramref name="CommitIndex"/> may or may not be committed.</param>

@@ -5,30 +5,31 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// Travels with a log entry from the proposer to the local state machine, and receives the outcomes. The log may attach an old
-/// batch to another leader's entry at the same index, so the outcomes are recorded only if the term and the id match too.
+/// The context object that a proposer attaches to a log entry. The local state machine stores the entry's outcomes in
+/// it. After a leader change, the log may pass this object along with another leader's entry at the same index. So the
+/// outcomes are recorded only if the term and the first proposal's id also match.
 /// </summary>
 /// <param name="term">The leadership term that the entry was proposed in.</param>
-/// <param name="firstId">The id of the entry's first proposal.</param>
-internal sealed class PendingBatch(long term, Guid firstId)
+/// <param name="firstProposalId">The id of the entry's first proposal.</param>
+internal sealed class PendingBatch(long term, Guid firstProposalId)
 {
-    private Stamp? stamp;
+    private AppliedBatch? applied;
 
     /// <summary>The trace span of the entry's commit; null when it is not traced.</summary>
-    public Activity? Trace { get; init; }
+    public Activity? TraceSpan { get; init; }
 
     /// <summary>The outcomes and the index, once this entry has been applied locally.</summary>
-    public Stamp? Applied => Volatile.Read(ref stamp);
+    public AppliedBatch? Applied => Volatile.Read(ref applied);
 
     /// <summary>Records the outcomes if the applied entry is the entry that was proposed.</summary>
-    public void Offer(long entryTerm, long index, CommandBatch batch, ImmutableArray<CommandOutcome> outcomes)
+    public void RecordIfMatching(long entryTerm, long index, CommandBatch batch, ImmutableArray<CommandOutcome> outcomes)
     {
-        if (entryTerm == term && batch.Proposals[0].Id == firstId)
+        if (entryTerm == term && batch.Proposals[0].Id == firstProposalId)
         {
-            Volatile.Write(ref stamp, new Stamp(index, outcomes));
+            Volatile.Write(ref applied, new AppliedBatch(index, outcomes));
         }
     }
 
     /// <summary>The result of the applied entry.</summary>
-    internal sealed record Stamp(long Index, ImmutableArray<CommandOutcome> Outcomes);
+    internal sealed record AppliedBatch(long Index, ImmutableArray<CommandOutcome> Outcomes);
 }

@@ -9,16 +9,16 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// </summary>
 internal sealed class PendingProposal : IDisposable
 {
-    // Continuations run on the thread pool, because the applier must not run the callers' code.
+    // Continuations run on the thread pool, because the thread that applies the log must not run caller code.
     private readonly TaskCompletionSource<AppliedProposal> completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenRegistration registration;
 
-    public PendingProposal(Proposal proposal, long enqueuedAt, CancellationToken cancellationToken)
+    public PendingProposal(Proposal proposal, long enqueuedTimestamp, CancellationToken cancellationToken)
     {
         Proposal = proposal;
-        Bytes = proposal.Command.EstimateBytes();
-        EnqueuedAt = enqueuedAt;
+        EstimatedBytes = proposal.Command.EstimateBytes();
+        EnqueuedTimestamp = enqueuedTimestamp;
         registration = cancellationToken.UnsafeRegister(
             static (state, cancellationToken) => ((PendingProposal)state!).completion.TrySetCanceled(cancellationToken), this);
     }
@@ -26,21 +26,21 @@ internal sealed class PendingProposal : IDisposable
     public Proposal Proposal { get; }
 
     /// <summary>The proposal's approximate size in a log entry.</summary>
-    public int Bytes { get; }
+    public int EstimatedBytes { get; }
 
     /// <summary>
-    /// Whether latency matters. Latency does not matter for a heartbeat, because the worker keeps serving meanwhile.
+    /// Whether the proposal must be sent without delay. A heartbeat can wait, because its worker keeps serving.
     /// </summary>
     public bool IsUrgent => Proposal.Command is not RecordHeartbeat;
 
-    /// <summary>A <see cref="TimeProvider"/> timestamp.</summary>
-    public long EnqueuedAt { get; }
+    /// <summary>When the proposal was queued, as a <see cref="TimeProvider"/> timestamp.</summary>
+    public long EnqueuedTimestamp { get; }
 
     /// <summary>When the caller stops waiting, UTC.</summary>
     public DateTime Deadline { get; init; } = DateTime.MaxValue;
 
-    /// <summary>The span of the write; null when it is not traced.</summary>
-    public Activity? Trace { get; init; }
+    /// <summary>The trace span of the write; null when it is not traced.</summary>
+    public Activity? TraceSpan { get; init; }
 
     public bool IsCompleted => completion.Task.IsCompleted;
 

@@ -5,51 +5,52 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// Group commit: combines the waiting proposals into one batch, keeps a few batches in flight, and waits out elections. A
-/// single write is sent at once. Under load the batches grow by themselves, because a batch is sent only when a slot is free.
+/// Implements group commit. It combines the waiting proposals into one batch, keeps a few batches in flight, and
+/// retries them during an election. A single write is sent immediately. Under load the batches get larger, because
+/// proposals accumulate while the maximum number of batches is in flight.
 /// </summary>
 /// <remarks>
 /// A follower keeps only one batch of heartbeats in flight, because each batch costs the leader as much as several heartbeats.
 /// Any other proposal is sent at once, together with the waiting heartbeats.
 /// </remarks>
 internal sealed partial class ProposalBatcher(
-    ProposalQueue queue, ProposalRoute route, LeaderMonitor leaders, TimeProvider time, ILogger logger) : IAsyncDisposable
+    ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>Batches in flight at once. More would gain nothing: the log writes them one after the other.</summary>
-    private const int MaxInFlight = 4;
+    /// <summary>A higher limit would not help, because the log writes the batches one after the other.</summary>
+    private const int MaxBatchesInFlight = 4;
 
-    /// <summary>Commands per entry. Limits how long applying one entry delays others.</summary>
-    private const int MaxPerBatch = 2_048;
+    /// <summary>Limits how long one log entry takes to apply, and thus how long it delays later entries.</summary>
+    private const int MaxProposalsPerBatch = 2_048;
 
     /// <summary>
-    /// Approximate bytes per entry. An entry goes to each follower in one piece and must reach its disk well within an
-    /// election timeout. Otherwise every leader that has this entry would lose its leadership.
+    /// The approximate size limit of a log entry. An entry is sent in one piece and must reach each follower's disk
+    /// well within an election timeout. Otherwise any leader that tries to replicate it would lose its leadership.
     /// </summary>
     private const long MaxBytesPerBatch = 4 << 20;
 
     /// <summary>How long a call waits for a leader before it fails.</summary>
-    public static readonly TimeSpan LeaderWait = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan LeaderWaitTimeout = TimeSpan.FromSeconds(5);
 
-    // Leaves time for the answer to reach the caller before the caller's deadline. Otherwise the caller would never
+    // Leaves time for the response to reach the caller before its deadline. Otherwise the caller would never
     // learn why the call failed. If the caller's timeout is under twice this margin, the wait is half the timeout.
     private static readonly TimeSpan ResponseMargin = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
 
-    private readonly SemaphoreSlim slots = new(MaxInFlight);
-    private readonly CancellationTokenSource stopping = new();
-    private Task loop = Task.CompletedTask;
-    private Task heartbeatSend = Task.CompletedTask;
+    private readonly SemaphoreSlim slots = new(MaxBatchesInFlight);
+    private readonly CancellationTokenSource stopSource = new();
+    private Task sendLoop = Task.CompletedTask;
+    private Task heartbeatSendTask = Task.CompletedTask;
 
     /// <summary>Whether a caller has waited long enough for a leader.</summary>
-    /// <param name="began">When the wait began, as a timestamp of <paramref name="time"/>.</param>
+    /// <param name="startTimestamp">When the wait began, as a timestamp of <paramref name="time"/>.</param>
     /// <param name="deadline">When the caller stops waiting, UTC.</param>
     /// <param name="time">The clock.</param>
-    public static bool IsOverdue(long began, DateTime deadline, TimeProvider time) =>
-        time.GetElapsedTime(began) is var waited && (waited > LeaderWait
+    public static bool HasLeaderWaitExpired(long startTimestamp, DateTime deadline, TimeProvider time) =>
+        time.GetElapsedTime(startTimestamp) is var waited && (waited > LeaderWaitTimeout
             || (deadline - time.GetUtcNow().UtcDateTime is var remaining && remaining < ResponseMargin && remaining <= waited));
 
-    public void Start() => loop = Task.Run(() => RunAsync(stopping.Token));
+    public void Start() => sendLoop = Task.Run(() => RunAsync(stopSource.Token));
 
     /// <summary>
     /// Finishes the waiting proposals, then stops. Proposals that are still waiting when the token is cancelled are
@@ -58,16 +59,16 @@ internal sealed partial class ProposalBatcher(
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         queue.Close();
-        await using var registration = cancellationToken.UnsafeRegister(static state => ((CancellationTokenSource)state!).Cancel(), stopping);
-        await loop;
+        await using var registration = cancellationToken.UnsafeRegister(static state => ((CancellationTokenSource)state!).Cancel(), stopSource);
+        await sendLoop;
     }
 
     public async ValueTask DisposeAsync()
     {
         queue.Close();
-        await stopping.CancelAsync();
-        await loop;
-        stopping.Dispose();
+        await stopSource.CancelAsync();
+        await sendLoop;
+        stopSource.Dispose();
         slots.Dispose();
     }
 
@@ -77,13 +78,13 @@ internal sealed partial class ProposalBatcher(
         {
             while (await queue.WaitAsync(cancellationToken))
             {
-                if (!heartbeatSend.IsCompleted && !route.IsLocal)
+                if (!heartbeatSendTask.IsCompleted && !router.IsLocal)
                 {
-                    await WaitForAsync(Task.WhenAny(heartbeatSend, queue.WaitForUrgentAsync()).WaitAsync(cancellationToken), cancellationToken);
+                    await WaitWhileRefusingOverdueAsync(Task.WhenAny(heartbeatSendTask, queue.WaitForUrgentAsync()).WaitAsync(cancellationToken), cancellationToken);
                 }
 
-                await WaitForAsync(slots.WaitAsync(cancellationToken), cancellationToken);
-                var batch = queue.Dequeue(MaxPerBatch, MaxBytesPerBatch);
+                await WaitWhileRefusingOverdueAsync(slots.WaitAsync(cancellationToken), cancellationToken);
+                var batch = queue.Dequeue(MaxProposalsPerBatch, MaxBytesPerBatch);
                 if (batch.Count == 0)
                 {
                     slots.Release();
@@ -91,8 +92,8 @@ internal sealed partial class ProposalBatcher(
                 }
 
                 var isUrgent = batch.Exists(static pending => pending.IsUrgent);
-                var sending = SendAsync(batch, cancellationToken);
-                heartbeatSend = isUrgent ? heartbeatSend : sending;
+                var sendTask = SendAsync(batch, cancellationToken);
+                heartbeatSendTask = isUrgent ? heartbeatSendTask : sendTask;
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -101,7 +102,7 @@ internal sealed partial class ProposalBatcher(
         }
 
         Refuse(queue.Dequeue(int.MaxValue), "this node is stopping; try another node");
-        for (var i = 0; i < MaxInFlight; i++)
+        for (var i = 0; i < MaxBatchesInFlight; i++)
         {
             await slots.WaitAsync(CancellationToken.None);
         }
@@ -109,13 +110,13 @@ internal sealed partial class ProposalBatcher(
 
     // Waits for a task, and meanwhile refuses proposals that have waited too long for a leader. The token must also
     // cancel the awaited task.
-    private async Task WaitForAsync(Task task, CancellationToken cancellationToken)
+    private async Task WaitWhileRefusingOverdueAsync(Task task, CancellationToken cancellationToken)
     {
         while (!task.IsCompleted)
         {
             await Task.WhenAny(task, Task.Delay(RetryDelay, time, cancellationToken));
-            var hasNoLeader = !route.IsLeaderKnown;
-            Refuse(queue.DequeueOverdue(pending => hasNoLeader && IsOverdue(pending.EnqueuedAt, pending.Deadline, time)), route.UnavailableReason);
+            var hasNoLeader = !router.IsLeaderKnown;
+            Refuse(queue.DequeueOverdue(pending => hasNoLeader && HasLeaderWaitExpired(pending.EnqueuedTimestamp, pending.Deadline, time)), router.UnavailableReason);
         }
 
         await task;
@@ -124,13 +125,13 @@ internal sealed partial class ProposalBatcher(
     private async Task SendAsync(List<PendingProposal> batch, CancellationToken cancellationToken)
     {
         ReplicationMetrics.BatchSize.Record(batch.Count);
-        ReplicationMetrics.QueueTime.Record(time.GetElapsedTime(batch[0].EnqueuedAt).TotalSeconds);
+        ReplicationMetrics.QueueTime.Record(time.GetElapsedTime(batch[0].EnqueuedTimestamp).TotalSeconds);
         using var span = BatchTrace.Start(batch);
         try
         {
             while (batch.Count > 0 && await SendOnceAsync(batch, cancellationToken))
             {
-                await leaders.WaitAsync(RetryDelay, time, cancellationToken);
+                await leaderMonitor.WaitForChangeAsync(RetryDelay, time, cancellationToken);
                 batch.RemoveAll(pending => pending.IsCompleted);
                 RefuseOverdue(batch);
             }
@@ -152,10 +153,10 @@ internal sealed partial class ProposalBatcher(
         }
     }
 
-    /// <summary>Sends a batch; true when nothing was appended and another attempt is safe.</summary>
+    /// <summary>Sends a batch. Returns true if nothing was appended and the batch should be retried.</summary>
     private async Task<bool> SendOnceAsync(List<PendingProposal> batch, CancellationToken cancellationToken)
     {
-        switch (await route.SendAsync(batch, cancellationToken))
+        switch (await router.SendAsync(batch, cancellationToken))
         {
             case SendResult.NotAppended:
                 return true;
@@ -180,8 +181,8 @@ internal sealed partial class ProposalBatcher(
 
     private void RefuseOverdue(List<PendingProposal> batch)
     {
-        var overdue = batch.FindAll(pending => IsOverdue(pending.EnqueuedAt, pending.Deadline, time));
-        Refuse(overdue, route.UnavailableReason);
+        var overdue = batch.FindAll(pending => HasLeaderWaitExpired(pending.EnqueuedTimestamp, pending.Deadline, time));
+        Refuse(overdue, router.UnavailableReason);
         batch.RemoveAll(pending => pending.IsCompleted);
     }
 

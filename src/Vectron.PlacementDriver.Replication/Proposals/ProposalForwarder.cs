@@ -10,39 +10,39 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
-/// <summary>Passes a follower's batch to the leader and waits until its outcome is visible here.</summary>
-internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaders, Func<int> featureLevel)
+/// <summary>Forwards a follower's batch to the leader, and waits until this node has applied it.</summary>
+internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMonitor, Func<int> getFeatureLevel)
 {
     /// <summary>How long the leader may take; a leader that lost its quorum fails the call much sooner.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Sends the batch to the known leader, without retrying.</summary>
-    public async Task<(SendResult Result, PendingBatch.Stamp? Applied)> ForwardAsync(
+    public async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> ForwardAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
-        if (node.LeaderCalls is not { } leader)
+        if (node.LeaderClient is not { } leader)
         {
             return (SendResult.NotAppended, null);
         }
 
         var request = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteProposals(proposals, featureLevel(), request);
+        CommandBatchCodec.WriteProposals(proposals, getFeatureLevel(), request);
         try
         {
             // Stop waiting when the leader changes, because the old leader may hang.
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leaders.UntilChange);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leaderMonitor.LeaderChangedToken);
             var response = await leader.ProposeAsync(
                 new ProposeRequest { Proposals = UnsafeByteOperations.UnsafeWrap(request.WrittenMemory) },
-                Deadline, linked.Token);
+                CallTimeout, linked.Token);
             var outcomes = CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(response.Outcomes.Memory));
             await node.WaitForApplyAsync(response.Index, cancellationToken);
-            return (SendResult.Applied, new PendingBatch.Stamp(response.Index, outcomes));
+            return (SendResult.Applied, new PendingBatch.AppliedBatch(response.Index, outcomes));
         }
-        catch (RpcException refusal) when (NothingWasAppended(refusal))
+        catch (RpcException exception) when (IsSafeToRetry(exception))
         {
             return (SendResult.NotAppended, null);
         }
-        catch (Exception failure) when (failure is RpcException or OperationCanceledException or NodeBrokenException)
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException or NodeFailedException)
         {
             // This includes a node that stops before it has applied the committed entry.
             return (SendResult.Unknown, null);
@@ -50,7 +50,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaders, 
     }
 
     /// <summary>Whether the leader refused the batch, or the call never left this node.</summary>
-    private static bool NothingWasAppended(RpcException refusal) =>
-        refusal.StatusCode == StatusCode.FailedPrecondition
-        || UnsentCall.Is(refusal);
+    private static bool IsSafeToRetry(RpcException exception) =>
+        exception.StatusCode == StatusCode.FailedPrecondition
+        || PeerCallFailure.IsUnsent(exception);
 }

@@ -5,54 +5,55 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// A bounded first-in, first-out queue of proposals that wait for a log entry. Bulk operations get at most half of the
+/// A bounded first-in, first-out queue of proposals that are waiting to be sent. Bulk operations get at most half of the
 /// capacity, so that heartbeats still fit under overload.
 /// </summary>
 internal sealed class ProposalQueue(int capacity, TimeProvider time)
 {
-    // If the batcher is idle, it sends a proposal on the caller's thread: switching threads takes longer than encoding the proposal.
-    private readonly Channel<PendingProposal> waiting = Channel.CreateBounded<PendingProposal>(
+    // Synchronous continuations let an idle batcher send a proposal on the caller's thread. Switching threads would
+    // take longer than encoding the proposal.
+    private readonly Channel<PendingProposal> channel = Channel.CreateBounded<PendingProposal>(
         new BoundedChannelOptions(capacity) { SingleReader = true, AllowSynchronousContinuations = true });
 
     private readonly int bulkCapacity = Math.Max(1, capacity / 2);
-    private long waitingBytes;
+    private long queuedBytes;
     private int urgentCount;
     private TaskCompletionSource urgentArrived = new();
 
     /// <summary>The maximum total encoded size of the queued proposals. A single proposal may be larger.</summary>
     public const long ByteCapacity = 256 << 20;
 
-    public int Count => waiting.Reader.Count;
+    public int Count => channel.Reader.Count;
 
     /// <summary>The maximum number of queued proposals.</summary>
     public int Capacity => capacity;
 
     /// <summary>Adds a proposal without a trace or a deadline.</summary>
-    /// <exception cref="ReplicationException">The queue is full, or closed because the node stops.</exception>
+    /// <exception cref="ReplicationException">The queue is full, or closed because the node is stopping.</exception>
     public PendingProposal Enqueue(Proposal proposal, CancellationToken cancellationToken) =>
-        Enqueue(proposal, trace: null, DateTime.MaxValue, cancellationToken);
+        Enqueue(proposal, traceSpan: null, DateTime.MaxValue, cancellationToken);
 
     /// <summary>Adds a proposal.</summary>
     /// <param name="proposal">The proposal.</param>
-    /// <param name="trace">The span of the write.</param>
+    /// <param name="traceSpan">The trace span of the write.</param>
     /// <param name="deadline">When the caller stops waiting, UTC.</param>
     /// <param name="cancellationToken">Stops waiting for the outcome.</param>
-    /// <exception cref="ReplicationException">The queue is full, or closed because the node stops.</exception>
-    public PendingProposal Enqueue(Proposal proposal, Activity? trace, DateTime deadline, CancellationToken cancellationToken)
+    /// <exception cref="ReplicationException">The queue is full, or closed because the node is stopping.</exception>
+    public PendingProposal Enqueue(Proposal proposal, Activity? traceSpan, DateTime deadline, CancellationToken cancellationToken)
     {
-        if (Count >= bulkCapacity && proposal.Command.IsBulk() && !closed)
+        if (Count >= bulkCapacity && proposal.Command.IsLowPriority() && !isClosed)
         {
-            ReplicationMetrics.QueueFull.Add(1);
+            ReplicationMetrics.QueueFullRejections.Add(1);
             throw new ReplicationException(
                 ReplicationFailure.Overloaded,
                 $"{bulkCapacity} writes are already waiting, and the rest of the queue is reserved for heartbeats and registrations; try again later or raise -max-queue");
         }
 
-        var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken) { Trace = trace, Deadline = deadline };
-        var bytes = Interlocked.Add(ref waitingBytes, pending.Bytes);
-        var fits = bytes <= ByteCapacity || bytes == pending.Bytes;
+        var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken) { TraceSpan = traceSpan, Deadline = deadline };
+        var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
+        var isWithinByteCapacity = totalBytes <= ByteCapacity || totalBytes == pending.EstimatedBytes;
         Interlocked.Add(ref urgentCount, pending.IsUrgent ? 1 : 0);
-        if (fits && waiting.Writer.TryWrite(pending))
+        if (isWithinByteCapacity && channel.Writer.TryWrite(pending))
         {
             if (pending.IsUrgent)
             {
@@ -64,31 +65,31 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
         SubtractFromTotals(pending);
         pending.Dispose();
-        if (waiting.Reader.Completion.IsCompleted || closed)
+        if (channel.Reader.Completion.IsCompleted || isClosed)
         {
             throw new ReplicationException(ReplicationFailure.Unavailable, "this node is stopping; try another node");
         }
 
-        ReplicationMetrics.QueueFull.Add(1);
+        ReplicationMetrics.QueueFullRejections.Add(1);
         throw new ReplicationException(
             ReplicationFailure.Overloaded,
-            fits
+            isWithinByteCapacity
                 ? $"{capacity} writes are already waiting; try again later or raise -max-queue"
                 : $"{ByteCapacity >> 20} MiB of writes are already waiting; try again later");
     }
 
-    private volatile bool closed;
+    private volatile bool isClosed;
 
-    /// <summary>Accepts no more proposals; proposals that are already queued can still be taken.</summary>
+    /// <summary>Accepts no more proposals; proposals that are already queued can still be dequeued.</summary>
     public void Close()
     {
-        closed = true;
-        waiting.Writer.TryComplete();
+        isClosed = true;
+        channel.Writer.TryComplete();
     }
 
     /// <summary>Waits until a proposal is available; returns false once the queue is closed and empty.</summary>
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) =>
-        waiting.Reader.WaitToReadAsync(cancellationToken);
+        channel.Reader.WaitToReadAsync(cancellationToken);
 
     /// <summary>Waits until the queue contains a proposal other than a heartbeat.</summary>
     public Task WaitForUrgentAsync()
@@ -104,17 +105,17 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     }
 
     /// <summary>Dequeues proposals in order, skipping those whose callers have stopped waiting.</summary>
-    /// <param name="most">The maximum number of proposals to take.</param>
+    /// <param name="maxCount">The maximum number of proposals to take.</param>
     /// <param name="maxBytes">The maximum total size in bytes; the first proposal alone may exceed this.</param>
-    public List<PendingProposal> Dequeue(int most, long maxBytes = long.MaxValue)
+    public List<PendingProposal> Dequeue(int maxCount, long maxBytes = long.MaxValue)
     {
-        var batch = new List<PendingProposal>(Math.Min(most, Count));
+        var batch = new List<PendingProposal>(Math.Min(maxCount, Count));
         var bytes = 0L;
-        while (batch.Count < most && waiting.Reader.TryPeek(out var next))
+        while (batch.Count < maxCount && channel.Reader.TryPeek(out var next))
         {
             if (!next.IsCompleted)
             {
-                bytes += next.Bytes;
+                bytes += next.EstimatedBytes;
                 if (bytes > maxBytes && batch.Count > 0)
                 {
                     break;
@@ -136,7 +137,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     public List<PendingProposal> DequeueOverdue(Predicate<PendingProposal> isOverdue)
     {
         var overdue = new List<PendingProposal>();
-        while (waiting.Reader.TryPeek(out var head) && (head.IsCompleted || isOverdue(head)))
+        while (channel.Reader.TryPeek(out var head) && (head.IsCompleted || isOverdue(head)))
         {
             if (!head.IsCompleted)
             {
@@ -151,7 +152,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
     private void RemoveHead()
     {
-        if (waiting.Reader.TryRead(out var head))
+        if (channel.Reader.TryRead(out var head))
         {
             SubtractFromTotals(head);
         }
@@ -159,7 +160,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
     private void SubtractFromTotals(PendingProposal pending)
     {
-        Interlocked.Add(ref waitingBytes, -pending.Bytes);
+        Interlocked.Add(ref queuedBytes, -pending.EstimatedBytes);
         Interlocked.Add(ref urgentCount, pending.IsUrgent ? -1 : 0);
     }
 }

@@ -13,15 +13,15 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// </summary>
 internal sealed class ReplicatedPlacement : IReplicatedState
 {
-    private readonly PlacementStateMachine machine = new();
+    private readonly PlacementStateMachine stateMachine = new();
     private readonly StateDigests? digests;
     private readonly int maxFeatureLevel;
     private readonly Lock sync = new();
     private readonly List<Action<PlacementSnapshot, StateChanges?>> observers = [];
     private volatile PlacementSnapshot current = PlacementSnapshot.Empty;
 
-    private Action<string>? onIdentified;
-    private bool isIdentityNotified;
+    private Action<string>? clusterUidCallback;
+    private bool isClusterUidReported;
 
     /// <summary>Creates an empty state.</summary>
     /// <param name="digests">Notified of every applied entry; null for none.</param>
@@ -29,13 +29,13 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     public ReplicatedPlacement(StateDigests? digests = null, int maxFeatureLevel = FeatureLevels.Newest) =>
         (this.digests, this.maxFeatureLevel) = (digests, maxFeatureLevel);
 
-    /// <summary>Called once with the cluster's random id, as soon as the state knows it.</summary>
-    public Action<string>? Identified
+    /// <summary>Called once with the cluster's random id, as soon as the state contains it.</summary>
+    public Action<string>? ClusterUidCallback
     {
         set
         {
-            onIdentified = value;
-            NotifyIdentity();
+            clusterUidCallback = value;
+            ReportClusterUidOnce();
         }
     }
 
@@ -43,7 +43,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     public PlacementSnapshot Current => current;
 
     /// <inheritdoc/>
-    public int FeatureLevel => machine.Current.FeatureLevel;
+    public int FeatureLevel => stateMachine.Current.FeatureLevel;
 
     /// <summary>See <see cref="IReplicationHost.Observe"/>.</summary>
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer)
@@ -58,59 +58,59 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     /// <inheritdoc />
     public void Apply(in AppliedEntry entry)
     {
-        var began = Stopwatch.GetTimestamp();
+        var startTimestamp = Stopwatch.GetTimestamp();
         var batch = CommandBatchCodec.Read(entry.Payload);
-        var before = machine.Current;
-        var outcomes = machine.Apply(batch, entry.Index);
-        RequireSupported(machine.Current);
-        digests?.Applied(before, machine.Current);
+        var before = stateMachine.Current;
+        var outcomes = stateMachine.Apply(batch, entry.Index);
+        ThrowIfFeatureLevelUnsupported(stateMachine.Current);
+        digests?.OnApplied(before, stateMachine.Current);
         Publish();
-        NotifyIdentity();
-        (entry.Context as PendingBatch)?.Offer(entry.Term, entry.Index, batch, outcomes);
-        RecordMetrics(began, outcomes);
+        ReportClusterUidOnce();
+        (entry.Context as PendingBatch)?.RecordIfMatching(entry.Term, entry.Index, batch, outcomes);
+        RecordMetrics(startTimestamp, outcomes);
     }
 
     /// <inheritdoc />
     public ICapturedState Capture() => new CapturedPlacement(current);
 
     /// <inheritdoc />
-    public void Restore(Stream snapshot, long index, long term, Action? requireSound = null)
+    public void Restore(Stream snapshot, long index, long term, Action? verifySnapshot = null)
     {
         try
         {
-            var restored = SnapshotCodec.Read(snapshot, ParseAhead);
-            RequireSupported(restored);
-            requireSound?.Invoke();
-            machine.Restore(restored);
+            var restored = SnapshotCodec.Read(snapshot, ParseInParallel);
+            ThrowIfFeatureLevelUnsupported(restored);
+            verifySnapshot?.Invoke();
+            stateMachine.Restore(restored);
             Publish();
-            NotifyIdentity();
+            ReportClusterUidOnce();
         }
-        catch (UnreadableStateException unreadable)
+        catch (UnreadableStateException exception)
         {
-            throw new InvalidDataException(unreadable.Message, unreadable);
+            throw new InvalidDataException(exception.Message, exception);
         }
     }
 
-    // Keeps every core busy while this thread assembles the state.
-    private static IEnumerable<SnapshotPiece> ParseAhead(IEnumerable<SnapshotPiece> pieces)
+    // Parses the pieces on the thread pool and returns them in order, while the calling thread assembles the state.
+    private static IEnumerable<SnapshotChunk> ParseInParallel(IEnumerable<SnapshotChunk> pieces)
     {
-        var parsing = new Queue<Task<SnapshotPiece>>();
+        var parseTasks = new Queue<Task<SnapshotChunk>>();
         foreach (var piece in pieces)
         {
-            parsing.Enqueue(Task.Run(piece.Parse));
-            if (parsing.Count > 4 * Environment.ProcessorCount)
+            parseTasks.Enqueue(Task.Run(piece.Parse));
+            if (parseTasks.Count > 4 * Environment.ProcessorCount)
             {
-                yield return parsing.Dequeue().GetAwaiter().GetResult();
+                yield return parseTasks.Dequeue().GetAwaiter().GetResult();
             }
         }
 
-        while (parsing.TryDequeue(out var next))
+        while (parseTasks.TryDequeue(out var next))
         {
             yield return next.GetAwaiter().GetResult();
         }
     }
 
-    private void RequireSupported(PlacementSnapshot state)
+    private void ThrowIfFeatureLevelUnsupported(PlacementSnapshot state)
     {
         if (state.FeatureLevel > maxFeatureLevel)
         {
@@ -118,7 +118,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
                 $"the cluster is at feature level {state.FeatureLevel}, but this node was started with -max-feature-level {maxFeatureLevel}: "
                 + "start it without that flag, because a cluster never returns to a lower level")
             {
-                IsOfHigherLevel = true,
+                IsFeatureLevelTooHigh = true,
             };
         }
     }
@@ -129,35 +129,35 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         {
             foreach (var observer in observers)
             {
-                observer(machine.Current, machine.LastChanges);
+                observer(stateMachine.Current, stateMachine.LastChanges);
             }
 
-            current = machine.Current;
+            current = stateMachine.Current;
         }
     }
 
-    private static void RecordMetrics(long began, ImmutableArray<CommandOutcome> outcomes)
+    private static void RecordMetrics(long startTimestamp, ImmutableArray<CommandOutcome> outcomes)
     {
-        ReplicationMetrics.ApplyTime.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
-        var accepted = 0;
+        ReplicationMetrics.ApplyTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
+        var acceptedCount = 0;
         foreach (var outcome in outcomes)
         {
-            accepted += outcome.IsAccepted ? 1 : 0;
+            acceptedCount += outcome.IsAccepted ? 1 : 0;
         }
 
-        ReplicationMetrics.Commands.Add(accepted, ReplicationMetrics.Tag("outcome", "accepted"));
-        if (accepted < outcomes.Length)
+        ReplicationMetrics.Commands.Add(acceptedCount, ReplicationMetrics.Tag("outcome", "accepted"));
+        if (acceptedCount < outcomes.Length)
         {
-            ReplicationMetrics.Commands.Add(outcomes.Length - accepted, ReplicationMetrics.Tag("outcome", "rejected"));
+            ReplicationMetrics.Commands.Add(outcomes.Length - acceptedCount, ReplicationMetrics.Tag("outcome", "rejected"));
         }
     }
 
-    private void NotifyIdentity()
+    private void ReportClusterUidOnce()
     {
-        if (!isIdentityNotified && onIdentified is not null && current.Identity is { } identity)
+        if (!isClusterUidReported && clusterUidCallback is not null && current.Identity is { } identity)
         {
-            onIdentified(identity.Uid);
-            isIdentityNotified = true;
+            clusterUidCallback(identity.Uid);
+            isClusterUidReported = true;
         }
     }
 

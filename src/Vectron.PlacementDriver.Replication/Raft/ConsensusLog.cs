@@ -21,6 +21,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2204, LogLevel.Critical, "The log or the state machine of node {NodeId} is broken; the node must stop")]
     public static partial void Broken(ILogger logger, Exception exception, ulong nodeId);
 
+    /// <summary>Warns that the cluster has an even number of members.</summary>
     [LoggerMessage(2205, LogLevel.Warning, "The cluster has {Count} members. An even number should be temporary, because it tolerates no more failures than one member fewer")]
     public static partial void OddSize(ILogger logger, int count);
 
@@ -42,18 +43,23 @@ internal static partial class ConsensusLog
     [LoggerMessage(2211, LogLevel.Warning, "Readmission of a member that lost its data directory: {Outcome}, {Message}")]
     public static partial void WipedMemberReadmitted(ILogger logger, MemberChangeOutcome outcome, string message);
 
+    /// <summary>Reports that the check for a member with an empty data directory failed.</summary>
     [LoggerMessage(2212, LogLevel.Warning, "The check for a member that lost its data directory failed and will be repeated")]
     public static partial void WipedMemberNotLookedFor(ILogger logger, Exception failure);
 
+    /// <summary>Reports that the target of a leadership transfer did not start an election.</summary>
     [LoggerMessage(2213, LogLevel.Warning, "Node {Successor} did not start an election at once ({Reason}); waiting for the election timeout instead")]
     public static partial void SuccessorDoesNotStand(ILogger logger, ulong successor, string reason);
 
+    /// <summary>Reports that replicating new entries to a follower failed.</summary>
     [LoggerMessage(2214, LogLevel.Warning, "Sending new entries to a follower failed; the next heartbeat will resend them")]
     public static partial void FeedFailed(ILogger logger, Exception failure);
 
+    /// <summary>Reports that a member's address change was not applied.</summary>
     [LoggerMessage(2215, LogLevel.Warning, "Node {NodeId} still answers at {Former}, but is configured to be at {Address}: the other nodes keep using the old address")]
     public static partial void NotMoved(ILogger logger, ulong nodeId, PeerAddress former, PeerAddress address);
 
+    /// <summary>Reports that the Raft engine could not apply a new member list.</summary>
     [LoggerMessage(2216, LogLevel.Error, "Raft could not apply the member list of log index {Version}")]
     public static partial void MembersNotFollowed(ILogger logger, Exception failure, long version);
 }

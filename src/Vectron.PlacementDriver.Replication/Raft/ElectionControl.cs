@@ -11,14 +11,14 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// expires and has no API to shorten the timer, so this class briefly changes the private timeout field. It also resets
 /// the time of the last leader contact. It touches no other DotNext internals, and DotNext's version is pinned.
 /// </summary>
-internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
+internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 {
     private const int ImmediateTimeoutMs = 1;
     private const int NoWaitMs = 0;
-    private const int MaxTries = 10;
+    private const int MaxStandbyAttempts = 10;
 
     private readonly SemaphoreSlim stateLock = new(1);
-    private bool isExcluded;
+    private bool isPermanentlyExcluded;
 
     /// <summary>
     /// Starts an election now instead of waiting for the election timeout. To win, the node still needs a majority of
@@ -34,19 +34,19 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
         await stateLock.WaitAsync(cancellationToken);
         try
         {
-            if (!cluster.LeadershipToken.IsCancellationRequested || cluster.AuditTrail.Term != term)
+            if (!engine.LeadershipToken.IsCancellationRequested || engine.AuditTrail.Term != term)
             {
                 return false;
             }
 
-            cluster.RecordTimeoutNow(term);
+            engine.RecordTransferRequest(term);
 
-            // Leaving standby starts a timer with the field's current value. The field is then restored, so that the
-            // election gets the full timeout.
+            // Leaving standby mode starts the election timer with the shortened timeout. The original timeout is then
+            // restored, so that the election itself has the full time.
             using (ShortenTimeout(ImmediateTimeoutMs))
             {
-                return await cluster.EnableStandbyModeAsync(cancellationToken)
-                    && await cluster.RevertToNormalModeAsync(cluster.Lifetime);
+                return await engine.EnableStandbyModeAsync(cancellationToken)
+                    && await engine.RevertToNormalModeAsync(engine.Lifetime);
             }
         }
         finally
@@ -75,9 +75,9 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
         await stateLock.WaitAsync(cancellationToken);
         try
         {
-            if (!isExcluded)
+            if (!isPermanentlyExcluded)
             {
-                _ = await cluster.RevertToNormalModeAsync(cancellationToken);
+                _ = await engine.RevertToNormalModeAsync(cancellationToken);
             }
         }
         finally
@@ -92,8 +92,8 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
         await stateLock.WaitAsync(cancellationToken);
         try
         {
-            isExcluded = true;
-            _ = await cluster.GiveUpLeadershipAsync(cancellationToken);
+            isPermanentlyExcluded = true;
+            _ = await engine.GiveUpLeadershipAsync(cancellationToken);
             await EnterStandbyAsync(cancellationToken);
         }
         finally
@@ -106,65 +106,65 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     /// Makes this node vote for any up-to-date candidate, even if it recently heard from a leader, until the result is
     /// disposed. A leader uses this after resigning. Call this method only while the node is excluded from elections.
     /// </summary>
-    public IDisposable VoteImmediately() => ShortenTimeout(NoWaitMs);
+    public IDisposable AllowImmediateVoting() => ShortenTimeout(NoWaitMs);
 
     /// <summary>
     /// Resets the time of the last leader contact if the leader itself asked for this election, so that this node can
-    /// vote at once. With five nodes, the old leader and the candidate alone are not a majority.
+    /// vote at once. This matters with five nodes, where the old leader and the candidate are not a majority.
     /// </summary>
-    public void Admit(VoteRequest request)
+    public void AllowVoteIfTransferRequested(VoteRequest request)
     {
-        if (request.AskedToStand && request.Term >= cluster.AuditTrail.Term)
+        if (request.AskedToStand && request.Term >= engine.AuditTrail.Term)
         {
-            Timestamp.VolatileWrite(ref Timer<PeerMember>.LastLeaderContactOf(cluster), default);
+            Timestamp.VolatileWrite(ref DotNextFields<PeerMember>.GetLastLeaderContact(engine), default);
         }
     }
 
     /// <inheritdoc/>
     public void Dispose() => stateLock.Dispose();
 
-    // DotNext ignores the call if the node's role changes while the call waits for the lock, for example at the end of
-    // an election. So retry.
+    // Retries, because DotNext ignores EnableStandbyModeAsync if the node's role changes while the call waits for
+    // DotNext's lock, for example at the end of an election.
     private async Task EnterStandbyAsync(CancellationToken cancellationToken)
     {
-        for (var tries = 0; tries < MaxTries && !await cluster.EnableStandbyModeAsync(cancellationToken) && !cluster.Standby; tries++)
+        for (var attempts = 0; attempts < MaxStandbyAttempts && !await engine.EnableStandbyModeAsync(cancellationToken) && !engine.Standby; attempts++)
         {
-            _ = await cluster.GiveUpLeadershipAsync(cancellationToken);
+            _ = await engine.GiveUpLeadershipAsync(cancellationToken);
         }
     }
 
-    private ShortenedTimeout ShortenTimeout(int milliseconds) => new(cluster, milliseconds);
+    private ShortenedTimeout ShortenTimeout(int milliseconds) => new(engine, milliseconds);
 
     private sealed class ShortenedTimeout : IDisposable
     {
-        private readonly RaftEngine cluster;
-        private readonly int previousTimeout;
+        private readonly RaftEngine engine;
+        private readonly int previousTimeoutMs;
 
-        public ShortenedTimeout(RaftEngine cluster, int milliseconds)
+        public ShortenedTimeout(RaftEngine engine, int milliseconds)
         {
-            this.cluster = cluster;
-            previousTimeout = Interlocked.Exchange(ref Timer<PeerMember>.ElectionTimeoutOf(cluster), milliseconds);
+            this.engine = engine;
+            previousTimeoutMs = Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), milliseconds);
         }
 
         // Two scopes may overlap and end in any order, so restore only DotNext's original timeout.
         public void Dispose()
         {
-            if (previousTimeout > ImmediateTimeoutMs)
+            if (previousTimeoutMs > ImmediateTimeoutMs)
             {
-                _ = Interlocked.Exchange(ref Timer<PeerMember>.ElectionTimeoutOf(cluster), previousTimeout);
+                _ = Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), previousTimeoutMs);
             }
         }
     }
 
-    private static class Timer<TMember>
+    private static class DotNextFields<TMember>
         where TMember : class, IRaftClusterMember, IDisposable
     {
         /// <summary>How long a follower waits for a heartbeat, and how long it refuses to vote after one, in ms.</summary>
         [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "electionTimeout")]
-        public static extern ref int ElectionTimeoutOf(RaftCluster<TMember> cluster);
+        public static extern ref int GetElectionTimeout(RaftCluster<TMember> engine);
 
         /// <summary>When a leader was last heard from.</summary>
         [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
-        public static extern ref Timestamp LastLeaderContactOf(RaftCluster<TMember> cluster);
+        public static extern ref Timestamp GetLastLeaderContact(RaftCluster<TMember> engine);
     }
 }

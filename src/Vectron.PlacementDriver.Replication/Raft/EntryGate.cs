@@ -1,14 +1,14 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Counts the entries in flight. When the gate is closed, those entries finish, but no new entries start. A leadership
-/// transfer closes the gate to hold back new entries, which can then safely be sent to the next leader.
+/// Counts the log entries in flight. When the gate is closed, those entries finish, but no new entries start. A
+/// leadership transfer closes the gate to hold back new entries, which can then safely be sent to the next leader.
 /// </summary>
 internal sealed class EntryGate
 {
     private readonly Lock sync = new();
-    private int inFlight;
-    private TaskCompletionSource? idle;
+    private int inFlightCount;
+    private TaskCompletionSource? drainCompletion;
 
     /// <summary>
     /// Call this before appending an entry. If it returns false, do not append. If it returns true, call
@@ -18,8 +18,8 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            inFlight += idle is null ? 1 : 0;
-            return idle is null;
+            inFlightCount += drainCompletion is null ? 1 : 0;
+            return drainCompletion is null;
         }
     }
 
@@ -28,9 +28,9 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            if (--inFlight == 0)
+            if (--inFlightCount == 0)
             {
-                _ = idle?.TrySetResult();
+                _ = drainCompletion?.TrySetResult();
             }
         }
     }
@@ -42,13 +42,13 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (inFlight == 0)
+            drainCompletion ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (inFlightCount == 0)
             {
-                _ = idle.TrySetResult();
+                _ = drainCompletion.TrySetResult();
             }
 
-            return idle.Task;
+            return drainCompletion.Task;
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            idle = null;
+            drainCompletion = null;
         }
     }
 }

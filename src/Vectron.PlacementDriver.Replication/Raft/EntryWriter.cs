@@ -42,7 +42,7 @@ internal sealed class EntryWriter(IRaftEngine engine)
         }
     }
 
-    /// <summary>Whether the log throws this exception after a flush or the state machine has failed.</summary>
+    /// <summary>Whether this is an exception that the log throws once a flush or the state machine has failed.</summary>
     public static bool IsLogFailure(Exception e) =>
         e is IntegrityException or PendingTaskInterruptedException or ObjectDisposedException or IOException;
 }

@@ -6,27 +6,27 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>
 /// Sends the leader's new entries to one member as they are appended. If the member answers quickly, only one request
 /// with entries is in flight, and new entries are batched into the next request. If the member answers slowly, a
-/// request is sent every <see cref="Pace"/>. The commit index is sent with the next entries, or on its own if there are
+/// request is sent every <see cref="MaxBatchDelay"/>. The commit index is sent with the next entries, or on its own if there are
 /// no new entries.
 /// </summary>
 internal sealed class FollowerReplicator : IDisposable
 {
-    /// <summary>How long an entry waits for the answer to earlier requests before it is sent anyway.</summary>
-    public static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(1);
+    /// <summary>How long an entry waits for responses to earlier requests before it is sent anyway.</summary>
+    public static readonly TimeSpan MaxBatchDelay = TimeSpan.FromMilliseconds(1);
 
     // Limit the requests in flight to a slow or silent member. DotNext's heartbeats queue behind them and must be
     // answered well within an election timeout.
-    private const int MaxInFlight = 64;
+    private const int MaxRequestsInFlight = 64;
     private const long MaxBytesInFlight = 256 << 10;
 
     private readonly IRaftEngine engine;
     private readonly TimeProvider time;
     private readonly ILogger logger;
-    private readonly ITimer paceTimer;
+    private readonly ITimer delayTimer;
     private readonly CancellationTokenSource stopSource;
     private readonly CancellationToken stopToken;
-    private long lastSentAt;
-    private (long Index, long At) committed;
+    private long lastSentTimestamp;
+    private (long Index, long FirstSeenTimestamp) unsentCommit;
     private long awaitedIndex;
     private int pendingWakeups;
     private bool isTimerSet;
@@ -35,26 +35,26 @@ internal sealed class FollowerReplicator : IDisposable
     /// Creates a replicator for one member. It sends while this node is the leader and the member's log is known to
     /// match the leader's.
     /// </summary>
-    public FollowerReplicator(AppendSender appends, IRaftEngine engine, TimeProvider time, ILogger logger)
+    public FollowerReplicator(AppendSender sender, IRaftEngine engine, TimeProvider time, ILogger logger)
     {
-        Appends = appends;
+        Sender = sender;
         this.engine = engine;
         this.time = time;
         this.logger = logger;
         stopSource = CancellationTokenSource.CreateLinkedTokenSource(engine.Lifetime);
         stopToken = stopSource.Token;
-        paceTimer = time.CreateTimer(static feed => ((FollowerReplicator)feed!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        delayTimer = time.CreateTimer(static state => ((FollowerReplicator)state!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Sends the append requests.</summary>
-    public AppendSender Appends { get; }
+    public AppendSender Sender { get; }
 
     /// <summary>Signals that there may be something to send. Never waits for the member.</summary>
     public void Wake()
     {
         if (Interlocked.Increment(ref pendingWakeups) == 1)
         {
-            _ = FeedAsync();
+            _ = ProcessWakeupsAsync();
         }
     }
 
@@ -62,9 +62,9 @@ internal sealed class FollowerReplicator : IDisposable
     /// Sends the commit index at once, because the member is waiting for this entry. Does nothing if that index was
     /// already sent.
     /// </summary>
-    public void SendCommit(long index)
+    public void SendCommitIndex(long index)
     {
-        if (index > Math.Max(Appends.CommitSent, Volatile.Read(ref awaitedIndex)))
+        if (index > Math.Max(Sender.SentCommitIndex, Volatile.Read(ref awaitedIndex)))
         {
             Volatile.Write(ref awaitedIndex, index);
             Wake();
@@ -74,7 +74,7 @@ internal sealed class FollowerReplicator : IDisposable
     /// <inheritdoc />
     public void Dispose()
     {
-        paceTimer.Dispose();
+        delayTimer.Dispose();
         stopSource.Cancel();
         stopSource.Dispose();
     }
@@ -85,7 +85,7 @@ internal sealed class FollowerReplicator : IDisposable
         Wake();
     }
 
-    private async Task FeedAsync()
+    private async Task ProcessWakeupsAsync()
     {
         int handledWakeups;
         do
@@ -100,17 +100,17 @@ internal sealed class FollowerReplicator : IDisposable
     {
         try
         {
-            while (engine.LeadershipTerm is var term && IsDue(term))
+            while (engine.LeadershipTerm is var term && IsRequestDue(term))
             {
-                lastSentAt = time.GetTimestamp();
-                await Appends.FeedAsync(engine, term, stopToken);
+                lastSentTimestamp = time.GetTimestamp();
+                await Sender.SendNextBatchAsync(engine, term, stopToken);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
             // The node is stopping, or the member was removed.
         }
-#pragma warning disable CA1031 // This task is not awaited, and DotNext's rounds send any missing entries.
+#pragma warning disable CA1031 // This task is not awaited, and DotNext's replication rounds send any missing entries.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
@@ -118,51 +118,51 @@ internal sealed class FollowerReplicator : IDisposable
         }
     }
 
-    private bool IsDue(long term)
+    private bool IsRequestDue(long term)
     {
         if (engine.Term != term
             || engine.LeadershipToken.IsCancellationRequested
-            || Appends.SentIndexIn(term) is not { } sent
-            || Appends.InFlight >= MaxInFlight
-            || Appends.BytesInFlight >= MaxBytesInFlight)
+            || Sender.GetSentIndex(term) is not { } sentIndex
+            || Sender.RequestsInFlight >= MaxRequestsInFlight
+            || Sender.BytesInFlight >= MaxBytesInFlight)
         {
             return false;
         }
 
-        var remainingWait = sent < engine.LastIndex ? TimeUntilEntriesDue() : TimeUntilCommitDue();
+        var remainingWait = sentIndex < engine.LastIndex ? GetTimeUntilEntriesDue() : GetTimeUntilCommitDue();
         if (remainingWait > TimeSpan.Zero && remainingWait < TimeSpan.MaxValue && !Interlocked.Exchange(ref isTimerSet, true))
         {
             // Timers have a resolution of one millisecond. With a shorter delay, this timer would fire immediately and
             // spin.
-            _ = paceTimer.Change(Pace, Timeout.InfiniteTimeSpan);
+            _ = delayTimer.Change(MaxBatchDelay, Timeout.InfiniteTimeSpan);
         }
 
         return remainingWait <= TimeSpan.Zero;
     }
 
     // Only requests with entries count. Heartbeats and commit updates are answered at once, so entries need not wait for them.
-    private TimeSpan TimeUntilEntriesDue() => Appends.RequestsWithEntriesInFlight == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSentAt);
+    private TimeSpan GetTimeUntilEntriesDue() => Sender.RequestsWithEntriesInFlight == 0 ? TimeSpan.Zero : MaxBatchDelay - time.GetElapsedTime(lastSentTimestamp);
 
     // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
     // next heartbeat would delay the watchers on that member.
-    private TimeSpan TimeUntilCommitDue()
+    private TimeSpan GetTimeUntilCommitDue()
     {
         var index = engine.CommitIndex;
-        if (index <= Appends.CommitSent)
+        if (index <= Sender.SentCommitIndex)
         {
             return TimeSpan.MaxValue;
         }
 
-        if (Volatile.Read(ref awaitedIndex) > Appends.CommitSent)
+        if (Volatile.Read(ref awaitedIndex) > Sender.SentCommitIndex)
         {
             return TimeSpan.Zero;
         }
 
-        if (committed.Index != index)
+        if (unsentCommit.Index != index)
         {
-            committed = (index, time.GetTimestamp());
+            unsentCommit = (index, time.GetTimestamp());
         }
 
-        return Pace - time.GetElapsedTime(committed.At);
+        return MaxBatchDelay - time.GetElapsedTime(unsentCommit.FirstSeenTimestamp);
     }
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>A state that no longer changes, to be written as a snapshot.</summary>
+/// <summary>An immutable view of the state, to be written as a snapshot.</summary>
 internal interface ICapturedState
 {
     /// <summary>Writes the state. Called once, on a background thread.</summary>

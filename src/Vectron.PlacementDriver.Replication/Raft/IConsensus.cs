@@ -17,7 +17,7 @@ internal interface IConsensus
     long Term { get; }
 
     /// <summary>The client for calls to the leader; null if no leader is known or this node is the leader.</summary>
-    IPeerCalls? LeaderCalls { get; }
+    IPeerCalls? LeaderClient { get; }
 
     /// <inheritdoc cref="RaftNode.Lifetime"/>
     CancellationToken Lifetime { get; }

@@ -16,23 +16,23 @@ internal interface IRaftEngine
     /// </summary>
     CancellationToken LeadershipToken { get; }
 
-    /// <summary>The term of this node's latest leadership; 0 when it never led.</summary>
+    /// <summary>The term of this node's latest leadership; 0 if it has never been the leader.</summary>
     long LeadershipTerm { get; }
 
     /// <summary>The log's term, which may already be a newer leader's term.</summary>
     long Term { get; }
 
-    /// <summary>The last entry in the log.</summary>
+    /// <summary>The index of the last entry in the log.</summary>
     long LastIndex { get; }
 
-    /// <summary>The last entry known to be committed.</summary>
+    /// <summary>The index of the last entry known to be committed.</summary>
     long CommitIndex { get; }
 
     /// <summary>Cancelled when the node stops.</summary>
     CancellationToken Lifetime { get; }
 
     /// <summary>The members that count towards a majority, this node included.</summary>
-    IReadOnlyCollection<IElector> Electors { get; }
+    IReadOnlyCollection<IVotingMember> VotingMembers { get; }
 
     /// <summary>
     /// Appends an entry on the leader and waits until its index is applied. By then, the index may hold a different
@@ -40,17 +40,18 @@ internal interface IRaftEngine
     /// </summary>
     ValueTask ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken);
 
-    /// <summary>The terms of the entries from <paramref name="first"/> to <paramref name="last"/>.</summary>
-    ValueTask<long[]> ReadTermsAsync(long first, long last, CancellationToken cancellationToken);
+    /// <summary>The terms of the entries from <paramref name="firstIndex"/> to <paramref name="lastIndex"/>.</summary>
+    ValueTask<long[]> ReadTermsAsync(long firstIndex, long lastIndex, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Copies about one chunk of entries into a request. Returns false if a snapshot has replaced them.
+    /// Copies entries from the range into a request, up to the request's approximate size limit. Returns false if a
+    /// snapshot has replaced those entries.
     /// </summary>
-    ValueTask<bool> ReadEntriesAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken);
+    ValueTask<bool> ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>
     /// Commits the entries up to an index. A majority must have the entries on disk, but this node may count itself
-    /// before its own flush. The entries are applied only after that flush. The commit index never goes back.
+    /// before it has flushed them. They are applied only after that flush. The commit index never decreases.
     /// </summary>
     ValueTask CommitAsync(long index, CancellationToken cancellationToken);
 

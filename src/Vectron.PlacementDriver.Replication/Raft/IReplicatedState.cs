@@ -22,13 +22,13 @@ internal interface IReplicatedState
     ICapturedState Capture();
 
     /// <summary>Replaces the state with the content of a snapshot.</summary>
-    /// <param name="snapshot">What <see cref="ICapturedState.WriteTo"/> wrote.</param>
-    /// <param name="index">The last entry that the snapshot contains.</param>
+    /// <param name="snapshot">The data that <see cref="ICapturedState.WriteTo"/> wrote.</param>
+    /// <param name="index">The index of the last entry that the snapshot contains.</param>
     /// <param name="term">That entry's term.</param>
-    /// <param name="requireSound">
+    /// <param name="verifySnapshot">
     /// Throws if the snapshot is damaged. Call it after reading and before changing the state. Null if the snapshot is
     /// already verified.
     /// </param>
     /// <exception cref="InvalidDataException">The snapshot cannot be read, for instance because its version is newer.</exception>
-    void Restore(Stream snapshot, long index, long term, Action? requireSound = null);
+    void Restore(Stream snapshot, long index, long term, Action? verifySnapshot = null);
 }

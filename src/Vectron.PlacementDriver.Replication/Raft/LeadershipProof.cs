@@ -12,9 +12,9 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// DotNext's read barrier is not safe. On a follower it asks the leader without involving a majority, and forcing a
 /// replication round does not always start a new round.
 /// </remarks>
-internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvider time)
+internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, TimeProvider time)
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
     /// Returns the commit index after proving leadership. A read that waits until this index is applied is
@@ -28,59 +28,59 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvid
     {
         // The token stays cancelled until an entry of this node's term is committed, which also commits all earlier
         // entries.
-        var leadership = engine.LeadershipToken;
-        if (leadership.IsCancellationRequested)
+        var leadershipToken = engine.LeadershipToken;
+        if (leadershipToken.IsCancellationRequested)
         {
             return null;
         }
 
         var term = engine.LeadershipTerm;
         var index = engine.CommitIndex;
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipToken);
         try
         {
             while (!await IsMajorityInTermAsync(term, witness, linked.Token))
             {
-                await Task.Delay(RetryPause, time, linked.Token);
+                await Task.Delay(RetryDelay, time, linked.Token);
             }
         }
-        catch (OperationCanceledException) when (leadership.IsCancellationRequested)
+        catch (OperationCanceledException) when (leadershipToken.IsCancellationRequested)
         {
             return null;
         }
 
         // Check this node's own term last: the node may have entered a newer term meanwhile.
-        return leadership.IsCancellationRequested || engine.Term != term ? null : index;
+        return leadershipToken.IsCancellationRequested || engine.Term != term ? null : index;
     }
 
     private async ValueTask<bool> IsMajorityInTermAsync(long term, TermWitness witness, CancellationToken cancellationToken)
     {
-        var members = engine.Electors;
-        var pendingAnswers = new List<Task<long?>>(members.Count);
-        var known = 0;
+        var members = engine.VotingMembers;
+        var pendingRequests = new List<Task<long?>>(members.Count);
+        var confirmedCount = 0;
         foreach (var member in members)
         {
-            if (member.NodeId == self || (member.NodeId == witness.NodeId && witness.Term == term))
+            if (member.NodeId == localNodeId || (member.NodeId == witness.NodeId && witness.Term == term))
             {
-                known++;
+                confirmedCount++;
             }
         }
 
         foreach (var member in members)
         {
-            if (known * 2 <= members.Count && member.IsRemote && member.NodeId != witness.NodeId)
+            if (confirmedCount * 2 <= members.Count && member.IsRemote && member.NodeId != witness.NodeId)
             {
-                pendingAnswers.Add(member.AskTermAsync());
+                pendingRequests.Add(member.RequestTermAsync());
             }
         }
 
-        while (known * 2 <= members.Count && pendingAnswers.Count > 0)
+        while (confirmedCount * 2 <= members.Count && pendingRequests.Count > 0)
         {
-            var answered = await Task.WhenAny(pendingAnswers).WaitAsync(cancellationToken);
-            pendingAnswers.Remove(answered);
-            known += await answered is { } seen && seen <= term ? 1 : 0;
+            var completedRequest = await Task.WhenAny(pendingRequests).WaitAsync(cancellationToken);
+            pendingRequests.Remove(completedRequest);
+            confirmedCount += await completedRequest is { } memberTerm && memberTerm <= term ? 1 : 0;
         }
 
-        return known * 2 > members.Count;
+        return confirmedCount * 2 > members.Count;
     }
 }

@@ -12,42 +12,42 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// entry, keeps this node out of elections, asks the follower to start an election, and votes for that follower at
 /// once.
 /// </summary>
-internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, ElectionControl elections, EntryGate entries, ILogger logger)
+internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, ElectionControl elections, EntryGate entryGate, ILogger logger)
 {
-    // This leaves time for several elections, started by the successor or by the followers' timers.
-    private const int TimeoutsWithoutLeader = 4;
+    // The wait for a new leader allows for several elections, started by the successor or by the followers' timers.
+    private const int MaxElectionTimeoutsToWait = 4;
 
     private readonly Lock sync = new();
-    private Task<bool>? running;
+    private Task<bool>? currentTransfer;
 
     /// <summary>
     /// Transfers leadership and waits until another node is the leader. Entries in flight finish first, and new entries
     /// are held back. Returns false if this node is not the leader or is the only member, if no leader is elected in
     /// time, or on cancellation.
     /// </summary>
-    public Task<bool> RunAsync(CancellationToken cancellationToken) =>
-        JoinAsync(() => HandOverAsync(cancellationToken), cancellationToken);
+    public Task<bool> TransferBeforeShutdownAsync(CancellationToken cancellationToken) =>
+        RunOrJoinTransferAsync(() => HandOverAsync(cancellationToken), cancellationToken);
 
     /// <summary>Transfers leadership and continues as a follower that may lead again.</summary>
     public Task<bool> TransferAsync(CancellationToken cancellationToken) =>
-        JoinAsync(() => HandOverAndResumeAsync(cancellationToken), cancellationToken);
+        RunOrJoinTransferAsync(() => HandOverAndResumeAsync(cancellationToken), cancellationToken);
 
     // Run one transfer at a time. Otherwise the first transfer to finish would reopen the entry gate and re-enable
     // elections while the second is still running.
-    private async Task<bool> JoinAsync(Func<Task<bool>> transfer, CancellationToken cancellationToken)
+    private async Task<bool> RunOrJoinTransferAsync(Func<Task<bool>> transfer, CancellationToken cancellationToken)
     {
         try
         {
             while (true)
             {
-                var (joined, isOwn) = JoinOrStart(transfer);
-                if (isOwn)
+                var (transferTask, isStartedByCaller) = JoinOrStart(transfer);
+                if (isStartedByCaller)
                 {
-                    return await joined; // Our own transfer already observes the token.
+                    return await transferTask; // Our own transfer already observes the token.
                 }
 
                 // If the other transfer fails, for example because its caller cancelled it, start a new transfer.
-                if (await joined.WaitAsync(cancellationToken))
+                if (await transferTask.WaitAsync(cancellationToken))
                 {
                     return true;
                 }
@@ -59,19 +59,19 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         }
     }
 
-    private (Task<bool> Transfer, bool IsOwn) JoinOrStart(Func<Task<bool>> transfer)
+    private (Task<bool> Transfer, bool IsStartedByCaller) JoinOrStart(Func<Task<bool>> transfer)
     {
         lock (sync)
         {
-            var isOwn = running is not { IsCompleted: false };
-            running = isOwn ? Task.Run(transfer, CancellationToken.None) : running!;
-            return (running, isOwn);
+            var isStartedByCaller = currentTransfer is not { IsCompleted: false };
+            currentTransfer = isStartedByCaller ? Task.Run(transfer, CancellationToken.None) : currentTransfer!;
+            return (currentTransfer, isStartedByCaller);
         }
     }
 
     private async Task<bool> HandOverAndResumeAsync(CancellationToken cancellationToken)
     {
-        if (cluster.LeadershipToken.IsCancellationRequested)
+        if (engine.LeadershipToken.IsCancellationRequested)
         {
             return false;
         }
@@ -82,7 +82,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         }
         finally
         {
-            await elections.ResumeElectionsAsync(cluster.Lifetime);
+            await elections.ResumeElectionsAsync(engine.Lifetime);
         }
     }
 
@@ -91,14 +91,14 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         try
         {
             // Do not hold back entries unless another node can take over.
-            if (cluster.LeadershipToken.IsCancellationRequested || await FindSuccessorAsync(cancellationToken) is null)
+            if (engine.LeadershipToken.IsCancellationRequested || await FindSuccessorAsync(cancellationToken) is null)
             {
                 return false;
             }
 
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            timeout.CancelAfter(cluster.ElectionTimeout);
-            await entries.CloseAsync().WaitAsync(timeout.Token);
+            timeout.CancelAfter(engine.ElectionTimeout);
+            await entryGate.CloseAsync().WaitAsync(timeout.Token);
             return await FindSuccessorAsync(timeout.Token) is { } successor
                 && await TransferToAsync(successor, cancellationToken);
         }
@@ -108,7 +108,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         }
         finally
         {
-            entries.Open();
+            entryGate.Open();
         }
     }
 
@@ -119,10 +119,10 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     public async Task<ulong> FindSuccessorIdAsync(CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(cluster.ElectionTimeout);
+        timeout.CancelAfter(engine.ElectionTimeout);
         try
         {
-            return cluster.LeadershipToken.IsCancellationRequested
+            return engine.LeadershipToken.IsCancellationRequested
                 ? 0
                 : (await FindSuccessorAsync(timeout.Token))?.Identity.NodeId ?? 0;
         }
@@ -134,22 +134,22 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
 
     private async Task<bool> TransferToAsync(PeerMember successor, CancellationToken cancellationToken)
     {
-        var term = cluster.LeadershipTerm;
-        if (!await cluster.GiveUpLeadershipAsync(cancellationToken))
+        var term = engine.LeadershipTerm;
+        if (!await engine.GiveUpLeadershipAsync(cancellationToken))
         {
             return false;
         }
 
         await elections.SuspendElectionsAsync(cancellationToken);
         ConsensusLog.HandedOver(logger, local.Identity.NodeId, successor.Identity.NodeId);
-        var maxWait = cluster.ElectionTimeout * TimeoutsWithoutLeader;
-        using (elections.VoteImmediately())
+        var maxWait = engine.ElectionTimeout * MaxElectionTimeoutsToWait;
+        using (elections.AllowImmediateVoting())
         {
             await RequestElectionAsync(successor, term, cancellationToken);
 
             // Limit the wait. If the successor has died, this node may be the only node with every entry, so no other
             // node can be elected.
-            _ = await cluster.WaitForLeaderAsync(maxWait, cancellationToken);
+            _ = await engine.WaitForLeaderAsync(maxWait, cancellationToken);
         }
 
         return true;
@@ -175,20 +175,20 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     private async Task<PeerMember?> FindSuccessorAsync(CancellationToken cancellationToken)
     {
         // A follower may have died or lost its disk since its last answer, so it must answer now.
-        var askedAt = Stopwatch.GetTimestamp();
-        while (cluster.Members.Any(member => member.IsRemote))
+        var startTimestamp = Stopwatch.GetTimestamp();
+        while (engine.Members.Any(member => member.IsRemote))
         {
-            // Read the last index before the round. Under load, no follower would ever match an index that is read
-            // afterwards.
-            var last = cluster.AuditTrail.LastEntryIndex;
-            await cluster.ForceReplicationAsync(cancellationToken);
-            if (cluster.Members.FirstOrDefault(IsReady) is { } successor)
+            // Read the last index before the replication round. Under load the log keeps growing, so no follower would
+            // ever match an index that is read after the round.
+            var lastIndex = engine.AuditTrail.LastEntryIndex;
+            await engine.ForceReplicationAsync(cancellationToken);
+            if (engine.Members.FirstOrDefault(IsUpToDate) is { } successor)
             {
                 return successor;
             }
 
-            bool IsReady(PeerMember member) =>
-                member.Replicator is { } replicator && replicator.Appends.MatchIndexIn(cluster.LeadershipTerm) >= last && member.LastConfirmedStart >= askedAt;
+            bool IsUpToDate(PeerMember member) =>
+                member.Replicator is { } replicator && replicator.Sender.GetMatchIndex(engine.LeadershipTerm) >= lastIndex && member.LastConfirmedSendTimestamp >= startTimestamp;
         }
 
         return null;

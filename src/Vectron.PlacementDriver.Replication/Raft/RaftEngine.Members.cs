@@ -10,26 +10,26 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Keeps DotNext's members in sync with the newest saved member list.</summary>
 internal sealed partial class RaftEngine
 {
-    private readonly Channel<TaskCompletionSource> changes = Channel.CreateUnbounded<TaskCompletionSource>();
+    private readonly Channel<TaskCompletionSource> memberSyncRequests = Channel.CreateUnbounded<TaskCompletionSource>();
     private Task memberSyncLoop = Task.CompletedTask;
-    private long removedInVersion = MemberList.NoVersion;
+    private long removedInVersion = MemberListStore.NoVersion;
 
     /// <summary>
     /// Whether this node has learned that it was removed, and has received no newer member list since.
     /// </summary>
-    public bool WasRemoved => Volatile.Read(ref removedInVersion) is not MemberList.NoVersion and var version && version == members.Current.Version;
+    public bool WasRemoved => Volatile.Read(ref removedInVersion) is not MemberListStore.NoVersion and var version && version == members.Current.Version;
 
     /// <summary>Completes once Raft uses the newest member list that was saved.</summary>
     public Task SyncMembersAsync()
     {
         var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return changes.Writer.TryWrite(completion) ? completion.Task : Task.CompletedTask;
+        return memberSyncRequests.Writer.TryWrite(completion) ? completion.Task : Task.CompletedTask;
     }
 
     /// <summary>
     /// Adopts a member list that another node has saved, if it is newer than this node's. A saved list is always committed.
     /// </summary>
-    public async Task LearnMembersAsync(MemberConfiguration list, long version)
+    public async Task AdoptNewerMemberListAsync(MemberConfiguration list, long version)
     {
         if (await members.SaveConfigurationAsync(list, version, LifecycleToken))
         {
@@ -60,9 +60,10 @@ internal sealed partial class RaftEngine
         return false;
     }
 
-    // A new list proves that the previous list is committed. A node that acknowledges the new list must already use the
-    // previous list to count majorities, so adopt the previous list now instead of waiting for the state machine.
-    private async ValueTask<Result<ReplicationStatus>> AdoptMemberListsAsync(ValueTask<Result<ReplicationStatus>> appendTask)
+    // Receiving a new member list implies that the previous list is committed. A node that acknowledges the new list
+    // must already count majorities with the previous list. So adopt the previous list now, instead of waiting for the
+    // state machine.
+    private async ValueTask<Result<ReplicationStatus>> AdoptListsAfterAppendAsync(ValueTask<Result<ReplicationStatus>> appendTask)
     {
         var result = await appendTask;
         await AdoptCommittedListsAsync(LifecycleToken);
@@ -71,7 +72,7 @@ internal sealed partial class RaftEngine
 
     private async Task AdoptCommittedListsAsync(CancellationToken cancellationToken)
     {
-        await ListsInLog.SaveCommittedAsync(log, members, cancellationToken);
+        await UnappliedMemberLists.SaveCommittedAsync(log, members, cancellationToken);
         await SyncMembersAsync();
     }
 
@@ -84,7 +85,7 @@ internal sealed partial class RaftEngine
 
     private async Task ProcessMemberChangesAsync()
     {
-        await foreach (var completion in changes.Reader.ReadAllAsync())
+        await foreach (var completion in memberSyncRequests.Reader.ReadAllAsync())
         {
             try
             {
@@ -107,16 +108,16 @@ internal sealed partial class RaftEngine
 
     private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
-        var wasAdmitted = TryGetMember(local.Identity.MemberId) is not null;
+        var wasMember = TryGetMember(local.Identity.MemberId) is not null;
         await using (var scope = await ChangeConfigurationAsync(cancellationToken))
         {
-            var wanted = list.Sorted.ToDictionary(member => member.MemberId);
+            var membersToAdd = list.SortedMembers.ToDictionary(member => member.MemberId);
             foreach (var (id, member) in scope.Members)
             {
                 // A member whose address has changed is replaced, so that it gets a new connection.
-                if (wanted.TryGetValue(id, out var identity) && (member.Identity == identity || !member.IsRemote))
+                if (membersToAdd.TryGetValue(id, out var identity) && (member.Identity == identity || !member.IsRemote))
                 {
-                    _ = wanted.Remove(id);
+                    _ = membersToAdd.Remove(id);
                 }
                 else
                 {
@@ -125,7 +126,7 @@ internal sealed partial class RaftEngine
                 }
             }
 
-            foreach (var identity in wanted.Values)
+            foreach (var identity in membersToAdd.Values)
             {
                 scope.MarkAsAdded(createMember(this, identity));
             }
@@ -136,7 +137,7 @@ internal sealed partial class RaftEngine
             ConsensusLog.OddSize(Logger, list.Count);
         }
 
-        if (wasAdmitted && !list.Sorted.Any(member => member.MemberId == local.Identity.MemberId))
+        if (wasMember && !list.SortedMembers.Any(member => member.MemberId == local.Identity.MemberId))
         {
             RecordRemoval(list.Version);
         }

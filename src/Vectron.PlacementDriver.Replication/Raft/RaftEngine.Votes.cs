@@ -10,19 +10,20 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
-    private long timeoutNowTerm = -2;
+    // The term in which a leader last asked this node to take over. The initial value matches no vote request.
+    private long transferRequestTerm = -2;
 
     /// <summary>Decides how long this node waits for pre-votes and votes.</summary>
     public VoteRounds VoteRounds { get; }
 
-    /// <summary>Records that the leader of a term has resigned and asked this node to stand for election.</summary>
-    public void RecordTimeoutNow(long term) => Volatile.Write(ref timeoutNowTerm, term);
+    /// <summary>Records that the leader of a term has resigned and asked this node to start an election.</summary>
+    public void RecordTransferRequest(long term) => Volatile.Write(ref transferRequestTerm, term);
 
     /// <summary>
     /// Creates a candidate's vote request. It includes the candidate's member list, for voters that do not know
     /// yet that they are members.
     /// </summary>
-    public VoteRequest NewVoteRequest(long term, long lastIndex, long lastTerm)
+    public VoteRequest CreateVoteRequest(long term, long lastIndex, long lastTerm)
     {
         var list = members.Current;
         var request = new VoteRequest
@@ -30,7 +31,7 @@ internal sealed partial class RaftEngine
             Term = term,
             LastIndex = lastIndex,
             LastTerm = lastTerm,
-            AskedToStand = term - Volatile.Read(ref timeoutNowTerm) is 0 or 1, // A pre-vote carries the old term, a vote the new one.
+            AskedToStand = term - Volatile.Read(ref transferRequestTerm) is 0 or 1, // A pre-vote carries the old term, a vote the new one.
         };
         if (list.Version > 0)
         {
@@ -42,7 +43,7 @@ internal sealed partial class RaftEngine
     }
 
     /// <summary>Records that this node is a candidate in a term and has voted for itself.</summary>
-    public void RecordSelfVote(long term) => log.Voted(term, local.Identity.MemberId);
+    public void RecordSelfVote(long term) => log.OnVoted(term, local.Identity.MemberId);
 
     /// <summary>
     /// Adopts a member's newer term without voting, unless this node has recently heard from a leader.
@@ -58,29 +59,29 @@ internal sealed partial class RaftEngine
     /// Answers a candidate's pre-vote request. The request is refused while this node is writing a vote, because an
     /// election is already under way. On slow disks, a second candidate would split the vote in nearly every election.
     /// </summary>
-    public ValueTask<Result<PreVoteResult>> AnswerPreVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken) =>
+    public ValueTask<Result<PreVoteResult>> HandlePreVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken) =>
         log.IsWritingVote
             ? new(new Result<PreVoteResult> { Term = AuditTrail.Term, Value = PreVoteResult.RejectedByFollower })
-            : PreVoteAsync(IdOf(caller), request.Term + 1, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
+            : PreVoteAsync(GetMemberId(caller), request.Term + 1, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
 
     /// <summary>Answers a candidate's vote request.</summary>
-    public async ValueTask<Result<bool>> AnswerVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken)
+    public async ValueTask<Result<bool>> HandleVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken)
     {
-        var candidate = new VoteCandidate(IdOf(caller), request.Term, request.LastIndex, request.LastTerm);
-        log.Expect(candidate);
+        var candidate = new VoteCandidate(GetMemberId(caller), request.Term, request.LastIndex, request.LastTerm);
+        log.BeginVoteRequest(candidate);
         try
         {
             var vote = await VoteAsync(candidate.Id, request.Term, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
             if (vote.Value)
             {
-                log.Voted(request.Term, candidate.Id);
+                log.OnVoted(request.Term, candidate.Id);
             }
 
             return vote;
         }
         finally
         {
-            log.Forget(candidate);
+            log.EndVoteRequest(candidate);
         }
     }
 }

@@ -17,33 +17,33 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 {
-    // A new leader's first round resends at most this many uncommitted entries from earlier terms.
+    // A new leader's first replication round resends at most this many uncommitted entries from earlier terms.
     private const int MaxResentEntries = 16;
 
     private readonly INodeLog log;
     private readonly LocalPeer local;
-    private readonly MemberList members;
+    private readonly MemberListStore members;
     private readonly Func<RaftEngine, PeerIdentity, PeerMember> createMember;
     private long leadershipTerm;
-    private long sequence;
+    private long sequenceNumber;
     private bool isLeaderless;
 
     /// <summary>Creates a node without starting it.</summary>
     [SetsRequiredMembers]
     public RaftEngine(
-        RaftTimings timings, INodeLog log, LocalPeer local, MemberList members,
+        RaftTimings timings, INodeLog log, LocalPeer local, MemberListStore members,
         Func<RaftEngine, PeerIdentity, PeerMember> createMember, ILogger logger)
-        : base(new ClusterTimings(timings))
+        : base(new RaftTimingsAdapter(timings))
     {
         this.log = log;
         this.local = local;
         this.members = members;
         this.createMember = createMember;
-        Logger = new LibraryLog(logger);
+        Logger = new DotNextLogger(logger);
         AuditTrail = log;
-        Pipeline = new Pipeline(this);
+        Pipeline = new ReplicationPipeline(this);
         VoteRounds = new VoteRounds(timings, () => Members.Count);
-        Traced = log.Traced;
+        TracedEntries = log.Traced;
         LeaderChanged += OnLeaderChanged;
     }
 
@@ -54,13 +54,13 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// The leader with its current address; null if none is known. <see cref="RaftCluster{TMember}.Leader"/> may still
     /// return a member object with the old address.
     /// </summary>
-    public PeerMember? LeadingMember => Leader is { } leader ? TryGetMember(leader.Id) : null;
+    public PeerMember? CurrentLeader => Leader is { } leader ? TryGetMember(leader.Id) : null;
 
-    /// <summary>Tracks which of this leader's entries are traced.</summary>
-    public TracedEntries Traced { get; }
+    /// <summary>Tracks which of this leader's entries belong to a trace.</summary>
+    public TracedEntries TracedEntries { get; }
 
     /// <summary>Sends and commits entries without waiting for DotNext's replication rounds.</summary>
-    public Pipeline Pipeline { get; }
+    public ReplicationPipeline Pipeline { get; }
 
     /// <summary>Whether this node answers its peers.</summary>
     public bool IsServing { get; private set; }
@@ -75,7 +75,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// <summary>
     /// The index at which DotNext would start this leader's first replication round, and the index that we use instead.
     /// </summary>
-    public (long LibraryStart, long Start) FirstRound { get; private set; }
+    public (long DotNextStartIndex, long StartIndex) FirstRound { get; private set; }
 
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Lifetime => LifecycleToken;
@@ -86,13 +86,13 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 
     long IRaftEngine.CommitIndex => AuditTrail.LastCommittedEntryIndex;
 
-    IReadOnlyCollection<IElector> IRaftEngine.Electors => Members;
+    IReadOnlyCollection<IVotingMember> IRaftEngine.VotingMembers => Members;
 
     /// <inheritdoc />
     protected override ILogger Logger { get; }
 
     /// <summary>The sequence number of the next append request, counted across all members.</summary>
-    public long NextSequence() => Interlocked.Increment(ref sequence);
+    public long GetNextSequenceNumber() => Interlocked.Increment(ref sequenceNumber);
 
     /// <inheritdoc />
     public override async Task StartAsync(CancellationToken cancellationToken = default)
@@ -119,7 +119,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     {
         IsServing = false;
         members.ConfigurationChanged -= OnMembersChangedAsync;
-        _ = changes.Writer.TryComplete();
+        _ = memberSyncRequests.Writer.TryComplete();
         await base.StopAsync(cancellationToken);
         await memberSyncLoop;
     }
@@ -136,24 +136,24 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         RemoveMemberAsync(member.MemberId, members, removed => removed.Identity, cancellationToken);
 
     ValueTask IRaftEngine.ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken) =>
-        Pipeline.ReachesMajority(entry.Term) ? ReplicatePipelinedAsync(entry, cancellationToken) : ReplicateAsync(entry, cancellationToken);
+        Pipeline.CanReachMajority(entry.Term) ? ReplicatePipelinedAsync(entry, cancellationToken) : ReplicateAsync(entry, cancellationToken);
 
-    ValueTask<bool> IRaftEngine.ReadEntriesAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken) =>
-        log.CopyAsync(first, last, request, cancellationToken);
+    ValueTask<bool> IRaftEngine.ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken) =>
+        log.TryCopyEntriesAsync(firstIndex, lastIndex, request, cancellationToken);
 
     async ValueTask IRaftEngine.CommitAsync(long index, CancellationToken cancellationToken) =>
         _ = await AuditTrail.CommitAsync(index, cancellationToken);
 
-    ValueTask<long[]> IRaftEngine.ReadTermsAsync(long first, long last, CancellationToken cancellationToken) =>
-        AuditTrail.ReadAsync(TermsReader.Instance, first, last, cancellationToken);
+    ValueTask<long[]> IRaftEngine.ReadTermsAsync(long firstIndex, long lastIndex, CancellationToken cancellationToken) =>
+        AuditTrail.ReadAsync(TermsReader.Instance, firstIndex, lastIndex, cancellationToken);
 
     /// <summary>Appends the request's entries that are not in the log yet. The caller cannot cancel it.</summary>
     public ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
         var appendTask = AppendEntriesAsync(
-            IdOf(caller), request.Term, new WireEntryProducer(request.Entries, overlap.Skipped),
+            GetMemberId(caller), request.Term, new WireEntryProducer(request.Entries, overlap.SkippedCount),
             overlap.PrevIndex, overlap.PrevTerm, request.CommitIndex, stateVersion: 0, LifecycleToken);
-        return HasMemberList(request) ? AdoptMemberListsAsync(appendTask) : appendTask;
+        return HasMemberList(request) ? AdoptListsAfterAppendAsync(appendTask) : appendTask;
     }
 
     /// <summary>Installs a snapshot: first the member list, then the state.</summary>
@@ -162,11 +162,11 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     {
         var configuration = MemberConfiguration.Decode(header.Configuration.Span, "the received member list");
         _ = await InstallConfigurationAsync(header.Term, configuration, header.ConfigurationVersion, LifecycleToken);
-        return await InstallSnapshotAsync(IdOf(caller), header.Term, snapshot, header.SnapshotIndex, stateVersion: 0, LifecycleToken);
+        return await InstallSnapshotAsync(GetMemberId(caller), header.Term, snapshot, header.SnapshotIndex, stateVersion: 0, LifecycleToken);
     }
 
     /// <summary>Returns the commit index, or null if this node is not the leader.</summary>
-    public ValueTask<long?> AnswerSynchronizeAsync(long commitIndex, CancellationToken cancellationToken) => SynchronizeAsync(commitIndex, cancellationToken);
+    public ValueTask<long?> HandleSynchronizeAsync(long commitIndex, CancellationToken cancellationToken) => SynchronizeAsync(commitIndex, cancellationToken);
 
     /// <summary>Steps down to follower; false when this node is not the leader.</summary>
     public ValueTask<bool> GiveUpLeadershipAsync(CancellationToken cancellationToken) => ResignAsync(cancellationToken);
@@ -174,54 +174,54 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     // Like DotNext's ReplicateAsync, but uses the pipeline instead of starting a replication round.
     private async ValueTask ReplicatePipelinedAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
     {
-        var leadership = LeadershipToken;
-        if (leadership.IsCancellationRequested)
+        var leadershipToken = LeadershipToken;
+        if (leadershipToken.IsCancellationRequested)
         {
             throw new NotLeaderException();
         }
 
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipToken);
         try
         {
             var index = await AuditTrail.AppendAsync(entry, linked.Token);
-            Pipeline.Wake();
+            Pipeline.WakeReplicators();
             await AuditTrail.WaitForApplyAsync(index, linked.Token);
         }
-        catch (OperationCanceledException e) when (leadership.IsCancellationRequested)
+        catch (OperationCanceledException e) when (leadershipToken.IsCancellationRequested)
         {
             throw new NotLeaderException(e);
         }
     }
 
-    private static ClusterMemberId IdOf(PeerCaller caller) => PeerIdentity.ToMemberId(caller.From, caller.FromIncarnation);
+    private static ClusterMemberId GetMemberId(PeerCaller caller) => PeerIdentity.ToMemberId(caller.FromNodeId, caller.FromIncarnation);
 
     private void OnLeaderChanged(RaftCluster<PeerMember> cluster, PeerMember? leader)
     {
         ReplicationMetrics.LeaderChanges.Add(1);
-        var self = local.Identity.NodeId;
+        var localNodeId = local.Identity.NodeId;
         if (leader is null)
         {
             if (!isLeaderless)
             {
-                ConsensusLog.NoLeader(Logger, self, AuditTrail.Term);
+                ConsensusLog.NoLeader(Logger, localNodeId, AuditTrail.Term);
             }
         }
         else if (leader.IsRemote)
         {
-            ConsensusLog.Follows(Logger, self, leader.Identity.NodeId, AuditTrail.Term);
+            ConsensusLog.Follows(Logger, localNodeId, leader.Identity.NodeId, AuditTrail.Term);
         }
         else
         {
-            var last = AuditTrail.LastEntryIndex;
-            FirstRound = (last + 1, Math.Max(AuditTrail.LastCommittedEntryIndex + 1, last - MaxResentEntries));
+            var lastIndex = AuditTrail.LastEntryIndex;
+            FirstRound = (lastIndex + 1, Math.Max(AuditTrail.LastCommittedEntryIndex + 1, lastIndex - MaxResentEntries));
             Volatile.Write(ref leadershipTerm, AuditTrail.Term);
             ReplicationMetrics.ElectionsWon.Add(1);
-            ConsensusLog.Leads(Logger, self, AuditTrail.Term);
+            ConsensusLog.Leads(Logger, localNodeId, AuditTrail.Term);
         }
 
         if (leader is not null)
         {
-            VoteRounds.Reset();
+            VoteRounds.ResetBackoff();
         }
 
         // Every failed election raises this event again; the loss of the leader is logged only once.

@@ -5,37 +5,38 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Exposes the current leader and this node's log indexes.</summary>
 internal sealed partial class RaftNode
 {
-    /// <summary>Whether this node leads and has committed an entry of its own term.</summary>
+    /// <summary>Whether this node is the leader and has committed an entry of its own term.</summary>
     public bool IsLeader => !LeadershipToken.IsCancellationRequested;
 
     /// <summary>Cancelled when this node loses leadership. Already cancelled if it is not the leader.</summary>
     public CancellationToken LeadershipToken =>
-        Broken.IsCompleted || IsDeposed ? new CancellationToken(canceled: true) : Engine.LeadershipToken;
+        Failure.IsCompleted || HasNewerTerm ? new CancellationToken(canceled: true) : Engine.LeadershipToken;
 
     /// <summary>The term in which this node last became leader, or 0. Proposals must always use this term.</summary>
     public long LeadershipTerm => Engine.LeadershipTerm;
 
-    /// <summary>The member that leads, as far as this node knows; null during an election.</summary>
-    public PeerMember? Leader => Engine.Leader is { } leader && (leader.IsRemote || !IsDeposed) ? leader : null;
+    /// <summary>The leader, as far as this node knows; null during an election.</summary>
+    public PeerMember? Leader => Engine.Leader is { } leader && (leader.IsRemote || !HasNewerTerm) ? leader : null;
 
     /// <inheritdoc />
-    public IPeerCalls? LeaderCalls => Engine.LeadingMember?.Channel;
+    public IPeerCalls? LeaderClient => Engine.CurrentLeader?.Channel;
 
     /// <summary>The log's term.</summary>
     public long Term => log.Term;
 
-    /// <summary>The last entry in the log.</summary>
+    /// <summary>The index of the last entry in the log.</summary>
     public long LastIndex => log.LastEntryIndex;
 
-    /// <summary>The last entry known to be committed.</summary>
+    /// <summary>The index of the last entry known to be committed.</summary>
     public long CommitIndex => log.LastCommittedEntryIndex;
 
-    /// <summary>The last entry that the state contains.</summary>
+    /// <summary>The index of the last entry that was applied to the state.</summary>
     public long AppliedIndex => log.LastAppliedIndex;
 
     /// <summary>The index of the newest snapshot; 0 when there is none.</summary>
     public long SnapshotIndex => Snapshots.Current?.Index ?? 0;
 
-    // DotNext ends a leadership only after the newer term is on disk, which never happens if the disk hangs.
-    private bool IsDeposed => log.Term != Engine.LeadershipTerm;
+    // Compare the terms here, because DotNext steps down only after it has written the newer term to disk. That never
+    // happens if the disk hangs.
+    private bool HasNewerTerm => log.Term != Engine.LeadershipTerm;
 }

@@ -13,9 +13,9 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <remarks>
 /// <para>
 /// To start, call <see cref="Open"/>, start the listener for <see cref="PeerServer"/>, and call
-/// <see cref="StartAsync"/>. To stop, end all proposals, run <see cref="LeadershipTransfer"/>, and call
-/// <see cref="StopAsync"/> and <see cref="DisposeAsync"/>, which flushes. If <see cref="Broken"/> completes, ignore all
-/// further results and exit with a non-zero code.
+/// <see cref="StartAsync"/>. To stop, finish all proposals, run <see cref="LeadershipTransfer"/>, and call
+/// <see cref="StopAsync"/> and <see cref="DisposeAsync"/>, which flushes the log. If <see cref="Failure"/> completes, ignore
+/// all further results and exit with a non-zero code.
 /// </para>
 /// <para>
 /// To write, read <see cref="LeadershipTerm"/> once, put the proposal ids into the payload, and call
@@ -31,60 +31,60 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 {
     private readonly ReplicationOptions options;
     private readonly CancellationTokenSource lifetime = new();
-    private readonly MemberList members;
+    private readonly MemberListStore members;
     private readonly INodeLog log;
-    private readonly AppendGate gate;
-    private readonly SnapshotReceiver receiver;
+    private readonly AppendGate appendGate;
+    private readonly SnapshotReceiver snapshotReceiver;
     private readonly ElectionControl elections;
     private readonly RemovalCheck removalCheck;
     private readonly EntryWriter writer;
     private readonly LeadershipProof proof;
     private readonly Watchdog watchdog;
-    private Task background = Task.CompletedTask;
+    private Task backgroundTasks = Task.CompletedTask;
 
     private RaftNode(
-        ReplicationOptions options, IReplicatedState state, ILoggerFactory loggers, TimeProvider time,
+        ReplicationOptions options, IReplicatedState state, ILoggerFactory loggerFactory, TimeProvider time,
         Func<CancellationToken, Task>? beforeFlush)
     {
         this.options = options;
-        var logger = loggers.CreateLogger(ReplicationMetrics.MeterName);
+        var logger = loggerFactory.CreateLogger(ReplicationMetrics.MeterName);
         Directory = DataDirectory.Open(options.DataDirectory, options.ClusterNumber, options.NodeId);
-        if (Directory.Neighbours.Length > 0)
+        if (Directory.UnusedSiblingNames.Length > 0)
         {
-            StorageLog.NeighboursFound(logger, Directory.Path, Directory.Neighbours);
+            StorageLog.NeighboursFound(logger, Directory.Path, Directory.UnusedSiblingNames);
         }
 
         HistoryConflict? conflict;
         try
         {
-            conflict = HistoryKeeper.Read(Directory);
-            members = new MemberList(Directory, logger);
+            conflict = LogHistoryGuard.ReadRecordedConflict(Directory);
+            members = new MemberListStore(Directory, logger);
             Snapshots = new SnapshotStore(Directory.SnapshotPath, logger);
-            new FreeSpace(Directory.Path).Require();
+            new FreeSpaceGuard(Directory.Path).ThrowIfDiskFull();
             StateMachine = new ReplicatedStateMachine(state, Snapshots, members, options.SnapshotInterval, time, logger);
-            log = NodeLogs.Open(Directory, StateMachine, options, logger, beforeFlush, time);
-            Directory.Mark(hasMembers: false);
+            log = NodeLogFactory.Open(Directory, StateMachine, options, logger, beforeFlush, time);
+            Directory.UpdateMarker(hasMembers: false);
         }
         catch (Exception e)
         {
             Directory.Dispose();
-            throw DataDirectory.Explain(Directory.Path, e);
+            throw DataDirectory.WrapDiskError(Directory.Path, e);
         }
 
         Local = new LocalPeer(options, Directory, members);
         Engine = new RaftEngine(
             options.Timings, log, Local, members,
             (engine, identity) => new PeerMember(identity, engine, Local, Snapshots, options.Timings, time, logger), logger);
-        gate = new AppendGate(Engine, logger) { Conflict = conflict };
-        receiver = new SnapshotReceiver(Engine, gate, Snapshots, options.MaxSnapshotBytes, logger);
+        appendGate = new AppendGate(Engine, logger) { Conflict = conflict };
+        snapshotReceiver = new SnapshotReceiver(Engine, appendGate, Snapshots, options.MaxSnapshotBytes, logger);
         elections = new ElectionControl(Engine);
-        History = new HistoryKeeper(Directory, Snapshots, Engine, elections, gate, logger);
+        History = new LogHistoryGuard(Directory, Snapshots, Engine, elections, appendGate, logger);
         PeerServer = new PeerServer(
-            Engine, elections, Local, new CallGuard(Local, logger), gate, receiver, PeerHandlers, new UnknownCallers(Local, time, logger));
-        Hello = new PeerHello(Local, options.Timings, time);
-        FirstStart = new FirstStart(options, Local, members, Hello, time, logger);
-        removalCheck = new RemovalCheck(Engine, Local, Hello, options.Timings, time);
-        Membership = new MembershipChanges(Engine, Local, members, Hello, logger);
+            Engine, elections, Local, new CallGuard(Local, logger), appendGate, snapshotReceiver, PeerHandlers, new UnknownCallerReporter(Local, time, logger));
+        HelloClient = new PeerHelloClient(Local, options.Timings, time);
+        FirstStart = new FirstStart(options, Local, members, HelloClient, time, logger);
+        removalCheck = new RemovalCheck(Engine, Local, HelloClient, options.Timings, time);
+        Membership = new MembershipChanges(Engine, Local, members, HelloClient, logger);
         proof = new LeadershipProof(Engine, options.NodeId, time);
         writer = new EntryWriter(Engine);
         LeadershipTransfer = new LeadershipTransfer(Engine, Local, elections, writer.Gate, logger);
@@ -104,7 +104,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public DiskMonitor Disk => log.Disk;
 
     /// <summary>Protects this node's committed entries from a leader whose log conflicts with them.</summary>
-    public HistoryKeeper History { get; }
+    public LogHistoryGuard History { get; }
 
     /// <summary>This node's identity, as its peers see it.</summary>
     public LocalPeer Local { get; }
@@ -119,7 +119,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public PeerHandlers PeerHandlers { get; } = new();
 
     /// <summary>Asks other nodes for their identity.</summary>
-    public PeerHello Hello { get; }
+    public PeerHelloClient HelloClient { get; }
 
     /// <summary>Builds the member list of a new cluster.</summary>
     public FirstStart FirstStart { get; }
@@ -131,7 +131,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public LeadershipTransfer LeadershipTransfer { get; }
 
     /// <summary>Completes with the error if the log or the state machine fails. Otherwise it never completes.</summary>
-    public Task<Exception> Broken => watchdog.Broken;
+    public Task<Exception> Failure => watchdog.Failure;
 
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Lifetime => lifetime.Token;
@@ -139,7 +139,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Opens the data directory and restores the state. Nothing is served yet.</summary>
     /// <param name="options">The node's options. The cluster must have one, three or five initial members.</param>
     /// <param name="state">The state to apply the log to; must be empty.</param>
-    /// <param name="loggers">Where to log.</param>
+    /// <param name="loggerFactory">Where to log.</param>
     /// <param name="time">The clock for timeouts.</param>
     /// <param name="beforeFlush">Awaited before a follower flushes; may be null.</param>
     /// <exception cref="DataDirectoryException">The directory cannot be used; the message says why.</exception>
@@ -147,11 +147,11 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// The number of initial members is not one, three or five, or this node is not one of them.
     /// </exception>
     public static RaftNode Open(
-        ReplicationOptions options, IReplicatedState state, ILoggerFactory loggers, TimeProvider time,
+        ReplicationOptions options, IReplicatedState state, ILoggerFactory loggerFactory, TimeProvider time,
         Func<CancellationToken, Task>? beforeFlush = null)
     {
         options.ValidateInitialMembers();
-        return new RaftNode(options, state, loggers, time, beforeFlush);
+        return new RaftNode(options, state, loggerFactory, time, beforeFlush);
     }
 
     /// <summary>
@@ -162,7 +162,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         FirstStart.WarnIfInitialMembersIgnored();
-        if (options.InitialMembers.Length == 1 && members.Current.Version == MemberList.NoVersion)
+        if (options.InitialMembers.Length == 1 && members.Current.Version == MemberListStore.NoVersion)
         {
             // A single node forms the cluster by itself.
             _ = await members.SaveInitialAsync(new MemberConfiguration([Local.Identity]), cancellationToken);
@@ -172,7 +172,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         StateMachine.SnapshotFailed += StartLeadershipTransfer;
         await Engine.StartAsync(cancellationToken);
         await History.StepDownOnConflictAsync();
-        background = Task.WhenAll(
+        backgroundTasks = Task.WhenAll(
             watchdog.RunAsync(Lifetime),
             IgnoreCancellationAsync(FirstStart.RunAsync(Lifetime)),
             IgnoreCancellationAsync(removalCheck.RunAsync(Lifetime)));
@@ -189,7 +189,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<ReplicationOutcome> ReplicateAsync(
-        ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken) => Broken.IsCompleted
+        ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken) => Failure.IsCompleted
         ? Task.FromResult(ReplicationOutcome.NotLeader)
         : writer.ReplicateAsync(payload, term, context, cancellationToken);
 
@@ -203,11 +203,11 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken) =>
         proof.GetReadIndexAsync(witness, cancellationToken);
 
-    /// <summary>Completes when the state contains the entry at an index.</summary>
-    /// <exception cref="NodeBrokenException">
+    /// <summary>Completes when the entry at an index has been applied to the state.</summary>
+    /// <exception cref="NodeFailedException">
     /// The node has failed or stopped, so the entry will never be applied.
     /// </exception>
-    public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => AppliedIndex >= index && !Broken.IsCompleted
+    public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => AppliedIndex >= index && !Failure.IsCompleted
         ? ValueTask.CompletedTask
         : WaitForApplySlowAsync(index, cancellationToken);
 
@@ -219,7 +219,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
         catch (Exception e) when (EntryWriter.IsLogFailure(e))
         {
-            throw new NodeBrokenException(e);
+            throw new NodeFailedException(e);
         }
     }
 
@@ -246,7 +246,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         Engine.LeadershipChanged -= PublishMembersIfNeeded;
         await lifetime.CancelAsync();
         await Engine.StopAsync(cancellationToken);
-        await background;
+        await backgroundTasks;
     }
 
     /// <inheritdoc />
@@ -256,8 +256,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         await Engine.DisposeAsync();
         await log.DisposeAsync();
         await StateMachine.DisposeAsync();
-        gate.Dispose();
-        receiver.Dispose();
+        appendGate.Dispose();
+        snapshotReceiver.Dispose();
         elections.Dispose();
         Membership.Dispose();
         members.Dispose();

@@ -5,80 +5,80 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Decides how long a candidate waits for pre-votes and votes. DotNext waits for every member, even one that hangs.
-/// This class ends the wait once a majority has agreed, and doubles the deadlines after each round in which an answer
-/// timed out. DotNext still counts the votes.
+/// This class ends the wait once a majority has granted its vote, and doubles the timeout after each round in which a
+/// request timed out. DotNext still counts the votes.
 /// </summary>
-internal sealed class VoteRounds(RaftTimings timings, Func<int> countMembers)
+internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 {
-    // Enough to reach the longest deadline with any timings.
-    private const int MaxDoublings = 16;
+    // This many doublings reach the maximum timeout with any configured timings.
+    private const int MaxBackoffExponent = 16;
 
     private readonly Lock sync = new();
-    private Round? current;
-    private int doublings;
+    private Round? currentRound;
+    private int backoffExponent;
 
-    /// <summary>Returns to the shortest deadlines, because a leader was elected.</summary>
-    public void Reset() => Volatile.Write(ref doublings, 0);
+    /// <summary>Resets the timeouts to their initial values. Called when a leader is elected.</summary>
+    public void ResetBackoff() => Volatile.Write(ref backoffExponent, 0);
 
-    /// <summary>Asks one member and returns its answer, or null if a majority agreed before it answered.</summary>
+    /// <summary>Requests one member's vote. Returns its response, or null if a majority was reached first.</summary>
     /// <param name="member">The member, which may be this node.</param>
     /// <param name="term">The term in the request.</param>
     /// <param name="isPreVote">Whether the request is a pre-vote.</param>
-    /// <param name="ask">Makes the call with a deadline. The call keeps running after the wait has ended.</param>
-    /// <param name="agrees">Whether an answer is a yes.</param>
+    /// <param name="sendRequest">Makes the call with the given timeout. The call keeps running after the wait has ended.</param>
+    /// <param name="isGranted">Returns whether a response grants the vote.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public async Task<T?> AskAsync<T>(
-        ClusterMemberId member, long term, bool isPreVote, Func<TimeSpan, Task<T>> ask, Func<T, bool> agrees, CancellationToken cancellationToken)
+    public async Task<T?> RequestVoteAsync<T>(
+        ClusterMemberId member, long term, bool isPreVote, Func<TimeSpan, Task<T>> sendRequest, Func<T, bool> isGranted, CancellationToken cancellationToken)
         where T : class
     {
-        var round = Join(member, term, isPreVote);
-        var request = ask(round.Deadline);
+        var round = GetOrStartRound(member, term, isPreVote);
+        var request = sendRequest(round.Timeout);
         _ = request.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-        if (await Task.WhenAny(request, round.Won.Task).WaitAsync(cancellationToken) != request)
+        if (await Task.WhenAny(request, round.MajorityReached.Task).WaitAsync(cancellationToken) != request)
         {
             return null;
         }
 
         try
         {
-            var answer = await request;
-            if (agrees(answer) && Interlocked.Increment(ref round.Agreed) * 2 > countMembers())
+            var response = await request;
+            if (isGranted(response) && Interlocked.Increment(ref round.GrantedCount) * 2 > getMemberCount())
             {
-                _ = round.Won.TrySetResult();
+                _ = round.MajorityReached.TrySetResult();
             }
 
-            return answer;
+            return response;
         }
         catch (MemberUnavailableException e) when (e.InnerException is RpcException { StatusCode: StatusCode.DeadlineExceeded })
         {
-            _ = Interlocked.CompareExchange(ref doublings, Math.Min(round.Doublings + 1, MaxDoublings), round.Doublings);
+            _ = Interlocked.CompareExchange(ref backoffExponent, Math.Min(round.BackoffExponent + 1, MaxBackoffExponent), round.BackoffExponent);
             throw;
         }
     }
 
     // DotNext does not announce a new round. It asks each member once per round, so a second request to the same member
     // marks a new round.
-    private Round Join(ClusterMemberId member, long term, bool isPreVote)
+    private Round GetOrStartRound(ClusterMemberId member, long term, bool isPreVote)
     {
         lock (sync)
         {
-            if (current is null || current.Question != (term, isPreVote) || !current.Asked.Add(member))
+            if (currentRound is null || currentRound.Key != (term, isPreVote) || !currentRound.RequestedMembers.Add(member))
             {
-                var doublingCount = Volatile.Read(ref doublings);
-                var deadline = (isPreVote ? timings.PreVote : timings.Vote) * (1 << doublingCount);
-                current = new Round((term, isPreVote), doublingCount, deadline < timings.Append ? deadline : timings.Append) { Asked = { member } };
+                var exponent = Volatile.Read(ref backoffExponent);
+                var timeout = (isPreVote ? timings.PreVoteTimeout : timings.VoteTimeout) * (1 << exponent);
+                currentRound = new Round((term, isPreVote), exponent, timeout < timings.AppendTimeout ? timeout : timings.AppendTimeout) { RequestedMembers = { member } };
             }
 
-            return current;
+            return currentRound;
         }
     }
 
-    private sealed record Round((long Term, bool IsPreVote) Question, int Doublings, TimeSpan Deadline)
+    private sealed record Round((long Term, bool IsPreVote) Key, int BackoffExponent, TimeSpan Timeout)
     {
-        public int Agreed;
+        public int GrantedCount;
 
-        public HashSet<ClusterMemberId> Asked { get; } = [];
+        public HashSet<ClusterMemberId> RequestedMembers { get; } = [];
 
-        public TaskCompletionSource Won { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource MajorityReached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

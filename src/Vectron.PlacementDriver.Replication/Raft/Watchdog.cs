@@ -7,21 +7,21 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// Detects a failed log or state machine, so that the process can exit. DotNext would keep such a node running, even as
 /// the leader, although it can do no work.
 /// </summary>
-internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider time, ulong nodeId, ILogger logger)
+internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider time, ulong nodeId, ILogger logger)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private readonly TaskCompletionSource<Exception> broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Exception> failureSource = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes with the error if the node fails. Otherwise it never completes.</summary>
-    public Task<Exception> Broken => broken.Task;
+    public Task<Exception> Failure => failureSource.Task;
 
-    /// <summary>Watches until the node stops or breaks.</summary>
+    /// <summary>Monitors the node until it stops or fails.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(WatchLogAsync(cancellationToken), WatchTransitionsAsync(cancellationToken));
+        Task.WhenAll(MonitorLogAsync(cancellationToken), MonitorRoleAndFreeSpaceAsync(cancellationToken));
 
     // Report a failure at once, so that this node does not remain the leader.
-    private async Task WatchLogAsync(CancellationToken cancellationToken)
+    private async Task MonitorLogAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -34,18 +34,18 @@ internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider ti
     }
 
     // If DotNext fails to persist a role change, the only symptom is that reading the role throws.
-    private async Task WatchTransitionsAsync(CancellationToken cancellationToken)
+    private async Task MonitorRoleAndFreeSpaceAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(CheckInterval, time);
         try
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
             {
-                _ = cluster.LeadershipToken;
+                _ = engine.LeadershipToken;
 
                 // Check the free space here too. When an append fails for lack of space, the caller cannot distinguish
                 // that failure from a bug or a transient error.
-                log.RequireSpace();
+                log.ThrowIfDiskFull();
             }
         }
         catch (Exception e)
@@ -54,9 +54,9 @@ internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider ti
         }
     }
 
-    private void ReportUnlessStopping(Exception failure, CancellationToken stopping)
+    private void ReportUnlessStopping(Exception failure, CancellationToken stoppingToken)
     {
-        if (!stopping.IsCancellationRequested && broken.TrySetResult(failure))
+        if (!stoppingToken.IsCancellationRequested && failureSource.TrySetResult(failure))
         {
             ConsensusLog.Broken(logger, failure, nodeId);
         }

@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 
 /// <summary>
 /// Delays a read until this node's state contains every write that was acknowledged before the read arrived. Concurrent
-/// reads share one read index round, so an individual read needs no timer or index of its own.
+/// reads share one request for the read index (a round), so a single read needs no timer or index of its own.
 /// </summary>
 internal sealed class ReadBarrier
 {
-    private const int BusyThreshold = 256;
+    private const int BusyCallerThreshold = 256;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ReadIndexTimeout = TimeSpan.FromSeconds(2);
@@ -22,20 +22,20 @@ internal sealed class ReadBarrier
     private readonly IConsensus node;
     private readonly ReplicatedPlacement placement;
     private readonly RequestCoalescer<Task<PlacementSnapshot>?> rounds;
-    private readonly LeaderMonitor leaders;
-    private readonly Func<string> whyUnavailable;
+    private readonly LeaderMonitor leaderMonitor;
+    private readonly Func<string> getUnavailableReason;
     private readonly TimeProvider time;
 
     public ReadBarrier(
-        IConsensus node, ReplicatedPlacement placement, LeaderMonitor leaders, Func<string> whyUnavailable, TimeProvider time)
+        IConsensus node, ReplicatedPlacement placement, LeaderMonitor leaderMonitor, Func<string> getUnavailableReason, TimeProvider time)
     {
         this.node = node;
         this.placement = placement;
-        this.leaders = leaders;
-        this.whyUnavailable = whyUnavailable;
+        this.leaderMonitor = leaderMonitor;
+        this.getUnavailableReason = getUnavailableReason;
         this.time = time;
         rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(
-            FindStateAsync, callers => callers > BusyThreshold ? PauseWhenBusy : TimeSpan.Zero, time, "here");
+            RunRoundAsync, callerCount => callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero, time, "here");
     }
 
     /// <summary>
@@ -43,48 +43,50 @@ internal sealed class ReadBarrier
     /// </summary>
     /// <param name="deadline">When the caller stops waiting, UTC.</param>
     /// <param name="cancellationToken">Checked between rounds; a round ends by itself within seconds.</param>
-    /// <exception cref="ReplicationException">No leader, or it cannot reach a majority, or this node lags far behind.</exception>
+    /// <exception cref="ReplicationException">
+    /// There is no leader, the leader cannot reach a majority, or this node lags far behind.
+    /// </exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
     {
         using var span = ReplicationTracing.Source.StartActivity("read barrier");
-        var began = time.GetTimestamp();
+        var startTimestamp = time.GetTimestamp();
         while (true)
         {
             // Do not pass the caller's token. Thousands of callers would each need their own registration.
-            if (await rounds.JoinAsync(CancellationToken.None) is { } state)
+            if (await rounds.JoinAsync(CancellationToken.None) is { } stateTask)
             {
-                return await state;
+                return await stateTask;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
 
-            if (ProposalBatcher.IsOverdue(began, deadline, time))
+            if (ProposalBatcher.HasLeaderWaitExpired(startTimestamp, deadline, time))
             {
-                throw new ReplicationException(ReplicationFailure.Unavailable, whyUnavailable());
+                throw new ReplicationException(ReplicationFailure.Unavailable, getUnavailableReason());
             }
 
-            await leaders.WaitAsync(RetryDelay, time, cancellationToken);
+            await leaderMonitor.WaitForChangeAsync(RetryDelay, time, cancellationToken);
         }
     }
 
     // Waiting for the index is a separate task, so that the next round can start while entries are being applied.
-    private async Task<Task<PlacementSnapshot>?> FindStateAsync()
+    private async Task<Task<PlacementSnapshot>?> RunRoundAsync()
     {
         var index = node.IsLeader
             ? await node.ProveLeadershipAsync(witness: default, node.Lifetime)
-            : await AskLeaderAsync();
-        return index is { } applied ? StateAtAsync(applied) : null;
+            : await RequestReadIndexAsync();
+        return index is { } readIndex ? WaitForStateAsync(readIndex) : null;
     }
 
-    private async Task<PlacementSnapshot> StateAtAsync(long index)
+    private async Task<PlacementSnapshot> WaitForStateAsync(long index)
     {
-        var applied = node.WaitForApplyAsync(index, node.Lifetime);
-        if (!applied.IsCompletedSuccessfully)
+        var applyTask = node.WaitForApplyAsync(index, node.Lifetime);
+        if (!applyTask.IsCompletedSuccessfully)
         {
             try
             {
-                await applied.AsTask().WaitAsync(ApplyTimeout, time);
+                await applyTask.AsTask().WaitAsync(ApplyTimeout, time);
             }
             catch (TimeoutException)
             {
@@ -95,17 +97,17 @@ internal sealed class ReadBarrier
         return placement.Current;
     }
 
-    private async Task<long?> AskLeaderAsync()
+    private async Task<long?> RequestReadIndexAsync()
     {
         var term = node.Term;
-        if (node.LeaderCalls is not { } leader)
+        if (node.LeaderClient is not { } leader)
         {
             return null;
         }
 
         try
         {
-            return (await leader.ReadIndexAsync(term, ReadIndexTimeout, leaders.UntilChange)).CommitIndex;
+            return (await leader.ReadIndexAsync(term, ReadIndexTimeout, leaderMonitor.LeaderChangedToken)).CommitIndex;
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

@@ -7,76 +7,76 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// so a caller always joins the next round, never the running round.
 /// </summary>
 /// <remarks>
-/// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as the
-/// answer itself. An optional pause between rounds keeps a busy machine from running too many rounds. A caller that
+/// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as
+/// serving it. An optional pause between rounds keeps a busy machine from running too many rounds. A caller that
 /// arrives after the pause starts a round at once.
 /// </remarks>
 /// <typeparam name="T">The result of a round.</typeparam>
-/// <param name="round">
+/// <param name="runRound">
 /// Does the work of one round. Rounds never overlap. An exception is passed to every caller of the round.
 /// </param>
-/// <param name="pause">
+/// <param name="getPause">
 /// Returns the pause after a round, given the number of callers that it served; null for no pause.
 /// </param>
 /// <param name="time">The clock for the pause.</param>
-/// <param name="askedBy">
+/// <param name="askedByTag">
 /// The value of the asked_by metrics tag, "here" or "followers"; null to record no metrics.
 /// </param>
-/// <param name="crowd">The number of waiting callers that ends a pause early.</param>
+/// <param name="callerThreshold">The number of waiting callers that ends a pause early.</param>
 internal sealed class RequestCoalescer<T>(
-    Func<Task<T>> round, Func<int, TimeSpan>? pause = null, TimeProvider? time = null, string? askedBy = null, int crowd = int.MaxValue)
+    Func<Task<T>> runRound, Func<int, TimeSpan>? getPause = null, TimeProvider? time = null, string? askedByTag = null, int callerThreshold = int.MaxValue)
 {
     /// <summary>Kept small, so that a slow caller delays only a few others.</summary>
     private const int CallersPerBatch = 16;
 
-    private readonly Lock gate = new();
-    private readonly KeyValuePair<string, object?> tag = ReplicationMetrics.Tag("asked_by", askedBy ?? "");
-    private List<TaskCompletionSource<T>> next = [];
+    private readonly Lock sync = new();
+    private readonly KeyValuePair<string, object?> tag = ReplicationMetrics.Tag("asked_by", askedByTag ?? "");
+    private List<TaskCompletionSource<T>> nextRoundBatches = [];
     private TaskCompletionSource? thresholdReached;
-    private int callers;
-    private int served;
-    private bool running;
+    private int waitingCallerCount;
+    private int servedCallerCount;
+    private bool isRunning;
 
     /// <summary>Returns the result of the first round that starts after this call.</summary>
     /// <param name="cancellationToken">Cancels only this caller's wait, not the round.</param>
     public Task<T> JoinAsync(CancellationToken cancellationToken)
     {
-        Task<T> joined;
-        lock (gate)
+        Task<T> resultTask;
+        lock (sync)
         {
-            if (callers++ % CallersPerBatch == 0)
+            if (waitingCallerCount++ % CallersPerBatch == 0)
             {
-                next.Add(new TaskCompletionSource<T>());
+                nextRoundBatches.Add(new TaskCompletionSource<T>());
             }
 
-            if (callers == crowd)
+            if (waitingCallerCount == callerThreshold)
             {
                 _ = thresholdReached?.TrySetResult();
             }
 
-            joined = next[^1].Task;
-            if (!running)
+            resultTask = nextRoundBatches[^1].Task;
+            if (!isRunning)
             {
-                running = true;
+                isRunning = true;
                 _ = RunAsync();
             }
         }
 
-        return cancellationToken.CanBeCanceled ? joined.WaitAsync(cancellationToken) : joined;
+        return cancellationToken.CanBeCanceled ? resultTask.WaitAsync(cancellationToken) : resultTask;
     }
 
     private async Task RunAsync()
     {
-        // Leave the caller's stack, so that callers that arrive meanwhile share the first round.
+        // Yield first, so that callers that arrive in the meantime share the first round.
         await Task.Yield();
         while (DequeueCallers() is { } batches)
         {
             try
             {
-                var began = Stopwatch.GetTimestamp();
-                var answer = await round();
-                RecordMetrics(began);
-                Complete(batches, batch => batch.SetResult(answer));
+                var startTimestamp = Stopwatch.GetTimestamp();
+                var result = await runRound();
+                RecordMetrics(startTimestamp);
+                Complete(batches, batch => batch.SetResult(result));
             }
             catch (OperationCanceledException cancelled)
             {
@@ -89,7 +89,7 @@ internal sealed class RequestCoalescer<T>(
                 Complete(batches, batch => batch.SetException(failure));
             }
 
-            if (pause?.Invoke(served) is { Ticks: > 0 } pauseLength)
+            if (getPause?.Invoke(servedCallerCount) is { Ticks: > 0 } pauseLength)
             {
                 await PauseAsync(pauseLength);
             }
@@ -98,9 +98,9 @@ internal sealed class RequestCoalescer<T>(
 
     private Task PauseAsync(TimeSpan pauseLength)
     {
-        lock (gate)
+        lock (sync)
         {
-            if (callers >= crowd)
+            if (waitingCallerCount >= callerThreshold)
             {
                 return Task.CompletedTask;
             }
@@ -110,12 +110,12 @@ internal sealed class RequestCoalescer<T>(
         }
     }
 
-    private void RecordMetrics(long began)
+    private void RecordMetrics(long startTimestamp)
     {
-        if (askedBy is not null)
+        if (askedByTag is not null)
         {
-            ReplicationMetrics.ReadIndexTime.Record(Stopwatch.GetElapsedTime(began).TotalSeconds, tag);
-            ReplicationMetrics.Reads.Add(served, tag);
+            ReplicationMetrics.ReadIndexTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, tag);
+            ReplicationMetrics.Reads.Add(servedCallerCount, tag);
         }
     }
 
@@ -129,17 +129,17 @@ internal sealed class RequestCoalescer<T>(
 
     private List<TaskCompletionSource<T>>? DequeueCallers()
     {
-        lock (gate)
+        lock (sync)
         {
-            running = callers > 0;
-            if (!running)
+            isRunning = waitingCallerCount > 0;
+            if (!isRunning)
             {
                 return null;
             }
 
-            var batches = next;
-            next = [];
-            (served, callers) = (callers, 0);
+            var batches = nextRoundBatches;
+            nextRoundBatches = [];
+            (servedCallerCount, waitingCallerCount) = (waitingCallerCount, 0);
             return batches;
         }
     }

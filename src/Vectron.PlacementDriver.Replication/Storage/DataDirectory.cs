@@ -8,16 +8,16 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 internal sealed class DataDirectory : IDisposable
 {
-    private const int Version = 1;
+    private const int FileVersion = 1;
 
-    // Marks a directory with a segment log. The first release cannot read that log, and reports a clear error when it
-    // sees this unknown version.
-    private const int MarkerVersion = 2;
+    // The marker file has this version if the log is in the segment format. The first release cannot read that format,
+    // and reports a clear error when it sees this unknown version.
+    private const int SegmentLogMarkerVersion = 2;
 
     private const string IdentityKind = "vectron-identity";
     private const string MarkerKind = "vectron-marker";
-    private const string UidKind = "vectron-cluster";
-    private const string VerdictKind = "vectron-verdict";
+    private const string ClusterUidKind = "vectron-cluster";
+    private const string QuarantineKind = "vectron-verdict";
 
     private readonly DirectoryLock directoryLock;
 
@@ -37,16 +37,16 @@ internal sealed class DataDirectory : IDisposable
     /// The names of sibling directories that belong to other nodes and are not in use. They suggest that another
     /// node's volume was mounted by mistake. Empty unless this directory is new.
     /// </summary>
-    public string Neighbours { get; private set; } = string.Empty;
+    public string UnusedSiblingNames { get; private set; } = string.Empty;
 
     /// <summary>The cluster's random id, once the node has learned it.</summary>
-    public string? LearnedClusterUid { get; private set; }
+    public string? BoundClusterUid { get; private set; }
 
     /// <summary>The log's folder.</summary>
     public string LogPath => System.IO.Path.Combine(Path, "log");
 
     /// <summary>The temporary folder into which the first release's log is converted.</summary>
-    public string UnfinishedLogPath => LogPath + DurableFile.UnfinishedSuffix;
+    public string UnfinishedLogPath => LogPath + DurableFile.TempSuffix;
 
     /// <summary>The folder of a log that is still in the format of the first release.</summary>
     public string LegacyLogPath => System.IO.Path.Combine(Path, "wal");
@@ -54,22 +54,22 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The snapshots' folder.</summary>
     public string SnapshotPath => System.IO.Path.Combine(Path, "snapshots");
 
-    /// <summary>The member list.</summary>
+    /// <summary>The file that stores the member list.</summary>
     public string MembersPath => System.IO.Path.Combine(Path, "members.json");
 
     /// <summary>The file that redundantly records the node's vote and where the legacy log ends.</summary>
     public string SealPath => System.IO.Path.Combine(Path, "log.seal");
 
-    /// <summary>The record of a conflict with the leader's history.</summary>
+    /// <summary>The file that records a conflict with the leader's history.</summary>
     public string ConflictPath => System.IO.Path.Combine(Path, "conflict.json");
 
-    private string IdentityPath => IdentityPathIn(Path);
+    private string IdentityPath => GetIdentityPath(Path);
 
     private string MarkerPath => System.IO.Path.Combine(Path, "marker.json");
 
-    private string VerdictPath => System.IO.Path.Combine(Path, "verdict.json");
+    private string QuarantinePath => System.IO.Path.Combine(Path, "verdict.json");
 
-    private string UidPath => System.IO.Path.Combine(Path, "cluster.json");
+    private string ClusterUidPath => System.IO.Path.Combine(Path, "cluster.json");
 
     /// <summary>Opens a node's folder and creates it if it does not exist.</summary>
     /// <exception cref="DataDirectoryException">
@@ -77,7 +77,7 @@ internal sealed class DataDirectory : IDisposable
     /// </exception>
     public static DataDirectory Open(string root, ulong clusterNumber, ulong nodeId)
     {
-        var path = PathIn(System.IO.Path.GetFullPath(root), nodeId);
+        var path = GetNodePath(System.IO.Path.GetFullPath(root), nodeId);
         try
         {
             _ = Directory.CreateDirectory(path);
@@ -97,14 +97,14 @@ internal sealed class DataDirectory : IDisposable
         catch (Exception e)
         {
             directory.Dispose();
-            throw Explain(path, e);
+            throw WrapDiskError(path, e);
         }
     }
 
     /// <summary>
     /// Turns a disk error from opening a directory into a message about that directory. Other errors are returned unchanged.
     /// </summary>
-    public static Exception Explain(string path, Exception failure) => failure is IOException or UnauthorizedAccessException
+    public static Exception WrapDiskError(string path, Exception failure) => failure is IOException or UnauthorizedAccessException
         ? new DataDirectoryException($"data directory {path} cannot be used: {failure.Message}", failure)
         : failure;
 
@@ -112,50 +112,50 @@ internal sealed class DataDirectory : IDisposable
     /// Updates the marker file. It records that the log exists and which format it has. If
     /// <paramref name="hasMembers"/> is true, it also records that the member list exists.
     /// </summary>
-    public void Mark(bool hasMembers)
+    public void UpdateMarker(bool hasMembers)
     {
-        var known = ReadMarker();
-        var marker = new DirectoryMarker(hasMembers || known is { HasMembers: true }, LogSegments.Exist(LogPath));
-        if (marker == known)
+        var existingMarker = ReadMarker();
+        var marker = new DirectoryMarker(hasMembers || existingMarker is { HasMembers: true }, LogSegments.HasSegments(LogPath));
+        if (marker == existingMarker)
         {
             return;
         }
 
         DurableFile.SynchronizeDirectory(Directory.Exists(LogPath) ? LogPath : LegacyLogPath);
         DurableFile.SynchronizeDirectory(Path);
-        CheckedFile.Write(
-            MarkerPath, MarkerKind, marker.HasSegments ? MarkerVersion : Version, marker, StorageJson.Default.DirectoryMarker);
+        ChecksummedFile.Write(
+            MarkerPath, MarkerKind, marker.HasSegments ? SegmentLogMarkerVersion : FileVersion, marker, StorageJson.Default.DirectoryMarker);
     }
 
-    /// <summary>Whether <see cref="Mark"/> was ever called.</summary>
-    public bool IsMarked => File.Exists(MarkerPath);
+    /// <summary>Whether <see cref="UpdateMarker"/> was ever called.</summary>
+    public bool HasMarker => File.Exists(MarkerPath);
 
     /// <summary>Binds this directory to the cluster with this random id.</summary>
     /// <exception cref="DataDirectoryException">The directory holds another cluster's data.</exception>
-    public void LearnClusterUid(string uid)
+    public void BindToCluster(string uid)
     {
-        if (LearnedClusterUid is null)
+        if (BoundClusterUid is null)
         {
-            CheckedFile.Write(UidPath, UidKind, Version, new ClusterUid(uid), StorageJson.Default.ClusterUid);
-            LearnedClusterUid = uid;
+            ChecksummedFile.Write(ClusterUidPath, ClusterUidKind, FileVersion, new ClusterUid(uid), StorageJson.Default.ClusterUid);
+            BoundClusterUid = uid;
         }
-        else if (LearnedClusterUid != uid)
+        else if (BoundClusterUid != uid)
         {
-            throw DataDirectoryException.Damaged($"{UidPath} belongs to cluster {LearnedClusterUid}, but the log belongs to cluster {uid}");
+            throw DataDirectoryException.CreateForDamage($"{ClusterUidPath} belongs to cluster {BoundClusterUid}, but the log belongs to cluster {uid}");
         }
     }
 
     /// <summary>Records durably that this directory's state differs from the majority's. The node will refuse to start with it.</summary>
     public void Quarantine(StateMismatch mismatch) =>
-        CheckedFile.Write(VerdictPath, VerdictKind, Version, mismatch, StorageJson.Default.StateMismatch);
+        ChecksummedFile.Write(QuarantinePath, QuarantineKind, FileVersion, mismatch, StorageJson.Default.StateMismatch);
 
     /// <inheritdoc />
     public void Dispose() => directoryLock.Dispose();
 
     /// <summary>The folder of a node in <c>-data-dir</c>.</summary>
-    public static string PathIn(string root, ulong nodeId) => System.IO.Path.Combine(root, $"node-{nodeId}");
+    public static string GetNodePath(string root, ulong nodeId) => System.IO.Path.Combine(root, $"node-{nodeId}");
 
-    private static string IdentityPathIn(string path) => System.IO.Path.Combine(path, "identity.json");
+    private static string GetIdentityPath(string path) => System.IO.Path.Combine(path, "identity.json");
 
     private void Prepare(ulong clusterNumber, ulong nodeId)
     {
@@ -169,7 +169,7 @@ internal sealed class DataDirectory : IDisposable
         }
         else
         {
-            Neighbours = FindNeighbours();
+            UnusedSiblingNames = FindUnusedSiblingNames();
             Identity = CreateIdentity(clusterNumber, nodeId);
         }
 
@@ -180,33 +180,33 @@ internal sealed class DataDirectory : IDisposable
                 $"but this is node {nodeId} of cluster {clusterNumber}: correct -data-dir, -node-id or -cluster-id");
         }
 
-        if (File.Exists(UidPath))
+        if (File.Exists(ClusterUidPath))
         {
-            LearnedClusterUid = CheckedFile.Read(UidPath, UidKind, Version, StorageJson.Default.ClusterUid).Value;
+            BoundClusterUid = ChecksummedFile.Read(ClusterUidPath, ClusterUidKind, FileVersion, StorageJson.Default.ClusterUid).Value;
         }
     }
 
     /// <summary>Reads which node and cluster a folder belongs to.</summary>
     /// <exception cref="DataDirectoryException">The identity file is damaged.</exception>
-    public static DirectoryIdentity ReadIdentity(string path) => CheckedFile.Read(
-        IdentityPathIn(path), IdentityKind, Version, StorageJson.Default.DirectoryIdentity);
+    public static DirectoryIdentity ReadIdentity(string path) => ChecksummedFile.Read(
+        GetIdentityPath(path), IdentityKind, FileVersion, StorageJson.Default.DirectoryIdentity);
 
     // Several nodes on one machine may share -data-dir, so ignore the directories of running nodes.
-    private string FindNeighbours() => string.Join(" and ", Directory
+    private string FindUnusedSiblingNames() => string.Join(" and ", Directory
         .EnumerateDirectories(System.IO.Path.GetDirectoryName(Path)!, "node-*")
-        .Where(other => other != Path && File.Exists(IdentityPathIn(other)) && !DirectoryLock.IsDirectoryLocked(other))
+        .Where(other => other != Path && File.Exists(GetIdentityPath(other)) && !DirectoryLock.IsDirectoryLocked(other))
         .Select(other => System.IO.Path.GetFileName(other))
         .Order(StringComparer.Ordinal));
 
     private DirectoryIdentity CreateIdentity(ulong clusterNumber, ulong nodeId)
     {
         var identity = new DirectoryIdentity(clusterNumber, nodeId, Guid.NewGuid());
-        CheckedFile.Write(IdentityPath, IdentityKind, Version, identity, StorageJson.Default.DirectoryIdentity);
+        ChecksummedFile.Write(IdentityPath, IdentityKind, FileVersion, identity, StorageJson.Default.DirectoryIdentity);
         return identity;
     }
 
     private DirectoryMarker? ReadMarker() =>
-        IsMarked ? CheckedFile.Read(MarkerPath, MarkerKind, MarkerVersion, StorageJson.Default.DirectoryMarker) : null;
+        HasMarker ? ChecksummedFile.Read(MarkerPath, MarkerKind, SegmentLogMarkerVersion, StorageJson.Default.DirectoryMarker) : null;
 
     private void RequireMarkedFiles()
     {
@@ -217,58 +217,58 @@ internal sealed class DataDirectory : IDisposable
             return;
         }
 
-        Require(IdentityPath);
+        RequireFile(IdentityPath);
         RequireLog();
         if (marker.HasMembers)
         {
-            Require(MembersPath);
+            RequireFile(MembersPath);
         }
     }
 
-    // A node without a marker has not voted or acknowledged anything. If files exist that are only created after the
-    // marker, the marker was lost.
+    // A node writes the marker before it votes or acknowledges anything. The files below are created only after the
+    // marker, so if any of them exists, the marker was lost.
     private void ThrowIfMarkerLost()
     {
         if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(LegacyLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))
         {
-            throw MissingFileError(MarkerPath);
+            throw CreateMissingFileException(MarkerPath);
         }
     }
 
     private void ThrowIfQuarantined()
     {
-        if (File.Exists(VerdictPath))
+        if (File.Exists(QuarantinePath))
         {
-            var mismatch = CheckedFile.Read(VerdictPath, VerdictKind, Version, StorageJson.Default.StateMismatch);
-            throw new DataDirectoryException($"data directory {Path} is quarantined: {mismatch.Describe()} ({VerdictPath})");
+            var mismatch = ChecksummedFile.Read(QuarantinePath, QuarantineKind, FileVersion, StorageJson.Default.StateMismatch);
+            throw new DataDirectoryException($"data directory {Path} is quarantined: {mismatch.Describe()} ({QuarantinePath})");
         }
     }
 
     private void RequireLog()
     {
-        if (LogSegments.Exist(LogPath))
+        if (LogSegments.HasSegments(LogPath))
         {
             return;
         }
 
         if (!Directory.Exists(LegacyLogPath) && !File.Exists(SealPath))
         {
-            throw MissingFileError(LogPath);
+            throw CreateMissingFileException(LogPath);
         }
 
-        Require(SealPath);
-        LogFiles.Require(LegacyLogPath);
+        RequireFile(SealPath);
+        LogFiles.ThrowIfIncomplete(LegacyLogPath);
     }
 
-    private void Require(string path)
+    private void RequireFile(string path)
     {
         if (!File.Exists(path))
         {
-            throw MissingFileError(path);
+            throw CreateMissingFileException(path);
         }
     }
 
-    private DataDirectoryException MissingFileError(string path) => new(
-        $"data directory {Path} has lost {path}: starting without it could forget acknowledged writes. Restore it, " +
+    private DataDirectoryException CreateMissingFileException(string path) => new(
+        $"data directory {Path} has lost {path}: starting without it could lose acknowledged writes. Restore it, " +
         "or, if a majority serves without this node, empty the directory and readmit the node");
 }

@@ -2,6 +2,6 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>The node that a data directory belongs to. Written once, when the directory is created.</summary>
 /// <param name="ClusterNumber">The cluster's number.</param>
-/// <param name="NodeId">The node's number.</param>
-/// <param name="Incarnation">A random id. Another directory of the same node has a different one.</param>
+/// <param name="NodeId">The node's id.</param>
+/// <param name="Incarnation">The directory's random id. It changes if the node gets a new directory.</param>
 internal sealed record DirectoryIdentity(ulong ClusterNumber, ulong NodeId, Guid Incarnation);

@@ -5,11 +5,11 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <summary>Keeps a second process out of a data directory while the lock is held.</summary>
 internal sealed class DirectoryLock : IDisposable
 {
-    private const string LockName = "lock";
+    private const string LockFileName = "lock";
 
-    // The holder is stored in a separate file, because other processes cannot read the locked file. The file includes
-    // the machine name, because the process id is 1 in every container.
-    private const string HolderName = "lock.pid";
+    // The lock holder's process id is stored in a separate file, because other processes cannot read the locked file.
+    // The file includes the machine name, because the process id is 1 in every container.
+    private const string HolderFileName = "lock.pid";
 
     private const int LinuxWouldBlock = 11;
     private const int MacWouldBlock = 35;
@@ -23,17 +23,17 @@ internal sealed class DirectoryLock : IDisposable
     /// <exception cref="DataDirectoryException">Another process holds it, or the directory cannot be written.</exception>
     public static DirectoryLock Acquire(string directory)
     {
-        var holder = Path.Combine(directory, HolderName);
+        var holderPath = Path.Combine(directory, HolderFileName);
         FileStream? file = null;
         try
         {
-            file = new FileStream(Path.Combine(directory, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            File.WriteAllText(holder, string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId} on {Environment.MachineName}"));
+            file = new FileStream(Path.Combine(directory, LockFileName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            File.WriteAllText(holderPath, string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId} on {Environment.MachineName}"));
             return new DirectoryLock(file);
         }
         catch (IOException e) when (IsLockConflict(e))
         {
-            throw new DataDirectoryException(Describe(directory, holder, e), e);
+            throw new DataDirectoryException(FormatConflictMessage(directory, holderPath, e), e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -47,7 +47,7 @@ internal sealed class DirectoryLock : IDisposable
     {
         try
         {
-            using var probe = new FileStream(Path.Combine(directory, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+            using var probe = new FileStream(Path.Combine(directory, LockFileName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
             return false;
         }
         catch (IOException e)
@@ -67,7 +67,7 @@ internal sealed class DirectoryLock : IDisposable
     private static bool IsLockConflict(IOException failure) => (failure.HResult & 0xFFFF) == (
         OperatingSystem.IsWindows() ? WindowsSharingViolation : OperatingSystem.IsMacOS() ? MacWouldBlock : LinuxWouldBlock);
 
-    private static string Describe(string directory, string holderPath, IOException failure) => ReadHolder(holderPath) is { } holder
+    private static string FormatConflictMessage(string directory, string holderPath, IOException failure) => ReadHolder(holderPath) is { } holder
         ? $"data directory {directory} is in use by process {holder}: stop it first, or use another directory"
         : $"data directory {directory} cannot be locked: {failure.Message}";
 

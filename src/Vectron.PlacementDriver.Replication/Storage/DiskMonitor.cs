@@ -9,24 +9,24 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time, ILogger logger)
 {
-    // A single slow write happens on any busy machine.
-    private const int MinSlowWrites = 3;
+    // A single slow write is normal on a busy machine, so the status reports only repeated slow writes.
+    private const int MinSlowWritesToReport = 3;
     private const int BlockedThreadReserve = 4;
     private const long NotWriting = long.MinValue;
 
     private static readonly TimeSpan ReportWindow = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan PauseBetweenWarnings = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinWarningInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Queue<(long At, TimeSpan Took)> slowWrites = new();
-    private long writeStartedAt = NotWriting;
-    private long? warnedAt;
+    private readonly Queue<(long Timestamp, TimeSpan Duration)> slowWrites = new();
+    private long writeStartTimestamp = NotWriting;
+    private long? lastWarningTimestamp;
 
     /// <summary>
-    /// A message if the current write has taken far longer than the append deadline; otherwise empty.
+    /// A message if the current write has taken far longer than the append timeout; otherwise empty.
     /// </summary>
-    public string Stall => Volatile.Read(ref writeStartedAt) is not NotWriting and var since && time.GetElapsedTime(since) is var waited
-        && waited > options.Timings.Append * 2
-            ? string.Create(CultureInfo.InvariantCulture, $"the disk has not finished a write to the log for {waited.TotalSeconds:F0} s")
+    public string StallMessage => Volatile.Read(ref writeStartTimestamp) is not NotWriting and var startTimestamp && time.GetElapsedTime(startTimestamp) is var elapsed
+        && elapsed > options.Timings.AppendTimeout * 2
+            ? string.Create(CultureInfo.InvariantCulture, $"the disk has not finished a write to the log for {elapsed.TotalSeconds:F0} s")
             : "";
 
     /// <summary>A message if several writes in the last few minutes were slow; otherwise empty.</summary>
@@ -36,27 +36,27 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
         {
             lock (slowWrites)
             {
-                return slowWrites.Count == MinSlowWrites && time.GetElapsedTime(slowWrites.Peek().At) <= ReportWindow
+                return slowWrites.Count == MinSlowWritesToReport && time.GetElapsedTime(slowWrites.Peek().Timestamp) <= ReportWindow
                     ? string.Create(
                         CultureInfo.InvariantCulture,
-                        $"recent writes to the log took up to {slowWrites.Max(write => write.Took).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWrite.TotalMilliseconds:F0} ms")
+                        $"recent writes to the log took up to {slowWrites.Max(write => write.Duration).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWriteThreshold.TotalMilliseconds:F0} ms")
                     : "";
             }
         }
     }
 
     /// <summary>Called before a write.</summary>
-    public void Begin()
+    public void BeginWrite()
     {
-        Volatile.Write(ref writeStartedAt, time.GetTimestamp());
+        Volatile.Write(ref writeStartTimestamp, time.GetTimestamp());
         options.BeforeLogWrite?.Invoke();
     }
 
-    /// <summary>Called after that write.</summary>
-    public void End()
+    /// <summary>Called after a write.</summary>
+    public void EndWrite()
     {
-        var duration = time.GetElapsedTime(Interlocked.Exchange(ref writeStartedAt, NotWriting));
-        if (duration <= options.Timings.SlowWrite)
+        var duration = time.GetElapsedTime(Interlocked.Exchange(ref writeStartTimestamp, NotWriting));
+        if (duration <= options.Timings.SlowWriteThreshold)
         {
             return;
         }
@@ -67,16 +67,16 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
         lock (slowWrites)
         {
             slowWrites.Enqueue((now, duration));
-            if (slowWrites.Count > MinSlowWrites)
+            if (slowWrites.Count > MinSlowWritesToReport)
             {
                 _ = slowWrites.Dequeue();
             }
         }
 
-        if (warnedAt is not { } last || time.GetElapsedTime(last, now) >= PauseBetweenWarnings)
+        if (lastWarningTimestamp is not { } last || time.GetElapsedTime(last, now) >= MinWarningInterval)
         {
-            warnedAt = now;
-            StorageLog.SlowWrite(logger, (long)duration.TotalMilliseconds, (long)options.Timings.SlowWrite.TotalMilliseconds);
+            lastWarningTimestamp = now;
+            StorageLog.SlowWrite(logger, (long)duration.TotalMilliseconds, (long)options.Timings.SlowWriteThreshold.TotalMilliseconds);
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     // would be left to answer the other nodes.
     private static void ReserveThreads()
     {
-        ThreadPool.GetMinThreads(out var workers, out var ports);
-        _ = ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + BlockedThreadReserve), ports);
+        ThreadPool.GetMinThreads(out var workerThreads, out var completionPortThreads);
+        _ = ThreadPool.SetMinThreads(Math.Max(workerThreads, Environment.ProcessorCount + BlockedThreadReserve), completionPortThreads);
     }
 }

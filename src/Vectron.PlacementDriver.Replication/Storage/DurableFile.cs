@@ -12,10 +12,10 @@ internal static partial class DurableFile
     /// <summary>
     /// The suffix of files that are still being written. Such files found at startup are leftovers from a crash.
     /// </summary>
-    public const string UnfinishedSuffix = ".tmp";
+    public const string TempSuffix = ".tmp";
 
     private const int BufferSize = 1 << 20;
-    private const int ReadOnly = 0;
+    private const int ReadOnlyFlag = 0;
 
     /// <summary>Creates a file with write-through: when a write returns, its data is on disk or the write has failed.</summary>
     public static FileStream Create(string path) => new(path, new FileStreamOptions
@@ -30,28 +30,28 @@ internal static partial class DurableFile
     /// <summary>Writes a whole file and replaces an existing one.</summary>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
-        var unfinished = path + UnfinishedSuffix;
+        var tempPath = path + TempSuffix;
         try
         {
-            using (var stream = Create(unfinished))
+            using (var stream = Create(tempPath))
             {
                 stream.Write(content);
                 stream.Flush();
             }
 
-            Publish(unfinished, path);
+            MoveIntoPlace(tempPath, path);
         }
         catch
         {
-            File.Delete(unfinished); // Free the space, since the disk may be full.
+            File.Delete(tempPath); // Free the space, since the disk may be full.
             throw;
         }
     }
 
     /// <summary>Durably renames a finished file to its final name.</summary>
-    public static void Publish(string unfinished, string path)
+    public static void MoveIntoPlace(string tempPath, string path)
     {
-        File.Move(unfinished, path, overwrite: true);
+        File.Move(tempPath, path, overwrite: true);
         SynchronizeDirectory(Path.GetDirectoryName(path)!);
     }
 
@@ -64,19 +64,19 @@ internal static partial class DurableFile
         }
     }
 
-    /// <summary>Flushes the file names in a directory to disk.</summary>
+    /// <summary>Flushes a directory's entries to disk.</summary>
     /// <exception cref="IOException">The disk reported an error.</exception>
     public static void SynchronizeDirectory(string path)
     {
         if (OperatingSystem.IsWindows())
         {
-            return; // NTFS journals names; there is no directory handle to flush.
+            return; // NTFS journals directory changes, and there is no directory handle to flush.
         }
 
-        using var directory = Open(path, ReadOnly);
+        using var directory = Open(path, ReadOnlyFlag);
         if (directory.IsInvalid)
         {
-            throw Failure("open", $"directory {path}");
+            throw CreateIOException("open", $"directory {path}");
         }
 
         Synchronize(directory, $"directory {path}");
@@ -88,23 +88,23 @@ internal static partial class DurableFile
     {
         if (!OperatingSystem.IsWindows() && Fsync(file) != 0)
         {
-            throw Failure("fsync", name);
+            throw CreateIOException("fsync", name);
         }
     }
 
     /// <summary>
     /// Creates a hard link. Returns false if the file no longer exists or the file system has no hard links.
     /// </summary>
-    public static bool TryLink(string path, string name) => !OperatingSystem.IsWindows() && Link(path, name) == 0;
+    public static bool TryCreateHardLink(string path, string linkPath) => !OperatingSystem.IsWindows() && Link(path, linkPath) == 0;
 
     /// <summary>Opens a file for reading, even if this process has opened it exclusively.</summary>
     public static FileStream OpenWithoutLock(string path) =>
         OperatingSystem.IsWindows() ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite)
-        : Open(path, ReadOnly) is { IsInvalid: false } file ? new FileStream(file, FileAccess.Read)
-        : throw Failure("open", path);
+        : Open(path, ReadOnlyFlag) is { IsInvalid: false } file ? new FileStream(file, FileAccess.Read)
+        : throw CreateIOException("open", path);
 
-    private static IOException Failure(string call, string name) =>
-        new($"{call} of {name} failed: {Marshal.GetLastPInvokeErrorMessage()}");
+    private static IOException CreateIOException(string systemCall, string name) =>
+        new($"{systemCall} of {name} failed: {Marshal.GetLastPInvokeErrorMessage()}");
 
     [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

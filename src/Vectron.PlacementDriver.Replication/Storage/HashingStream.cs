@@ -2,17 +2,17 @@ using System.Security.Cryptography;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>Passes bytes on to another stream, counts them and computes their SHA-256.</summary>
-/// <param name="target">The other stream.</param>
-/// <param name="space">Checks that the disk does not fill up.</param>
-internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
+/// <summary>Writes a snapshot to another stream, counts its bytes and computes their SHA-256.</summary>
+/// <param name="target">The stream to write to.</param>
+/// <param name="freeSpace">Checks that the disk does not fill up.</param>
+internal sealed class HashingStream(Stream target, FreeSpaceGuard freeSpace) : Stream
 {
-    private const int SpaceCheckBytes = 4 << 20;
+    private const int SpaceCheckIntervalBytes = 4 << 20;
 
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
     /// <summary>Bytes written so far.</summary>
-    public long Written { get; private set; }
+    public long BytesWritten { get; private set; }
 
     /// <inheritdoc />
     public override bool CanRead => false;
@@ -24,12 +24,12 @@ internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
     public override bool CanWrite => true;
 
     /// <inheritdoc />
-    public override long Length => Written;
+    public override long Length => BytesWritten;
 
     /// <inheritdoc />
     public override long Position
     {
-        get => Written;
+        get => BytesWritten;
         set => throw new NotSupportedException();
     }
 
@@ -37,19 +37,19 @@ internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
     public string FinishHash() => Convert.ToHexStringLower(hash.GetHashAndReset());
 
     /// <inheritdoc />
-    /// <exception cref="IOException">Also thrown when the log would soon have no room left.</exception>
+    /// <exception cref="IOException">The write failed, or would leave too little disk space for the log.</exception>
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        // Check the free space only once per 4 MiB. A smaller snapshot is always allowed, because it lets the log
-        // shrink.
-        if ((Written + buffer.Length) / SpaceCheckBytes > Written / SpaceCheckBytes && !space.HasRoomFor(SpaceCheckBytes))
+        // Check the free space only once per 4 MiB. A snapshot below that size is always allowed, because writing it
+        // lets the log shrink.
+        if ((BytesWritten + buffer.Length) / SpaceCheckIntervalBytes > BytesWritten / SpaceCheckIntervalBytes && !freeSpace.HasRoomFor(SpaceCheckIntervalBytes))
         {
             throw new IOException("the disk has no room for the snapshot in addition to the log");
         }
 
         target.Write(buffer);
         hash.AppendData(buffer);
-        Written += buffer.Length;
+        BytesWritten += buffer.Length;
     }
 
     /// <inheritdoc />

@@ -2,13 +2,13 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>A leader's log contradicts an entry that is committed on this node.</summary>
 /// <param name="CommitIndex">The last entry that this node knows to be committed.</param>
-/// <param name="CommitTerm">That entry's term.</param>
-/// <param name="LeaderNodeId">The leader.</param>
+/// <param name="CommitTerm">The term of the entry at <paramref name="CommitIndex"/>.</param>
+/// <param name="LeaderNodeId">The leader's node id.</param>
 /// <param name="LeaderIndex">The index of the leader's entry that conflicts with this node's committed entries.</param>
 /// <param name="LeaderTerm">That entry's term.</param>
 internal sealed record HistoryConflict(long CommitIndex, long CommitTerm, ulong LeaderNodeId, long LeaderIndex, long LeaderTerm)
 {
-    /// <summary>What happened and what to do.</summary>
+    /// <summary>Returns a message that tells the operator what happened and what to do.</summary>
     public string Describe() =>
         $"this node's history conflicts with the leader's: it has committed the log up to entry {CommitIndex} of term {CommitTerm}, but entry " +
         $"{LeaderIndex} of term {LeaderTerm} on node {LeaderNodeId} contradicts that. Other nodes have lost acknowledged writes, probably because one of them " +

@@ -13,48 +13,52 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 internal interface INodeLog : IPersistentState, IAsyncDisposable
 {
     /// <summary>
-    /// The maximum number of entries per read. A request rarely holds more. Without this limit, DotNext would read
-    /// everything that a follower lacks on every heartbeat, even while the follower is down.
+    /// The maximum number of entries per read. An append request rarely holds more entries. Without this limit, DotNext
+    /// would read everything that a follower lacks on every heartbeat, even while the follower is down.
     /// </summary>
     const int MaxEntriesPerRead = 4096;
 
-    /// <summary>The last entry that the state contains.</summary>
+    /// <summary>The index of the last entry that was applied to the state.</summary>
     long LastAppliedIndex { get; }
 
     /// <summary>Completes with the error once the disk or the state machine has failed; otherwise it never completes.</summary>
     Task<Exception> Failed { get; }
 
-    /// <summary>Measures the writes.</summary>
+    /// <summary>Measures how long disk writes take.</summary>
     DiskMonitor Disk { get; }
 
-    /// <summary>The traced entries that this node appended as leader.</summary>
+    /// <summary>The trace contexts of the entries that this node appended as leader.</summary>
     TracedEntries Traced { get; }
 
     /// <summary>Throws when the disk is almost full.</summary>
     /// <exception cref="IOException">The disk is almost full.</exception>
-    void RequireSpace();
+    void ThrowIfDiskFull();
 
     /// <summary>
-    /// Copies about one chunk of entries into a request. Returns false if a snapshot has replaced them.
+    /// Copies entries into an append request until the request reaches its size limit. Returns false if a snapshot has
+    /// replaced those entries.
     /// </summary>
     /// <exception cref="OperationCanceledException">Also thrown when the log is about to be closed.</exception>
-    ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken);
+    ValueTask<bool> TryCopyEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>Whether a term or a vote is being written.</summary>
     bool IsWritingVote => false;
 
-    /// <summary>Announces a vote request, so that the log can store the candidate's term and the vote with one write.</summary>
-    void Expect(VoteCandidate candidate)
+    /// <summary>
+    /// Called before a vote request is handled, so that the log can store the candidate's term and the vote in a single
+    /// write.
+    /// </summary>
+    void BeginVoteRequest(VoteCandidate candidate)
     {
     }
 
-    /// <summary>Called when the request that <see cref="Expect"/> announced has been answered.</summary>
-    void Forget(VoteCandidate candidate)
+    /// <summary>Called when the request that <see cref="BeginVoteRequest"/> announced has been answered.</summary>
+    void EndVoteRequest(VoteCandidate candidate)
     {
     }
 
     /// <summary>Called after this node has voted and the vote is in the log.</summary>
-    void Voted(long term, ClusterMemberId candidate)
+    void OnVoted(long term, ClusterMemberId candidate)
     {
     }
 }

@@ -7,56 +7,57 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Applies the log to the replicated state and saves the member lists that it contains. After a certain number of entries or
-/// bytes, it captures the state and writes a snapshot of it in the background.
+/// Applies the log to the replicated state and saves the member lists found in the log. After a certain number of
+/// entries or bytes, this class captures the state and writes a snapshot of it in the background.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Size matters because under load one entry holds thousands of commands. A snapshot is due once the log exceeds the
-/// size of the last snapshot by <see cref="LogAllowance"/>, however few entries it has. A large snapshot is not
-/// rewritten until the log has grown by a quarter of its size. So the data directory stays below four snapshots plus 64
-/// MiB, and writing snapshots costs at most four times as much as writing the log.
+/// Counting entries is not enough, because under load one entry holds thousands of commands. A snapshot is due once the
+/// log exceeds the size of the last snapshot by <see cref="LogSizeThresholdBytes"/>, even if the log has only a few entries. A
+/// large snapshot is not rewritten until the log has grown by a quarter of the snapshot's size. As a result, the data
+/// directory stays below four times the snapshot size plus 64 MiB, and writing snapshots costs at most four times as
+/// much as writing the log.
 /// </para>
 /// <para>
-/// Apply time matters too, because a restart must replay the log, and just a few entries may place a million shards. A
-/// snapshot is due when the apply time exceeds both <see cref="ReplayAllowance"/> and the duration of the last
-/// snapshot. For a large state, the limit drops to <see cref="IdleReplayAllowance"/> after 30 seconds without a
-/// snapshot, or after ten times the last snapshot's duration if that is longer. This lets an idle cluster restart
-/// quickly.
+/// The time spent applying entries also triggers snapshots. A restart must replay the log, and that can be slow even
+/// for a few entries, because they may place a million shards. A snapshot is due when the apply time exceeds both
+/// <see cref="ReplayTimeLimit"/> and the duration of the last snapshot. For a large state, the limit drops to
+/// <see cref="IdleReplayTimeLimit"/> after 30 seconds without a snapshot, or after ten times the last snapshot's
+/// duration if that is longer. This lets an idle cluster restart quickly.
 /// </para>
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
 {
-    private const long LogAllowance = 16 << 20;
+    private const long LogSizeThresholdBytes = 16 << 20;
     private const int SnapshotGrowthDivisor = 4;
 
-    private static readonly TimeSpan ReplayAllowance = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan IdleReplayAllowance = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReplayTimeLimit = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan IdleReplayTimeLimit = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MinIdleSnapshotAge = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SnapshotRetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly IReplicatedState state;
     private readonly SnapshotStore snapshots;
-    private readonly MemberList members;
+    private readonly MemberListStore members;
     private readonly long snapshotInterval;
     private readonly TimeProvider time;
     private readonly ILogger logger;
-    private Task snapshotting = Task.CompletedTask;
+    private Task pendingSnapshot = Task.CompletedTask;
     private long appliedIndex;
     private long captureIndex;
-    private long capturedAt;
+    private long captureTimestamp;
     private long bytesSinceCapture;
     private TimeSpan applyTimeSinceCapture;
     private TimeSpan lastSaveDuration;
     private volatile string snapshotProblem = string.Empty;
-    private long failedAt;
+    private long failureTimestamp;
     private bool isSnapshotRequested;
-    private bool isStateAhead;
+    private bool isStateAheadOfLog;
 
     /// <summary>Restores the state from the newest snapshot.</summary>
     /// <exception cref="DataDirectoryException">The snapshot is damaged.</exception>
     public ReplicatedStateMachine(
-        IReplicatedState state, SnapshotStore snapshots, MemberList members, long snapshotInterval, TimeProvider time,
+        IReplicatedState state, SnapshotStore snapshots, MemberListStore members, long snapshotInterval, TimeProvider time,
         ILogger logger)
     {
         this.time = time;
@@ -65,7 +66,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         this.members = members;
         this.snapshotInterval = snapshotInterval;
         this.logger = logger;
-        capturedAt = time.GetTimestamp();
+        captureTimestamp = time.GetTimestamp();
         if (snapshots.Current is { } snapshot)
         {
             SnapshotFile.RestoreTo(state, snapshot.Path);
@@ -80,7 +81,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>The newest snapshot; null when there is none.</summary>
     public StoredSnapshot? Snapshot => snapshots.Current;
 
-    /// <summary>The last entry that the state contains.</summary>
+    /// <summary>The index of the last entry that was applied to the state.</summary>
     public long AppliedIndex => appliedIndex;
 
     /// <summary>The feature level of the state.</summary>
@@ -92,7 +93,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     public string SnapshotProblem => snapshotProblem;
 
     /// <summary>Completes when the snapshot that is being written, if any, is on disk or has failed.</summary>
-    public Task Snapshotting => Volatile.Read(ref snapshotting);
+    public Task PendingSnapshot => Volatile.Read(ref pendingSnapshot);
 
     /// <summary>Deletes the snapshots below an index, which the log no longer needs.</summary>
     public void DeleteSnapshotsBelow(long index) => snapshots.DeleteBelow(index);
@@ -102,8 +103,8 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
     /// <summary>Applies a committed entry, or installs a leader's snapshot.</summary>
     /// <param name="entry">The entry.</param>
-    /// <param name="index">Its index. An entry that the state already contains is skipped.</param>
-    /// <param name="payload">Its bytes; empty for a snapshot.</param>
+    /// <param name="index">The index of the entry. An entry that the state already contains is skipped.</param>
+    /// <param name="payload">The entry's payload; empty for a snapshot.</param>
     /// <param name="context">See <see cref="AppliedEntry.Context"/>.</param>
     /// <param name="cancellationToken">Cancels the installation of a snapshot.</param>
     public async ValueTask ApplyAsync<TEntry>(
@@ -117,9 +118,9 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
         if (entry.IsSnapshot)
         {
-            await InstallAsync(entry, index, entry.Term, cancellationToken);
+            await InstallSnapshotAsync(entry, index, entry.Term, cancellationToken);
         }
-        else if (isStateAhead)
+        else if (isStateAheadOfLog)
         {
             throw new IOException("the state was restored from the leader's snapshot, but that snapshot could not be saved to disk");
         }
@@ -129,46 +130,46 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         }
         else if (!payload.IsEmpty)
         {
-            var began = time.GetTimestamp();
+            var startTimestamp = time.GetTimestamp();
             state.Apply(new AppliedEntry(index, entry.Term, payload, context));
-            applyTimeSinceCapture += time.GetElapsedTime(began);
+            applyTimeSinceCapture += time.GetElapsedTime(startTimestamp);
         }
 
         appliedIndex = index;
         bytesSinceCapture += entry.Length ?? 0;
-        CaptureWhenDue(index, entry.Term);
+        StartSnapshotIfDue(index, entry.Term);
     }
 
     /// <inheritdoc />
-    public async ValueTask DisposeAsync() => await Snapshotting;
+    public async ValueTask DisposeAsync() => await PendingSnapshot;
 
-    private void CaptureWhenDue(long index, long term)
+    private void StartSnapshotIfDue(long index, long term)
     {
-        if (!snapshotting.IsCompleted || !IsDue(index))
+        if (!pendingSnapshot.IsCompleted || !IsSnapshotDue(index))
         {
             return;
         }
 
-        snapshotting.GetAwaiter().GetResult(); // Throws if the state could not be serialized, which is a bug.
+        pendingSnapshot.GetAwaiter().GetResult(); // Throws if the state could not be serialized, which is a bug.
         isSnapshotRequested = false;
         captureIndex = index;
-        capturedAt = time.GetTimestamp();
+        captureTimestamp = time.GetTimestamp();
         bytesSinceCapture = 0;
         applyTimeSinceCapture = TimeSpan.Zero;
         var captured = state.Capture();
-        Volatile.Write(ref snapshotting, Task.Run(() => Save(captured, index, term)));
+        Volatile.Write(ref pendingSnapshot, Task.Run(() => SaveSnapshot(captured, index, term)));
     }
 
-    private bool IsDue(long index)
+    private bool IsSnapshotDue(long index)
     {
         if (snapshotProblem.Length > 0)
         {
-            return time.GetElapsedTime(Volatile.Read(ref failedAt)) >= PauseAfterFailure;
+            return time.GetElapsedTime(Volatile.Read(ref failureTimestamp)) >= SnapshotRetryDelay;
         }
 
         // A node that is receiving the current snapshot needs the log after it. A new snapshot would delete that part
         // of the log and force the node to start over, possibly forever if transfers are slow.
-        if (snapshots.IsBeingSent && bytesSinceCapture < LogAllowance + snapshots.CurrentLength)
+        if (snapshots.IsBeingSent && bytesSinceCapture < LogSizeThresholdBytes + snapshots.CurrentSizeBytes)
         {
             return false;
         }
@@ -178,36 +179,36 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             return true;
         }
 
-        if (bytesSinceCapture < LogAllowance && index - captureIndex < snapshotInterval)
+        if (bytesSinceCapture < LogSizeThresholdBytes && index - captureIndex < snapshotInterval)
         {
             return false;
         }
 
-        var length = snapshots.CurrentLength;
-        return bytesSinceCapture >= LogAllowance + length
+        var snapshotBytes = snapshots.CurrentSizeBytes;
+        return bytesSinceCapture >= LogSizeThresholdBytes + snapshotBytes
             || (index - captureIndex >= snapshotInterval
-                && (length < LogAllowance || bytesSinceCapture >= length / SnapshotGrowthDivisor));
+                && (snapshotBytes < LogSizeThresholdBytes || bytesSinceCapture >= snapshotBytes / SnapshotGrowthDivisor));
     }
 
     private bool WouldReplayTakeTooLong()
     {
-        if (applyTimeSinceCapture < IdleReplayAllowance)
+        if (applyTimeSinceCapture < IdleReplayTimeLimit)
         {
             return false;
         }
 
-        var sinceCapture = time.GetElapsedTime(capturedAt);
-        return (applyTimeSinceCapture >= ReplayAllowance && applyTimeSinceCapture >= lastSaveDuration)
-            || (sinceCapture >= MinIdleSnapshotAge && sinceCapture >= 10 * lastSaveDuration && snapshots.CurrentLength >= LogAllowance);
+        var sinceCapture = time.GetElapsedTime(captureTimestamp);
+        return (applyTimeSinceCapture >= ReplayTimeLimit && applyTimeSinceCapture >= lastSaveDuration)
+            || (sinceCapture >= MinIdleSnapshotAge && sinceCapture >= 10 * lastSaveDuration && snapshots.CurrentSizeBytes >= LogSizeThresholdBytes);
     }
 
-    private void Save(ICapturedState captured, long index, long term)
+    private void SaveSnapshot(ICapturedState captured, long index, long term)
     {
         try
         {
-            var began = time.GetTimestamp();
+            var startTimestamp = time.GetTimestamp();
             snapshots.Save(captured, index, term);
-            lastSaveDuration = time.GetElapsedTime(began); // Other threads read this only after the save has finished.
+            lastSaveDuration = time.GetElapsedTime(startTimestamp); // Other threads read this only after the save has finished.
             ReplicationMetrics.SnapshotTime.Record(lastSaveDuration.TotalSeconds);
             ReplicationMetrics.SnapshotsSaved.Add(1);
             snapshotProblem = string.Empty;
@@ -217,7 +218,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             ReplicationMetrics.SnapshotsFailed.Add(1);
             StorageLog.SnapshotFailed(logger, e, index);
             var isFirstFailure = snapshotProblem.Length == 0;
-            Volatile.Write(ref failedAt, time.GetTimestamp());
+            Volatile.Write(ref failureTimestamp, time.GetTimestamp());
             snapshotProblem = $"the snapshot of index {index} cannot be written, so the log keeps growing: {e.Message}";
             if (isFirstFailure)
             {
@@ -226,29 +227,29 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         }
     }
 
-    private async ValueTask InstallAsync(IDataTransferObject snapshot, long index, long term, CancellationToken cancellationToken)
+    private async ValueTask InstallSnapshotAsync(IDataTransferObject snapshot, long index, long term, CancellationToken cancellationToken)
     {
-        await snapshotting.WaitAsync(cancellationToken);
-        var unfinished = snapshots.NewUnfinishedPath();
+        await pendingSnapshot.WaitAsync(cancellationToken);
+        var unfinishedPath = snapshots.CreateUnfinishedPath();
         try
         {
-            await using (var file = DurableFile.Create(unfinished))
+            await using (var file = DurableFile.Create(unfinishedPath))
             {
                 await snapshot.WriteToAsync(IAsyncBinaryWriter.Create(file, new byte[1 << 16]), cancellationToken);
                 await file.FlushAsync(cancellationToken);
             }
 
-            SnapshotFile.RestoreTo(state, unfinished);
+            SnapshotFile.RestoreTo(state, unfinishedPath);
 
             // The state is now ahead of the log. No entry may be applied until the snapshot is published.
-            isStateAhead = true;
-            snapshots.Publish(unfinished, index, term);
-            isStateAhead = false;
+            isStateAheadOfLog = true;
+            snapshots.Publish(unfinishedPath, index, term);
+            isStateAheadOfLog = false;
         }
         catch
         {
-            // The leader keeps retrying, so leftovers would pile up.
-            File.Delete(unfinished);
+            // The leader keeps retrying, so unfinished files would pile up.
+            File.Delete(unfinishedPath);
             throw;
         }
 

@@ -5,18 +5,20 @@ using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>One snapshot on disk: a header with length and hash, then the state.</summary>
+/// <summary>
+/// Reads and writes snapshot files. A file consists of a header with the length and checksum, followed by the state.
+/// </summary>
 internal static class SnapshotFile
 {
     private const string Extension = ".snapshot";
     private const int CopyBufferSize = 1 << 16;
 
-    /// <summary>The file's name; names sort by index.</summary>
-    public static string NameOf(long index, long term) =>
+    /// <summary>Returns a snapshot's file name. The names sort by index.</summary>
+    public static string GetFileName(long index, long term) =>
         string.Create(CultureInfo.InvariantCulture, $"{index:D20}-{term:D20}{Extension}");
 
-    /// <summary>Reads index and term from a name.</summary>
-    public static bool TryParseName(string path, out long index, out long term)
+    /// <summary>Parses the index and the term from a snapshot's file name.</summary>
+    public static bool TryParseFileName(string path, out long index, out long term)
     {
         (index, term) = (0, 0);
         var parts = Path.GetFileNameWithoutExtension(path).Split('-');
@@ -26,14 +28,14 @@ internal static class SnapshotFile
     }
 
     /// <summary>Writes a state to a file. The content is durable on return, but the directory entry is not.</summary>
-    public static void Write(string path, ICapturedState state, long index, long term, FreeSpace space)
+    public static void Write(string path, ICapturedState state, long index, long term, FreeSpaceGuard space)
     {
         using var file = DurableFile.Create(path);
         file.Write(new byte[SnapshotFileHeader.Size]);
-        using (var hashing = new HashingStream(file, space))
+        using (var hashingStream = new HashingStream(file, space))
         {
-            state.WriteTo(hashing);
-            var header = SnapshotFileHeader.For(index, term, hashing.Written, hashing.FinishHash());
+            state.WriteTo(hashingStream);
+            var header = SnapshotFileHeader.Create(index, term, hashingStream.BytesWritten, hashingStream.FinishHash());
             file.Position = 0;
             file.Write(header.Encode());
         }
@@ -41,29 +43,31 @@ internal static class SnapshotFile
         file.Flush();
     }
 
-    /// <summary>Reads a file to its end and checks it.</summary>
-    /// <exception cref="DataDirectoryException">It is damaged; the message names it.</exception>
+    /// <summary>Reads the whole file, and verifies its length and checksum.</summary>
+    /// <exception cref="DataDirectoryException">The file is damaged. The message names the file.</exception>
     public static SnapshotFileHeader Verify(string path)
     {
         using var file = OpenRead(path);
         var header = ReadHeader(file, path);
         if (file.Length - SnapshotFileHeader.Size != header.Length)
         {
-            throw DataDirectoryException.Damaged(
+            throw DataDirectoryException.CreateForDamage(
                 $"{path} is damaged: it has {file.Length - SnapshotFileHeader.Size} bytes of state instead of {header.Length}");
         }
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(file));
-        if (SnapshotFileHeader.For(header.Index, header.Term, header.Length, hash) != header)
+        if (SnapshotFileHeader.Create(header.Index, header.Term, header.Length, hash) != header)
         {
-            throw DataDirectoryException.Damaged($"{path} is damaged: its checksum does not match");
+            throw DataDirectoryException.CreateForDamage($"{path} is damaged: its checksum does not match");
         }
 
         return header;
     }
 
     /// <summary>Restores the state from a file. The file is verified on another thread while the state reads it.</summary>
-    /// <exception cref="DataDirectoryException">The file is damaged, or the state cannot read it; the message names it.</exception>
+    /// <exception cref="DataDirectoryException">
+    /// The file is damaged, or its content cannot be restored. The message names the file.
+    /// </exception>
     public static void RestoreTo(IReplicatedState state, string path)
     {
         using var file = OpenRead(path);
@@ -81,7 +85,7 @@ internal static class SnapshotFile
             {
                 var problem = $"{path} cannot be restored: {e.Message}";
                 throw UnreadableStateException.FindFeatureLevelError(e) is null
-                    ? DataDirectoryException.Damaged(problem, e)
+                    ? DataDirectoryException.CreateForDamage(problem, e)
                     : new DataDirectoryException($"{problem}. Its data is intact: keep it, and start the version that the other nodes run", e);
             }
 
@@ -91,7 +95,7 @@ internal static class SnapshotFile
         void ThrowIfDamaged() => verification.GetAwaiter().GetResult();
     }
 
-    /// <summary>Opens a file for reading. It stays readable after its name has been deleted.</summary>
+    /// <summary>Opens a file for reading. The stream stays readable even if the file is deleted.</summary>
     public static FileStream OpenRead(string path) => new(path, new FileStreamOptions
     {
         Mode = FileMode.Open,
@@ -106,6 +110,6 @@ internal static class SnapshotFile
         var header = new byte[SnapshotFileHeader.Size];
         return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length
             ? SnapshotFileHeader.Decode(header, path)
-            : throw DataDirectoryException.Damaged($"{path} is damaged: its header is truncated");
+            : throw DataDirectoryException.CreateForDamage($"{path} is damaged: its header is truncated");
     }
 }

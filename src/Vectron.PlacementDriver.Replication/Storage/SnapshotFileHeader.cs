@@ -5,57 +5,57 @@ using System.Text;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>The first line of a snapshot file. Its length is fixed, so that it can be written last.</summary>
-/// <param name="Index">The last entry that the snapshot contains, above 0.</param>
+/// <param name="Index">The index of the last entry that the snapshot covers; always positive.</param>
 /// <param name="Term">That entry's term.</param>
-/// <param name="Length">Bytes of state after the header.</param>
-/// <param name="Seal">A SHA-256 over the other header fields plus the hash of the state, as 64 lower-case hex digits.</param>
-internal sealed record SnapshotFileHeader(long Index, long Term, long Length, string Seal)
+/// <param name="Length">The size in bytes of the state that follows the header.</param>
+/// <param name="Checksum">A SHA-256 over the other header fields plus the hash of the state, as 64 lower-case hex digits.</param>
+internal sealed record SnapshotFileHeader(long Index, long Term, long Length, string Checksum)
 {
-    /// <summary>Bytes of the header.</summary>
+    /// <summary>The size of the header in bytes.</summary>
     public const int Size = 17 + 3 + (3 * (NumberWidth + 1)) + HashWidth;
 
-    private const string Kind = "vectron-snapshot ";
+    private const string Prefix = "vectron-snapshot ";
     private const int Version = 1;
     private const int NumberWidth = 20;
     private const int HashWidth = 65;
 
     /// <summary>Creates the header for a state.</summary>
-    /// <param name="index">The last entry that it contains.</param>
+    /// <param name="index">The index of the last entry that was applied to the state.</param>
     /// <param name="term">That entry's term.</param>
     /// <param name="length">The state's size in bytes.</param>
     /// <param name="hash">The state's SHA-256.</param>
-    public static SnapshotFileHeader For(long index, long term, long length, string hash)
+    public static SnapshotFileHeader Create(long index, long term, long length, string hash)
     {
         var hashInput = string.Create(CultureInfo.InvariantCulture, $"{Version} {index} {term} {length} {hash}");
         return new SnapshotFileHeader(index, term, length, Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(hashInput))));
     }
 
-    /// <summary>The header's bytes.</summary>
+    /// <summary>Encodes the header as bytes.</summary>
     public byte[] Encode() => Encoding.ASCII.GetBytes(string.Create(
-        CultureInfo.InvariantCulture, $"{Kind}{Version:D2} {Index:D20} {Term:D20} {Length:D20} {Seal}\n"));
+        CultureInfo.InvariantCulture, $"{Prefix}{Version:D2} {Index:D20} {Term:D20} {Length:D20} {Checksum}\n"));
 
     /// <summary>Reads a header.</summary>
-    /// <exception cref="DataDirectoryException">It is damaged or of a newer version.</exception>
-    public static SnapshotFileHeader Decode(ReadOnlySpan<byte> bytes, string name)
+    /// <exception cref="DataDirectoryException">The header is damaged or has a newer format.</exception>
+    public static SnapshotFileHeader Decode(ReadOnlySpan<byte> bytes, string sourceName)
     {
         var text = Encoding.ASCII.GetString(bytes);
         var parts = text.TrimEnd('\n').Split(' ');
-        if (text.Length != Size || parts.Length != 6 || !text.StartsWith(Kind, StringComparison.Ordinal)
+        if (text.Length != Size || parts.Length != 6 || !text.StartsWith(Prefix, StringComparison.Ordinal)
             || !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var version)
             || version < 1)
         {
-            throw DataDirectoryException.Damaged($"{name} is damaged: it has no valid snapshot header");
+            throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: it has no valid snapshot header");
         }
 
         if (version > Version)
         {
             throw new DataDirectoryException(
-                $"{name} has version {version}, but this program knows versions up to {Version}: run the newer program");
+                $"{sourceName} has version {version}, but this program knows versions up to {Version}: run the newer program");
         }
 
         return TryParseNumber(parts[2], out var index) && TryParseNumber(parts[3], out var term) && TryParseNumber(parts[4], out var length)
             ? new SnapshotFileHeader(index, term, length, parts[5])
-            : throw DataDirectoryException.Damaged($"{name} is damaged: its header has an invalid index, term or length");
+            : throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: its header has an invalid index, term or length");
     }
 
     private static bool TryParseNumber(string text, out long number) =>

@@ -11,18 +11,18 @@ internal sealed class SnapshotStore
 {
     private readonly string directory;
     private readonly ILogger logger;
-    private readonly FreeSpace space;
+    private readonly FreeSpaceGuard space;
     private readonly Lock publishLock = new();
     private volatile StoredSnapshot? current;
     private int activeTransfers;
 
     /// <summary>Opens the folder, deletes unfinished snapshots, and finds the newest finished one.</summary>
-    public SnapshotStore(string directory, ILogger logger, FreeSpace? space = null)
+    public SnapshotStore(string directory, ILogger logger, FreeSpaceGuard? space = null)
     {
         this.directory = directory;
         this.logger = logger;
-        this.space = space ?? new FreeSpace(directory);
-        foreach (var path in Directory.EnumerateFiles(directory, "*" + DurableFile.UnfinishedSuffix))
+        this.space = space ?? new FreeSpaceGuard(directory);
+        foreach (var path in Directory.EnumerateFiles(directory, "*" + DurableFile.TempSuffix))
         {
             File.Delete(path);
         }
@@ -31,40 +31,40 @@ internal sealed class SnapshotStore
         // because the log is about to delete the entries that the snapshot covers.
         DurableFile.SynchronizeDirectory(directory);
         current = EnumerateSnapshots().MaxBy(snapshot => snapshot.Index);
-        CurrentLength = current?.Bytes ?? 0;
+        CurrentSizeBytes = current?.SizeBytes ?? 0;
     }
 
     /// <summary>The newest snapshot, or null.</summary>
     public StoredSnapshot? Current => current;
 
-    /// <summary>Bytes of the newest snapshot; 0 when there is none.</summary>
-    public long CurrentLength { get; private set; }
+    /// <summary>The size of the newest snapshot in bytes; 0 when there is none.</summary>
+    public long CurrentSizeBytes { get; private set; }
 
     /// <summary>Whether a folder holds any snapshot.</summary>
     public static bool HasSnapshots(string directory) =>
         Directory.Exists(directory)
-        && Directory.EnumerateFiles(directory).Any(path => SnapshotFile.TryParseName(path, out _, out _));
+        && Directory.EnumerateFiles(directory).Any(path => SnapshotFile.TryParseFileName(path, out _, out _));
 
     /// <summary>Returns a new path for an unfinished snapshot.</summary>
-    public string NewUnfinishedPath() =>
-        Path.Combine(directory, Guid.NewGuid().ToString("N") + DurableFile.UnfinishedSuffix);
+    public string CreateUnfinishedPath() =>
+        Path.Combine(directory, Guid.NewGuid().ToString("N") + DurableFile.TempSuffix);
 
-    /// <summary>Whether files of this size leave the log enough room.</summary>
+    /// <summary>Whether the disk can hold this many more bytes and still has enough room for the log.</summary>
     public bool HasRoomFor(long bytes) => space.HasRoomFor(bytes);
 
     /// <summary>Writes a captured state and makes it the current snapshot, unless a newer one exists by then.</summary>
     public void Save(ICapturedState state, long index, long term)
     {
-        var unfinished = NewUnfinishedPath();
+        var unfinishedPath = CreateUnfinishedPath();
         try
         {
-            SnapshotFile.Write(unfinished, state, index, term, space);
-            Publish(unfinished, index, term);
+            SnapshotFile.Write(unfinishedPath, state, index, term, space);
+            Publish(unfinishedPath, index, term);
         }
         catch
         {
             // Saving is retried repeatedly, so leftovers from failed attempts could fill the disk.
-            File.Delete(unfinished);
+            File.Delete(unfinishedPath);
             throw;
         }
     }
@@ -72,21 +72,21 @@ internal sealed class SnapshotStore
     /// <summary>
     /// Renames a finished, verified file and makes it the current snapshot, unless a newer one exists.
     /// </summary>
-    public void Publish(string unfinished, long index, long term)
+    public void Publish(string unfinishedPath, long index, long term)
     {
         lock (publishLock)
         {
-            if (current is { } newer && newer.Index >= index)
+            if (current is { } existing && existing.Index >= index)
             {
-                File.Delete(unfinished);
+                File.Delete(unfinishedPath);
                 return;
             }
 
-            var path = Path.Combine(directory, SnapshotFile.NameOf(index, term));
-            DurableFile.Publish(unfinished, path);
+            var path = Path.Combine(directory, SnapshotFile.GetFileName(index, term));
+            DurableFile.MoveIntoPlace(unfinishedPath, path);
             current = new StoredSnapshot(path, index, term);
-            CurrentLength = current.Bytes;
-            StorageLog.SnapshotSaved(logger, index, term, CurrentLength);
+            CurrentSizeBytes = current.SizeBytes;
+            StorageLog.SnapshotSaved(logger, index, term, CurrentSizeBytes);
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class SnapshotStore
     {
         foreach (var path in Directory.EnumerateFiles(directory))
         {
-            if (SnapshotFile.TryParseName(path, out var index, out var term))
+            if (SnapshotFile.TryParseFileName(path, out var index, out var term))
             {
                 yield return new StoredSnapshot(path, index, term);
             }

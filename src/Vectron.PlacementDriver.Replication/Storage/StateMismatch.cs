@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <param name="Expected">The SHA-256 of the majority's state.</param>
 internal sealed record StateMismatch(long Index, string Found, string Expected)
 {
-    /// <summary>What happened and what to do, as one sentence.</summary>
+    /// <summary>Returns a message that tells the operator what happened and what to do.</summary>
     public string Describe() =>
         $"this node's state after log entry {Index} has the hash {Found}, but the majority has {Expected}: stop this node, keep a " +
         "copy of its data directory for a bug report, empty the directory and readmit the node";

@@ -14,6 +14,6 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 [JsonSerializable(typeof(ClusterUid))]
 [JsonSerializable(typeof(StateMismatch))]
 [JsonSerializable(typeof(HistoryConflict))]
-[JsonSerializable(typeof(MemberList.FileContent))]
+[JsonSerializable(typeof(MemberListStore.FileContent))]
 [JsonSerializable(typeof(MemberConfiguration.EntryContent))]
 internal sealed partial class StorageJson : JsonSerializerContext;

@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>Log messages about what is on disk. Event ids: Transport 2000-2099, Storage 2100-2199, consensus 2200-2299.</summary>
+/// <summary>
+/// Log messages about storage. Event ids: Transport 2000-2099, Storage 2100-2199, consensus 2200-2299.
+/// </summary>
 internal static partial class StorageLog
 {
     [LoggerMessage(2100, LogLevel.Information, "Snapshot of index {Index}, term {Term} is on disk: {Bytes} bytes")]
@@ -17,7 +19,7 @@ internal static partial class StorageLog
     [LoggerMessage(2103, LogLevel.Information, "Installed the leader's snapshot: index {Index}, term {Term}")]
     public static partial void SnapshotInstalled(ILogger logger, long index, long term);
 
-    [LoggerMessage(2105, LogLevel.Error, "{Path} was damaged and has been repaired: it said that the log ends at {Found}, but entries up to {Known} were stored")]
+    [LoggerMessage(2105, LogLevel.Error, "{Path} was damaged and has been repaired: it recorded entry {Found} as the end of the log, but entries up to {Known} were stored")]
     public static partial void CheckpointMended(ILogger logger, string path, long found, long known);
 
     [LoggerMessage(2106, LogLevel.Warning,
@@ -26,13 +28,13 @@ internal static partial class StorageLog
     public static partial void NeighboursFound(ILogger logger, string path, string neighbours);
 
     [LoggerMessage(2107, LogLevel.Information,
-        "{Path}: the node stopped while the entries after {Index} were being replaced. The log now ends there, and the leader will resend the rest")]
+        "{Path}: the node stopped while the entries after {Index} were being replaced. The log now ends at that entry, and the leader will resend the rest")]
     public static partial void ReplacementInterrupted(ILogger logger, string path, long index);
 
     [LoggerMessage(2104, LogLevel.Information, "Members as of log index {Version}: {Members}")]
     public static partial void MembersChanged(ILogger logger, long version, string members);
 
-    [LoggerMessage(2108, LogLevel.Warning, "{Path}: the last write was incomplete, and {Bytes} bytes of it were removed. Nothing in it was acknowledged")]
+    [LoggerMessage(2108, LogLevel.Warning, "{Path}: the last write was incomplete, and {Bytes} bytes of it were removed. None of that write had been acknowledged")]
     public static partial void IncompleteWriteRemoved(ILogger logger, string path, int bytes);
 
     [LoggerMessage(2110, LogLevel.Warning,
@@ -50,6 +52,6 @@ internal static partial class StorageLog
         "{Path} was missing or damaged and has been recreated. The log is intact up to entry {Index}, but later entries may have been lost")]
     public static partial void EndUnknown(ILogger logger, string path, long index);
 
-    [LoggerMessage(2113, LogLevel.Error, "A file that the log no longer needs could not be deleted; the next snapshot tries again: {Reason}")]
+    [LoggerMessage(2113, LogLevel.Error, "A file that the log no longer needs could not be deleted; deletion will be retried after the next snapshot: {Reason}")]
     public static partial void NotDeleted(ILogger logger, string reason);
 }

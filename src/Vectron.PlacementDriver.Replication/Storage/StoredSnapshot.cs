@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <summary>A snapshot file, which the log sends to followers unchanged, including its header.</summary>
 internal sealed class StoredSnapshot(string path, long index, long term) : ISnapshot
 {
-    /// <summary>The file.</summary>
+    /// <summary>The path of the file.</summary>
     public string Path => path;
 
     /// <summary>The file's size; 0 once it has been replaced and deleted.</summary>
-    public long Bytes => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
+    public long SizeBytes => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
     /// <inheritdoc />
     public long Index => index;

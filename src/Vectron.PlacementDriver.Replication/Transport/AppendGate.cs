@@ -9,25 +9,25 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// The single entry point for a leader's entries and snapshots. It handles one request at a time, keeps appends in the
-/// order in which they were sent, and skips entries that this node already has. After a <see cref="Conflict"/>, it
-/// refuses everything.
+/// order in which they were sent, and skips entries that this node already has. Once a <see cref="Conflict"/> is found,
+/// it refuses all requests.
 /// </summary>
 internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposable
 {
     private readonly SemaphoreSlim gate = new(1);
     private long lastTerm;
     private long lastSequence;
-    private volatile bool installing;
+    private volatile bool isInstalling;
     private volatile HistoryConflict? conflict;
 
     /// <summary>Raised once, when a leader's log contradicts this node's committed entries.</summary>
     public event Action<HistoryConflict>? ConflictFound;
 
     /// <summary>
-    /// Raised before installing a snapshot that may belong to another history. If a handler throws, the snapshot is
-    /// not installed.
+    /// Raised before installing a snapshot that may not contain this node's committed entries. If a handler throws, the
+    /// snapshot is not installed.
     /// </summary>
-    public event Action<SnapshotHeader>? Replacing;
+    public event Action<SnapshotHeader>? ReplacingHistory;
 
     /// <summary>The conflict that was found, now or before the last restart; null when there is none.</summary>
     public HistoryConflict? Conflict
@@ -36,26 +36,26 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         set => conflict = value;
     }
 
-    /// <summary>Refuses a peer's call after a conflict.</summary>
+    /// <summary>Throws if a conflict has been found, so that the peer's call is refused.</summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION, with the conflict.</exception>
     public void RequireNoConflict()
     {
-        if (conflict is { } known)
+        if (conflict is { } knownConflict)
         {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving and reports: {known.Describe()}"));
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving and reports: {knownConflict.Describe()}"));
         }
     }
 
     /// <summary>Handles an append. Acknowledged entries are on disk.</summary>
     /// <exception cref="RpcException">
-    /// ABORTED when a later append of this leader has been seen; INVALID_ARGUMENT when the request is invalid; FAILED_PRECONDITION
-    /// after a conflict.
+    /// ABORTED when a later append from this leader has already arrived; INVALID_ARGUMENT when the request is invalid;
+    /// FAILED_PRECONDITION after a conflict.
     /// </exception>
     public async Task<AppendEntriesResponse> AppendAsync(
         AppendEntriesRequest request, PeerCaller caller, CancellationToken cancellationToken)
     {
-        PeerRequestCheck.Require(request);
-        if (installing && request.Term >= engine.Term)
+        PeerRequestValidator.Validate(request);
+        if (isInstalling && request.Term >= engine.Term)
         {
             // Answer at once, so that the leader knows that this node is alive. This node cannot vote for another node
             // until the snapshot is installed.
@@ -65,26 +65,26 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         await gate.WaitAsync(cancellationToken);
         try
         {
-            RequireOrder(request);
-            RequireSameHistory(await HistoryCheck.FindAsync(engine, request, caller.From, cancellationToken));
+            RequireInOrder(request);
+            RecordAndThrowIfConflict(await HistoryCheck.FindConflictAsync(engine, request, caller.FromNodeId, cancellationToken));
             ReplicationMetrics.AppendsReceived.Add(1);
             var overlap = await AppendOverlap.FindAsync(engine, request, cancellationToken);
-            if (overlap.Skipped > 0)
+            if (overlap.SkippedCount > 0)
             {
-                ReplicationMetrics.OverlapSkipped.Add(overlap.Skipped);
+                ReplicationMetrics.DuplicateEntriesSkipped.Add(overlap.SkippedCount);
             }
 
             var result = await engine.ReceiveEntriesAsync(caller, request, overlap);
 
-            // After a mismatch, the leader continues from the index in the answer, so return the commit index.
-            // Otherwise the leader would go back one entry per round, and a round takes a second while another member
-            // hangs.
+            // After a log mismatch, the leader continues from the index in the response, so return the commit index.
+            // Otherwise the leader would go back only one entry per replication round. That is slow, because each round
+            // takes a second while another member is unresponsive.
             var isMismatch = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term
                 && request.PrevIndex <= result.Value.LastIndex;
             return new AppendEntriesResponse
             {
                 Term = result.Term,
-                Outcome = WireOutcome.Write(result.Value.Result),
+                Outcome = WireOutcome.ToWire(result.Value.Result),
                 LastIndex = isMismatch ? engine.CommitIndex : result.Value.LastIndex,
             };
         }
@@ -94,23 +94,26 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         }
     }
 
-    /// <summary>Installs a received snapshot with its member list, unless it is not needed.</summary>
+    /// <summary>
+    /// Installs a received snapshot with its member list, unless this node has already committed the snapshot's
+    /// entries.
+    /// </summary>
     public async Task<InstallSnapshotResponse> InstallAsync(
         SnapshotHeader header, ReceivedSnapshot snapshot, PeerCaller caller, CancellationToken cancellationToken)
     {
         await gate.WaitAsync(cancellationToken);
         try
         {
-            RequireSameHistory(await HistoryCheck.FindAsync(engine, header, caller.From, cancellationToken));
+            RecordAndThrowIfConflict(await HistoryCheck.FindConflictAsync(engine, header, caller.FromNodeId, cancellationToken));
             if (header.Term >= engine.Term && header.SnapshotIndex <= engine.CommitIndex)
             {
                 return new InstallSnapshotResponse { Term = engine.Term, Outcome = AppendOutcome.Replicated };
             }
 
-            installing = true;
-            if (header.Term >= engine.Term && !await HistoryCheck.ContinuesAsync(engine, header, cancellationToken))
+            isInstalling = true;
+            if (header.Term >= engine.Term && !await HistoryCheck.IsContinuationAsync(engine, header, cancellationToken))
             {
-                Replacing?.Invoke(header);
+                ReplacingHistory?.Invoke(header);
             }
 
             var result = await engine.ReceiveSnapshotAsync(caller, header, snapshot);
@@ -119,11 +122,11 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
                 ReplicationMetrics.SnapshotsInstalled.Add(1);
             }
 
-            return new InstallSnapshotResponse { Term = result.Term, Outcome = WireOutcome.Write(result.Value) };
+            return new InstallSnapshotResponse { Term = result.Term, Outcome = WireOutcome.ToWire(result.Value) };
         }
         finally
         {
-            installing = false;
+            isInstalling = false;
             _ = gate.Release();
         }
     }
@@ -131,18 +134,18 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     /// <inheritdoc />
     public void Dispose() => gate.Dispose();
 
-    private void RequireSameHistory(HistoryConflict? found)
+    private void RecordAndThrowIfConflict(HistoryConflict? newConflict)
     {
-        if (found is not null && conflict is null)
+        if (newConflict is not null && conflict is null)
         {
-            conflict = found;
-            ConflictFound?.Invoke(found);
+            conflict = newConflict;
+            ConflictFound?.Invoke(newConflict);
         }
 
         RequireNoConflict();
     }
 
-    private void RequireOrder(AppendEntriesRequest request)
+    private void RequireInOrder(AppendEntriesRequest request)
     {
         if (request.Term == lastTerm && request.Sequence <= lastSequence)
         {

@@ -14,38 +14,38 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Sends entries to one member, in requests of about one <see cref="PeerChannel.ChunkSize"/>, each with its own
-/// deadline. It copies the entries first, because the log may unmap their pages after the read. Both DotNext's rounds
-/// and the <see cref="FollowerReplicator"/> use this class, so requests are sent in one order and a round does not
-/// resend the replicator's entries. The peer checks each request's position in the log, so its answer to the last
-/// request covers all earlier requests.
+/// deadline. The entries are copied first, because the log may unmap their pages after the read. DotNext's periodic
+/// replication rounds and the <see cref="FollowerReplicator"/> both send through this class. This keeps all requests in
+/// order, and keeps a round from resending what the replicator has sent. The peer checks each request's position in the
+/// log, so its response to the last request also acknowledges all earlier requests.
 /// </summary>
-internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries traced, Func<long> nextSequence) : IDisposable
+internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries tracedEntries, Func<long> nextSequence) : IDisposable
 {
-    private const int EntryOverhead = 16;
-    private readonly KeyValuePair<string, object?> tag =
+    private const int EntryOverheadBytes = 16;
+    private readonly KeyValuePair<string, object?> peerTag =
         ReplicationMetrics.Tag("peer", peer.NodeId.ToString(CultureInfo.InvariantCulture));
 
     private readonly SemaphoreSlim sendLock = new(1);
     private readonly FollowerProgress progress = new();
-    private int inFlight;
+    private int requestsInFlight;
     private int requestsWithEntriesInFlight;
     private long bytesInFlight;
-    private long commitSent;
+    private long sentCommitIndex;
 
     /// <summary>Raised when any request is answered or fails. Handlers must only wake up other tasks, and must not block.</summary>
-    public event Action? Answered;
+    public event Action? RequestCompleted;
 
     /// <summary>
-    /// The start time of the latest append that the member answered without reporting a newer term. It shows that the
-    /// member still accepted this leader at that time.
+    /// The send timestamp of the latest append that the member answered without reporting a newer term. It shows that
+    /// the member still accepted this leader at that time.
     /// </summary>
-    public long LastConfirmedStart => progress.LastConfirmedStart;
+    public long LastConfirmedSendTimestamp => progress.LastConfirmedSendTimestamp;
 
     /// <inheritdoc cref="FollowerProgress.MatchIndex"/>
     public long MatchIndex => progress.MatchIndex;
 
     /// <summary>The number of unanswered requests.</summary>
-    public int InFlight => Volatile.Read(ref inFlight);
+    public int RequestsInFlight => Volatile.Read(ref requestsInFlight);
 
     /// <summary>The number of unanswered requests that contain entries. The member answers them only after a disk write.</summary>
     public int RequestsWithEntriesInFlight => Volatile.Read(ref requestsWithEntriesInFlight);
@@ -54,13 +54,13 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public long BytesInFlight => Interlocked.Read(ref bytesInFlight);
 
     /// <summary>The highest commit index that was sent to the member.</summary>
-    public long CommitSent => Interlocked.Read(ref commitSent);
+    public long SentCommitIndex => Interlocked.Read(ref sentCommitIndex);
 
-    /// <inheritdoc cref="FollowerProgress.MatchIndexIn"/>
-    public long MatchIndexIn(long term) => progress.MatchIndexIn(term);
+    /// <inheritdoc cref="FollowerProgress.GetMatchIndex"/>
+    public long GetMatchIndex(long term) => progress.GetMatchIndex(term);
 
-    /// <inheritdoc cref="FollowerProgress.LastSentInTerm"/>
-    public long? SentIndexIn(long term) => progress.LastSentInTerm(term)?.Index;
+    /// <inheritdoc cref="FollowerProgress.GetLastSentPosition"/>
+    public long? GetSentIndex(long term) => progress.GetLastSentPosition(term)?.Index;
 
     /// <summary>Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none.</summary>
     public async Task<Result<ReplicationStatus>> SendAsync<TEntry, TList>(
@@ -68,31 +68,31 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         where TEntry : IRaftLogEntry
         where TList : IReadOnlyList<TEntry>
     {
-        for (var next = 0; ;)
+        for (var nextOffset = 0; ;)
         {
-            Task<Result<ReplicationStatus>> sending;
+            Task<Result<ReplicationStatus>> sendTask;
             await sendLock.WaitAsync(cancellationToken);
             try
             {
-                var sentIndex = SentIndexIn(term) ?? 0;
-                next = (int)Math.Clamp(sentIndex - prevIndex, next, entries.Count);
+                var sentIndex = GetSentIndex(term) ?? 0;
+                nextOffset = (int)Math.Clamp(sentIndex - prevIndex, nextOffset, entries.Count);
                 var request = new AppendEntriesRequest
                 {
                     Term = term,
-                    PrevIndex = prevIndex + next,
-                    PrevTerm = next == 0 ? prevTerm : entries[next - 1].Term,
+                    PrevIndex = prevIndex + nextOffset,
+                    PrevTerm = nextOffset == 0 ? prevTerm : entries[nextOffset - 1].Term,
                     CommitIndex = commitIndex,
                 };
-                next += await CopyAsync<TEntry, TList>(entries, next, request, cancellationToken);
-                sending = StartRequestAsync(request, cancellationToken);
+                nextOffset += await CopyAsync<TEntry, TList>(entries, nextOffset, request, cancellationToken);
+                sendTask = StartRequestAsync(request, cancellationToken);
             }
             finally
             {
                 _ = sendLock.Release();
             }
 
-            var result = await sending;
-            if (next >= entries.Count || result.Value.Result is HeartbeatResult.Rejected or HeartbeatResult.UnsupportedVersion)
+            var result = await sendTask;
+            if (nextOffset >= entries.Count || result.Value.Result is HeartbeatResult.Rejected or HeartbeatResult.UnsupportedVersion)
             {
                 return result;
             }
@@ -102,50 +102,51 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <summary>Sends one request.</summary>
     public async Task<Result<ReplicationStatus>> SendAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
-        Task<Result<ReplicationStatus>> sending;
+        Task<Result<ReplicationStatus>> sendTask;
         await sendLock.WaitAsync(cancellationToken);
         try
         {
-            sending = StartRequestAsync(request, cancellationToken);
+            sendTask = StartRequestAsync(request, cancellationToken);
         }
         finally
         {
             _ = sendLock.Release();
         }
 
-        return await sending;
+        return await sendTask;
     }
 
     /// <summary>
     /// Sends about one chunk of unsent entries, or just the commit index if there are none. It does not wait for the
-    /// answer. It does nothing if the member's log is not known to match, or if this node is no longer the leader.
+    /// response. It does nothing if the member's log is not known to match, or if this node is no longer the leader.
     /// </summary>
-    public async Task FeedAsync(IRaftEngine log, long term, CancellationToken cancellationToken)
+    public async Task SendNextBatchAsync(IRaftEngine engine, long term, CancellationToken cancellationToken)
     {
-        if (progress.LastSentInTerm(term) is not { } from)
+        if (progress.GetLastSentPosition(term) is not { } lastSent)
         {
             return;
         }
 
-        // Read before taking the lock, to avoid a deadlock. A round holds the log's read lock while it waits for our
-        // lock, and the log admits no new readers while its cleanup waits for that round.
-        var request = new AppendEntriesRequest { Term = term, PrevIndex = from.Index, PrevTerm = from.Term };
-        var hasEntriesInLog = log.LastIndex is var last && last <= from.Index
-            || await log.ReadEntriesAsync(from.Index + 1, last, request, cancellationToken);
+        // Read the entries before taking the send lock, to avoid a deadlock. A DotNext round may hold the log's read
+        // lock while it waits for the send lock. If the log's cleanup is waiting for that round, the log blocks all new
+        // readers.
+        var request = new AppendEntriesRequest { Term = term, PrevIndex = lastSent.Index, PrevTerm = lastSent.Term };
+        var hasEntriesInLog = engine.LastIndex is var lastIndex && lastIndex <= lastSent.Index
+            || await engine.ReadEntriesAsync(lastSent.Index + 1, lastIndex, request, cancellationToken);
         await sendLock.WaitAsync(cancellationToken);
         try
         {
             // The log's term changes before a newer leader's entries or commit index can arrive. So if the term is
             // still unchanged here, the entries and the commit index belong to this leader.
-            request.CommitIndex = log.CommitIndex;
-            if (log.Term != term || progress.LastSentInTerm(term) != from)
+            request.CommitIndex = engine.CommitIndex;
+            if (engine.Term != term || progress.GetLastSentPosition(term) != lastSent)
             {
                 return;
             }
 
             if (!hasEntriesInLog)
             {
-                progress.Lost(term);
+                progress.RecordFailure(term);
                 return;
             }
 
@@ -162,19 +163,19 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
     /// <summary>Copies entries into a request until it holds about one chunk, and returns how many were copied.</summary>
     public static async ValueTask<int> CopyAsync<TEntry, TList>(
-        TList entries, int from, AppendEntriesRequest request, CancellationToken cancellationToken)
+        TList entries, int startOffset, AppendEntriesRequest request, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
         where TList : IReadOnlyList<TEntry>
     {
-        var next = from;
-        for (var size = 0; next < entries.Count && size < PeerChannel.ChunkSize; next++)
+        var nextOffset = startOffset;
+        for (var size = 0; nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
         {
-            var entry = await CopyAsync(entries[next], cancellationToken);
+            var entry = await CopyAsync(entries[nextOffset], cancellationToken);
             request.Entries.Add(entry);
-            size += entry.Data.Length + EntryOverhead;
+            size += entry.Data.Length + EntryOverheadBytes;
         }
 
-        return next - from;
+        return nextOffset - startOffset;
     }
 
     private static async ValueTask<LogEntry> CopyAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
@@ -192,11 +193,11 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         return copy;
     }
 
-    private static async Task IgnoreFailureAsync(Task<Result<ReplicationStatus>> sending)
+    private static async Task IgnoreFailureAsync(Task<Result<ReplicationStatus>> sendTask)
     {
         try
         {
-            _ = await sending;
+            _ = await sendTask;
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
         {
@@ -204,61 +205,61 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
     }
 
-    // Call this only while holding the lock, so that requests are sent in the order of their sequence numbers.
+    // Call this only while holding the send lock, so that requests are sent in the order of their sequence numbers.
     private async Task<Result<ReplicationStatus>> StartRequestAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         request.Sequence = nextSequence();
-        commitSent = Math.Max(commitSent, request.CommitIndex);
-        var end = new FollowerProgress.Place(
-            request.Term, request.PrevIndex + request.Entries.Count, request.Entries is [.., var last] ? last.Term : request.PrevTerm);
-        using var span = traced.StartAppend(request.PrevIndex, request.Entries.Count, peer.NodeId);
+        sentCommitIndex = Math.Max(sentCommitIndex, request.CommitIndex);
+        var endPosition = new FollowerProgress.LogPosition(
+            request.Term, request.PrevIndex + request.Entries.Count, request.Entries is [.., var lastEntry] ? lastEntry.Term : request.PrevTerm);
+        using var span = tracedEntries.StartAppendSpan(request.PrevIndex, request.Entries.Count, peer.NodeId);
         request.Traceparent = span?.Id ?? string.Empty;
-        var (start, size, hasEntries) = (Stopwatch.GetTimestamp(), request.CalculateSize(), Math.Min(request.Entries.Count, 1));
-        _ = Interlocked.Increment(ref inFlight);
-        _ = Interlocked.Add(ref requestsWithEntriesInFlight, hasEntries);
+        var (startTimestamp, size, entryRequestIncrement) = (Stopwatch.GetTimestamp(), request.CalculateSize(), Math.Min(request.Entries.Count, 1));
+        _ = Interlocked.Increment(ref requestsInFlight);
+        _ = Interlocked.Add(ref requestsWithEntriesInFlight, entryRequestIncrement);
         _ = Interlocked.Add(ref bytesInFlight, size);
         try
         {
             var responseTask = channel.AppendEntriesAsync(request, cancellationToken);
-            progress.Sent(end);
+            progress.RecordSent(endPosition);
             var response = await responseTask;
-            ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(start).TotalSeconds, tag);
-            return HandleResponse(response, end, start);
+            ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, peerTag);
+            return HandleResponse(response, endPosition, startTimestamp);
         }
         catch
         {
-            progress.Lost(request.Term);
+            progress.RecordFailure(request.Term);
             throw;
         }
         finally
         {
             _ = Interlocked.Add(ref bytesInFlight, -size);
-            _ = Interlocked.Add(ref requestsWithEntriesInFlight, -hasEntries);
-            _ = Interlocked.Decrement(ref inFlight);
-            Answered?.Invoke();
+            _ = Interlocked.Add(ref requestsWithEntriesInFlight, -entryRequestIncrement);
+            _ = Interlocked.Decrement(ref requestsInFlight);
+            RequestCompleted?.Invoke();
         }
     }
 
-    private Result<ReplicationStatus> HandleResponse(AppendEntriesResponse response, FollowerProgress.Place end, long start)
+    private Result<ReplicationStatus> HandleResponse(AppendEntriesResponse response, FollowerProgress.LogPosition endPosition, long startTimestamp)
     {
-        if (response.Term <= end.LeaderTerm)
+        if (response.Term <= endPosition.LeaderTerm)
         {
-            progress.Confirmed(start);
+            progress.RecordConfirmed(startTimestamp);
         }
 
-        var outcome = WireOutcome.Read(response.Outcome);
+        var outcome = WireOutcome.FromWire(response.Outcome);
         if (outcome is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm)
         {
-            progress.Matched(end);
+            progress.RecordMatched(endPosition);
 
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
             // earlier terms. The leader would then commit those entries by counting replicas, although a newer leader
             // may still replace them (Raft, figure 8).
-            outcome = end.Term == end.LeaderTerm ? outcome : HeartbeatResult.Replicated;
+            outcome = endPosition.Term == endPosition.LeaderTerm ? outcome : HeartbeatResult.Replicated;
         }
         else
         {
-            progress.Lost(end.LeaderTerm);
+            progress.RecordFailure(endPosition.LeaderTerm);
         }
 
         return new Result<ReplicationStatus>

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends appends to a peer in call order, without waiting for the answers, which arrive in the same order. If the
-/// connection fails, the peer refuses an append or an answer times out, the stream fails together with all unanswered
+/// Sends appends to a peer in call order, without waiting for the responses, which arrive in the same order. If the
+/// connection fails, the peer refuses an append or a response times out, the stream fails together with all unanswered
 /// appends. Nothing is resent. The owner opens a new stream.
 /// </summary>
 internal sealed class AppendStream : IDisposable
@@ -16,19 +16,19 @@ internal sealed class AppendStream : IDisposable
     private readonly TimeSpan timeout;
     private readonly TimeProvider time;
     private readonly Lock sync = new();
-    private readonly Queue<AppendEntriesRequest> unsent = new();
-    private readonly Queue<Unanswered> unanswered = new();
+    private readonly Queue<AppendEntriesRequest> unsentRequests = new();
+    private readonly Queue<PendingAppend> pendingAppends = new();
     private readonly ITimer timeoutTimer;
     private bool isWriting;
     private RpcException? failure;
-    private long lastAnswered;
+    private long lastResponseTimestamp;
 
     /// <summary>Wraps a call that has just been started.</summary>
     /// <param name="call">The call; disposed of with this stream.</param>
     /// <param name="timeout">
-    /// How long an answer may take, counted from its append or from the previous answer, whichever is later.
+    /// How long a response may take, counted from its append or from the previous response, whichever is later.
     /// </param>
-    /// <param name="time">Measures that time.</param>
+    /// <param name="time">The clock for the timeout.</param>
     public AppendStream(
         AsyncDuplexStreamingCall<AppendEntriesRequest, AppendEntriesResponse> call, TimeSpan timeout, TimeProvider time)
     {
@@ -49,7 +49,7 @@ internal sealed class AppendStream : IDisposable
         {
             lock (sync)
             {
-                return unanswered.Count == 0;
+                return pendingAppends.Count == 0;
             }
         }
     }
@@ -61,7 +61,7 @@ internal sealed class AppendStream : IDisposable
     /// <exception cref="RpcException">The stream failed before or while the request was in flight.</exception>
     public Task<AppendEntriesResponse> SendAsync(AppendEntriesRequest request)
     {
-        var answer = new TaskCompletionSource<AppendEntriesResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var completion = new TaskCompletionSource<AppendEntriesResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (sync)
         {
             if (failure is not null)
@@ -69,18 +69,18 @@ internal sealed class AppendStream : IDisposable
                 return Task.FromException<AppendEntriesResponse>(failure);
             }
 
-            unanswered.Enqueue(new Unanswered(answer, time.GetTimestamp()));
-            unsent.Enqueue(request);
+            pendingAppends.Enqueue(new PendingAppend(completion, time.GetTimestamp()));
+            unsentRequests.Enqueue(request);
             if (isWriting)
             {
-                return answer.Task;
+                return completion.Task;
             }
 
             isWriting = true;
         }
 
         _ = WriteAsync();
-        return answer.Task;
+        return completion.Task;
     }
 
     /// <inheritdoc />
@@ -97,7 +97,7 @@ internal sealed class AppendStream : IDisposable
         }
         catch (Exception e) when (e is RpcException or IOException or InvalidOperationException or OperationCanceledException)
         {
-            // Stop writing. The task that reads the answers reports the error.
+            // Stop writing. The task that reads the responses reports the error.
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class AppendStream : IDisposable
     {
         lock (sync)
         {
-            isWriting = unsent.TryDequeue(out var next);
+            isWriting = unsentRequests.TryDequeue(out var next);
             return next;
         }
     }
@@ -116,7 +116,7 @@ internal sealed class AppendStream : IDisposable
         {
             while (await call.ResponseStream.MoveNext(CancellationToken.None))
             {
-                DequeueUnanswered().Answer.SetResult(call.ResponseStream.Current);
+                DequeuePendingAppend().Completion.SetResult(call.ResponseStream.Current);
             }
 
             Fail(StatusCode.Unavailable, "the peer closed the append stream");
@@ -131,12 +131,12 @@ internal sealed class AppendStream : IDisposable
         }
     }
 
-    private Unanswered DequeueUnanswered()
+    private PendingAppend DequeuePendingAppend()
     {
         lock (sync)
         {
-            lastAnswered = time.GetTimestamp();
-            return unanswered.TryDequeue(out var oldest) ? oldest : throw new InvalidOperationException("the peer sent an unexpected answer");
+            lastResponseTimestamp = time.GetTimestamp();
+            return pendingAppends.TryDequeue(out var oldest) ? oldest : throw new InvalidOperationException("the peer sent an unexpected answer");
         }
     }
 
@@ -144,7 +144,7 @@ internal sealed class AppendStream : IDisposable
     {
         lock (sync)
         {
-            if (!unanswered.TryPeek(out var oldest) || time.GetElapsedTime(Math.Max(oldest.Began, lastAnswered)) < timeout)
+            if (!pendingAppends.TryPeek(out var oldest) || time.GetElapsedTime(Math.Max(oldest.StartTimestamp, lastResponseTimestamp)) < timeout)
             {
                 return;
             }
@@ -157,7 +157,7 @@ internal sealed class AppendStream : IDisposable
 
     private void Fail(RpcException reason)
     {
-        Unanswered[] abandoned;
+        PendingAppend[] abandoned;
         lock (sync)
         {
             if (failure is not null)
@@ -166,20 +166,20 @@ internal sealed class AppendStream : IDisposable
             }
 
             failure = reason;
-            abandoned = [.. unanswered];
-            unanswered.Clear();
-            unsent.Clear();
+            abandoned = [.. pendingAppends];
+            pendingAppends.Clear();
+            unsentRequests.Clear();
         }
 
         timeoutTimer.Dispose();
-        foreach (var (answer, _) in abandoned)
+        foreach (var (completion, _) in abandoned)
         {
-            answer.SetException(reason);
-            _ = answer.Task.Exception; // Mark as observed: the caller may have given up.
+            completion.SetException(reason);
+            _ = completion.Task.Exception; // Observe the exception, because the caller may have stopped waiting.
         }
 
         call.Dispose();
     }
 
-    private readonly record struct Unanswered(TaskCompletionSource<AppendEntriesResponse> Answer, long Began);
+    private readonly record struct PendingAppend(TaskCompletionSource<AppendEntriesResponse> Completion, long StartTimestamp);
 }

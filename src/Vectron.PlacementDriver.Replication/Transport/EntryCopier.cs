@@ -5,7 +5,8 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Copies about one chunk of entries into a request. The result is false if a snapshot has replaced those entries.
+/// Copies entries into an append request until the request holds about <see cref="PeerChannel.ChunkSize"/> bytes. The
+/// result is false if a snapshot has replaced those entries.
 /// </summary>
 internal sealed class EntryCopier(AppendEntriesRequest request) : ILogEntryConsumer<IRaftLogEntry, bool>
 {

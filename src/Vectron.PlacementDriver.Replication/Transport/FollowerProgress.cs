@@ -7,12 +7,12 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal sealed class FollowerProgress
 {
     private readonly Lock sync = new();
-    private Place matched;
-    private Place sent;
-    private long lastConfirmedStart;
+    private LogPosition matched;
+    private LogPosition sent;
+    private long lastConfirmedSendTimestamp;
 
-    /// <inheritdoc cref="AppendSender.LastConfirmedStart"/>
-    public long LastConfirmedStart => Volatile.Read(ref lastConfirmedStart);
+    /// <inheritdoc cref="AppendSender.LastConfirmedSendTimestamp"/>
+    public long LastConfirmedSendTimestamp => Volatile.Read(ref lastConfirmedSendTimestamp);
 
     /// <summary>The last entry of this leader's log that the member is known to have on disk.</summary>
     public long MatchIndex
@@ -30,7 +30,7 @@ internal sealed class FollowerProgress
     /// Returns the member's match index in a leader term. It is 0 unless the matched entry has that term, because only
     /// such entries may be committed by counting replicas (Raft, section 5.4.2).
     /// </summary>
-    public long MatchIndexIn(long term)
+    public long GetMatchIndex(long term)
     {
         lock (sync)
         {
@@ -40,9 +40,9 @@ internal sealed class FollowerProgress
 
     /// <summary>
     /// Returns the last entry that was sent in a leader term. It is null if the member's log is not known to match, for
-    /// example after a failed append. DotNext's rounds then find out where the member's log ends.
+    /// example after a failed append. DotNext's replication rounds then find out where the member's log ends.
     /// </summary>
-    public Place? LastSentInTerm(long term)
+    public LogPosition? GetLastSentPosition(long term)
     {
         lock (sync)
         {
@@ -51,37 +51,37 @@ internal sealed class FollowerProgress
     }
 
     /// <summary>Records that entries up to this position were sent.</summary>
-    public void Sent(Place end)
+    public void RecordSent(LogPosition position)
     {
         lock (sync)
         {
-            sent = sent.LeaderTerm == end.LeaderTerm && end.IsBeyond(sent) ? end : sent;
+            sent = sent.LeaderTerm == position.LeaderTerm && position.IsAfter(sent) ? position : sent;
         }
     }
 
     /// <summary>Records that the member has all entries up to this position on disk.</summary>
-    public void Matched(Place end)
+    public void RecordMatched(LogPosition position)
     {
         lock (sync)
         {
-            matched = end.IsBeyond(matched) ? end : matched;
-            sent = end.IsBeyond(sent) ? end : sent;
+            matched = position.IsAfter(matched) ? position : matched;
+            sent = position.IsAfter(sent) ? position : sent;
         }
     }
 
     /// <summary>Records that the member answered the append sent at this time without reporting a newer term.</summary>
-    public void Confirmed(long start)
+    public void RecordConfirmed(long sendTimestamp)
     {
         lock (sync)
         {
-            lastConfirmedStart = Math.Max(start, lastConfirmedStart);
+            lastConfirmedSendTimestamp = Math.Max(sendTimestamp, lastConfirmedSendTimestamp);
         }
     }
 
     /// <summary>
     /// Records that an append in this leader term failed or was refused. The member may lack entries that were sent.
     /// </summary>
-    public void Lost(long term)
+    public void RecordFailure(long term)
     {
         lock (sync)
         {
@@ -93,10 +93,10 @@ internal sealed class FollowerProgress
     /// <param name="LeaderTerm">The leader's term.</param>
     /// <param name="Index">The entry's index; 0 before the first.</param>
     /// <param name="Term">The entry's own term, which is never above the leader's.</param>
-    public readonly record struct Place(long LeaderTerm, long Index, long Term)
+    public readonly record struct LogPosition(long LeaderTerm, long Index, long Term)
     {
         /// <summary>Whether this position has a newer leader term, or the same term and a higher index.</summary>
-        public bool IsBeyond(Place other) =>
+        public bool IsAfter(LogPosition other) =>
             LeaderTerm > other.LeaderTerm || (LeaderTerm == other.LeaderTerm && Index > other.Index);
     }
 }

@@ -7,25 +7,25 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>This node as its peers see it.</summary>
-internal sealed class LocalPeer(ReplicationOptions options, DataDirectory directory, MemberList members)
+internal sealed class LocalPeer(ReplicationOptions options, DataDirectory directory, MemberListStore members)
 {
-    /// <summary>The peer protocol that this program speaks.</summary>
+    /// <summary>The version of the peer protocol that this program implements.</summary>
     public const uint ProtocolVersion = 1;
 
-    /// <summary>This node as a member.</summary>
+    /// <summary>This node's id, incarnation and address.</summary>
     public PeerIdentity Identity { get; } = new(options.NodeId, directory.Identity.Incarnation, options.Address);
 
     /// <summary>The cluster's number.</summary>
     public ulong ClusterNumber => directory.Identity.ClusterNumber;
 
     /// <summary>The cluster's random id; empty until this node has learned it.</summary>
-    public string ClusterUid => directory.LearnedClusterUid ?? string.Empty;
+    public string ClusterUid => directory.BoundClusterUid ?? string.Empty;
 
     /// <summary>
     /// The names of sibling directories that belong to other nodes and are not in use. Empty unless this node's data
     /// directory is new.
     /// </summary>
-    public string Neighbours => directory.Neighbours;
+    public string Neighbours => directory.UnusedSiblingNames;
 
     /// <summary>The members as this node knows them.</summary>
     public MemberConfiguration Members => members.Current;
@@ -34,23 +34,23 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public bool IsAdmitted => members.Current.Find(Identity.NodeId)?.Incarnation == Identity.Incarnation;
 
     /// <summary>
-    /// The address in the member list, if it differs from this node's configured one. Null if they match or this node
-    /// is not a member.
+    /// This node's address in the member list, if it differs from the configured address. Null if they match or this
+    /// node is not a member.
     /// </summary>
     public PeerAddress? FormerAddress =>
-        IsAdmitted && members.Current.Find(Identity.NodeId) is { } listed && !listed.Address.Equals(Identity.Address)
-            ? listed.Address
+        IsAdmitted && members.Current.Find(Identity.NodeId) is { } member && !member.Address.Equals(Identity.Address)
+            ? member.Address
             : null;
 
     /// <summary>The initial members in a canonical form, for comparison.</summary>
     public string InitialMembers { get; } = string.Join(',', options.InitialMembers.OrderBy(member => member.NodeId));
 
     /// <summary>The ids of the initial members.</summary>
-    public ImmutableSortedSet<ulong> InitialIds { get; } = [.. options.InitialMembers.Select(member => member.NodeId)];
+    public ImmutableSortedSet<ulong> InitialMemberIds { get; } = [.. options.InitialMembers.Select(member => member.NodeId)];
 
     /// <summary>Opens a connection to a node.</summary>
     public GrpcChannel Connect(ulong nodeId, PeerAddress address) =>
-        PeerConnection.Open(nodeId, address, options.Timings, options.SecureConnection, options.Dial);
+        PeerConnection.Open(nodeId, address, options.Timings, options.ConfigureTls, options.ConnectCallback);
 
     /// <summary>Returns the identities of both ends for a call to a peer.</summary>
     public PeerCaller CreateCallerFor(PeerIdentity peer) => new(
@@ -58,7 +58,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
 
     /// <summary>Builds the identity that this node sends in Hello calls.</summary>
     /// <param name="isEmpty">Whether this node has never stored a vote or an entry.</param>
-    public NodeIdentity Describe(bool isEmpty) => new()
+    public NodeIdentity CreateNodeIdentity(bool isEmpty) => new()
     {
         ClusterNumber = ClusterNumber,
         ClusterUid = ClusterUid,

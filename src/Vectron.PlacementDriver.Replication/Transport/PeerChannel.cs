@@ -21,14 +21,14 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private readonly LocalPeer local;
     private readonly RaftTimings timings;
     private readonly TimeProvider time;
-    private readonly GrpcChannel control;
-    private readonly GrpcChannel bulk;
+    private readonly GrpcChannel controlChannel;
+    private readonly GrpcChannel bulkChannel;
     private readonly Client controlClient;
     private readonly Client bulkClient;
     private readonly Lock streamLock = new();
     private AppendStream? stream;
-    private Identification? streamIdentity;
-    private Identification? identification;
+    private CallerMetadata? streamMetadata;
+    private CallerMetadata? cachedMetadata;
 
     /// <summary>Creates the channel. It connects on first use.</summary>
     public PeerChannel(PeerIdentity peer, LocalPeer local, RaftTimings timings, TimeProvider time)
@@ -37,10 +37,10 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         this.local = local;
         this.timings = timings;
         this.time = time;
-        control = local.Connect(peer.NodeId, peer.Address);
-        bulk = local.Connect(peer.NodeId, peer.Address);
-        controlClient = new Client(control);
-        bulkClient = new Client(bulk);
+        controlChannel = local.Connect(peer.NodeId, peer.Address);
+        bulkChannel = local.Connect(peer.NodeId, peer.Address);
+        controlClient = new Client(controlChannel);
+        bulkClient = new Client(bulkChannel);
     }
 
     /// <summary>Asks whether the peer would vote for this node.</summary>
@@ -52,47 +52,48 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         CallAsync(options => controlClient.VoteAsync(request, options), deadline, cancellationToken);
 
     /// <summary>
-    /// Sends entries or a heartbeat. The next call may start before the answer has arrived: requests reach the peer in the order of
-    /// the calls.
+    /// Sends entries or a heartbeat. The next call may start before the response has arrived: requests reach the peer
+    /// in the order of the calls.
     /// </summary>
     public async Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken) =>
-        await Stream().SendAsync(request).WaitAsync(cancellationToken);
+        await GetOrOpenStream().SendAsync(request).WaitAsync(cancellationToken);
 
     /// <summary>Asks the peer to give up its leadership.</summary>
     public Task<ResignResponse> ResignAsync(CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.ResignAsync(new ResignRequest(), options), timings.Hello, cancellationToken);
+        CallAsync(options => controlClient.ResignAsync(new ResignRequest(), options), timings.ControlCallTimeout, cancellationToken);
 
     /// <summary>Asks the peer to start an election at once. Returns false if it declines.</summary>
     /// <param name="term">The term in which this node was the leader.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<bool> StandForElectionAsync(long term, CancellationToken cancellationToken) => (await CallAsync(
-        options => controlClient.StandForElectionAsync(new StandForElectionRequest { Term = term }, options), timings.Hello, cancellationToken)).Standing;
+        options => controlClient.StandForElectionAsync(new StandForElectionRequest { Term = term }, options), timings.ControlCallTimeout, cancellationToken)).Standing;
 
-    /// <summary>Asks how far the peer's log is committed.</summary>
+    /// <summary>Asks for the peer's commit index.</summary>
     public Task<SynchronizeResponse> SynchronizeAsync(SynchronizeRequest request, CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.SynchronizeAsync(request, options), timings.Append, cancellationToken);
+        CallAsync(options => controlClient.SynchronizeAsync(request, options), timings.AppendTimeout, cancellationToken);
 
     /// <summary>Asks for the peer's term.</summary>
     public async Task<long> AskTermAsync(CancellationToken cancellationToken) =>
-        (await CallAsync(options => controlClient.AskTermAsync(EmptyAskTermRequest, options), timings.Append, cancellationToken)).Term;
+        (await CallAsync(options => controlClient.AskTermAsync(EmptyAskTermRequest, options), timings.AppendTimeout, cancellationToken)).Term;
 
     /// <summary>Asks the leader for the index that a linearizable read must wait for.</summary>
     /// <param name="term">This node's term, sampled after all waiting reads have arrived.</param>
     /// <param name="deadline">How long the leader may take.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">
-    /// FAILED_PRECONDITION when the peer is not the leader; any other status means that it could not be asked.
+    /// FAILED_PRECONDITION when the peer is not the leader; any other status means that the call itself failed.
     /// </exception>
     public Task<ReadIndexResponse> ReadIndexAsync(long term, TimeSpan deadline, CancellationToken cancellationToken) =>
         CallAsync(options => bulkClient.ReadIndexAsync(new ReadIndexRequest { Term = term }, options), deadline, cancellationToken);
 
     /// <summary>Asks for the peer's state hashes.</summary>
     public Task<CompareStateResponse> CompareStateAsync(CompareStateRequest request, CancellationToken cancellationToken) =>
-        CallAsync(options => bulkClient.CompareStateAsync(request, options), timings.CompareState, cancellationToken);
+        CallAsync(options => bulkClient.CompareStateAsync(request, options), timings.CompareStateTimeout, cancellationToken);
 
     /// <summary>Passes proposals to the leader.</summary>
     /// <exception cref="RpcException">
-    /// FAILED_PRECONDITION when the peer is not the leader and appended nothing; after anything else the outcome is unknown.
+    /// FAILED_PRECONDITION when the peer is not the leader and appended nothing; after any other status, the outcome is
+    /// unknown.
     /// </exception>
     public Task<ProposeResponse> ProposeAsync(ProposeRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
         CallAsync(options => bulkClient.ProposeAsync(request, options), deadline, cancellationToken);
@@ -108,14 +109,14 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     public async Task<InstallSnapshotResponse> InstallSnapshotAsync(
         SnapshotHeader header, Stream content, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(timings.Snapshot, time);
+        using var timeout = new CancellationTokenSource(timings.SnapshotTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var call = bulkClient.InstallSnapshot(new CallOptions(GetIdentification().Metadata, cancellationToken: linked.Token));
+            using var call = bulkClient.InstallSnapshot(new CallOptions(GetCallerMetadata().Metadata, cancellationToken: linked.Token));
             try
             {
-                await WriteAsync(call.RequestStream, header, content, () => timeout.CancelAfter(timings.Snapshot), linked.Token);
+                await WriteSnapshotAsync(call.RequestStream, header, content, () => timeout.CancelAfter(timings.SnapshotTimeout), linked.Token);
             }
             catch (Exception e) when (e is RpcException or InvalidOperationException && !linked.IsCancellationRequested)
             {
@@ -126,18 +127,18 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException && timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the node made no progress for {timings.Snapshot.TotalSeconds} s"));
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the node made no progress for {timings.SnapshotTimeout.TotalSeconds} s"));
         }
     }
 
-    private static async Task WriteAsync(
+    private static async Task WriteSnapshotAsync(
         IClientStreamWriter<InstallSnapshotRequest> stream, SnapshotHeader header, Stream content, Action onChunkWritten, CancellationToken cancellationToken)
     {
         await stream.WriteAsync(new InstallSnapshotRequest { Header = header }, cancellationToken);
         var buffer = new byte[ChunkSize];
-        for (int read; (read = await content.ReadAtLeastAsync(buffer, ChunkSize, throwOnEndOfStream: false, cancellationToken)) > 0;)
+        for (int bytesRead; (bytesRead = await content.ReadAtLeastAsync(buffer, ChunkSize, throwOnEndOfStream: false, cancellationToken)) > 0;)
         {
-            var part = new InstallSnapshotRequest { Chunk = Google.Protobuf.ByteString.CopyFrom(buffer, 0, read) };
+            var part = new InstallSnapshotRequest { Chunk = Google.Protobuf.ByteString.CopyFrom(buffer, 0, bytesRead) };
             await stream.WriteAsync(part, cancellationToken);
             onChunkWritten();
         }
@@ -153,50 +154,50 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
             stream?.Dispose();
         }
 
-        control.Dispose();
-        bulk.Dispose();
+        controlChannel.Dispose();
+        bulkChannel.Dispose();
     }
 
     private async Task<TResponse> CallAsync<TResponse>(
         Func<CallOptions, AsyncUnaryCall<TResponse>> call, TimeSpan deadline, CancellationToken cancellationToken)
     {
-        using var running = call(Options(deadline, cancellationToken));
-        return await running.ResponseAsync;
+        using var activeCall = call(CreateCallOptions(deadline, cancellationToken));
+        return await activeCall.ResponseAsync;
     }
 
-    // A stream's metadata is fixed when it opens. If the identity has changed since, replace the stream once it is
+    // A stream's metadata is fixed when it opens. If the metadata has changed since then, replace the stream once it is
     // idle.
-    private AppendStream Stream()
+    private AppendStream GetOrOpenStream()
     {
         lock (streamLock)
         {
-            var identity = GetIdentification();
-            if (stream is null or { HasFailed: true } || (streamIdentity != identity && stream.IsIdle))
+            var callerMetadata = GetCallerMetadata();
+            if (stream is null or { HasFailed: true } || (streamMetadata != callerMetadata && stream.IsIdle))
             {
                 stream?.Dispose();
-                stream = new AppendStream(controlClient.StreamEntries(new CallOptions(identity.Metadata)), timings.Append, time);
-                streamIdentity = identity;
+                stream = new AppendStream(controlClient.StreamEntries(new CallOptions(callerMetadata.Metadata)), timings.AppendTimeout, time);
+                streamMetadata = callerMetadata;
             }
 
             return stream;
         }
     }
 
-    private CallOptions Options(TimeSpan deadline, CancellationToken cancellationToken) =>
-        new(GetIdentification().Metadata, (time.GetUtcNow() + deadline).UtcDateTime, cancellationToken);
+    private CallOptions CreateCallOptions(TimeSpan deadline, CancellationToken cancellationToken) =>
+        new(GetCallerMetadata().Metadata, (time.GetUtcNow() + deadline).UtcDateTime, cancellationToken);
 
     // The metadata is cached, because there may be thousands of calls per second.
-    private Identification GetIdentification()
+    private CallerMetadata GetCallerMetadata()
     {
         var caller = local.CreateCallerFor(peer);
-        var known = Volatile.Read(ref identification);
-        if (known?.Caller != caller)
+        var cached = Volatile.Read(ref cachedMetadata);
+        if (cached?.Caller != caller)
         {
-            Volatile.Write(ref identification, known = new Identification(caller, PeerMetadata.Write(caller)));
+            Volatile.Write(ref cachedMetadata, cached = new CallerMetadata(caller, PeerMetadata.Write(caller)));
         }
 
-        return known;
+        return cached;
     }
 
-    private sealed record Identification(PeerCaller Caller, Metadata Metadata);
+    private sealed record CallerMetadata(PeerCaller Caller, Metadata Metadata);
 }

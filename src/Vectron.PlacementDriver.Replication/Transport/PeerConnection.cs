@@ -9,25 +9,25 @@ internal static class PeerConnection
 {
     /// <summary>Creates a gRPC channel with the settings for peers.</summary>
     public static GrpcChannel Open(
-        ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? secure,
+        ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls,
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null)
     {
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = (context, cancellationToken) => ConnectAsync(dial ?? DialAsync, context.DnsEndPoint, timings.Connect, cancellationToken),
+            ConnectCallback = (context, cancellationToken) => ConnectAsync(dial ?? DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
 
             // This limit includes the TLS handshake, which needs extra round trips and CPU time.
-            ConnectTimeout = secure is null ? Timeout.InfiniteTimeSpan : timings.Connect * 2,
+            ConnectTimeout = configureTls is null ? Timeout.InfiniteTimeSpan : timings.ConnectTimeout * 2,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-            KeepAlivePingDelay = timings.KeepAlivePing,
-            KeepAlivePingTimeout = timings.KeepAlivePing,
+            KeepAlivePingDelay = timings.KeepAlivePingInterval,
+            KeepAlivePingTimeout = timings.KeepAlivePingInterval,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
             UseProxy = false,
         };
-        secure?.Invoke(handler, nodeId);
+        configureTls?.Invoke(handler, nodeId);
         return GrpcChannel.ForAddress(
-            secure is null ? $"http://{address}" : $"https://{address}",
+            configureTls is null ? $"http://{address}" : $"https://{address}",
             new GrpcChannelOptions
             {
                 MaxReceiveMessageSize = null,
@@ -43,18 +43,18 @@ internal static class PeerConnection
     // is closed right after it was accepted, for example by a proxy whose target is down, while another call needs a
     // connection.
     private static async ValueTask<Stream> ConnectAsync(
-        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan limit, CancellationToken cancellationToken)
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan connectTimeout, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(limit);
+        timeout.CancelAfter(connectTimeout);
         try
         {
             return await dial(peer, timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // HttpClient's own timeout would end the call as cancelled, which hides that the call never reached the
-            // peer.
+            // Report a socket timeout. HttpClient's own timeout would report a cancelled call, and the caller could not
+            // tell that the call never reached the peer.
             throw new SocketException((int)SocketError.TimedOut);
         }
     }

@@ -9,15 +9,15 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 internal sealed class PeerHandlers
 {
-    /// <summary>Answers ReadIndex.</summary>
+    /// <summary>Handles the ReadIndex call.</summary>
     public Func<TermWitness, ServerCallContext, Task<ReadIndexResponse>>? ReadIndex { get; set; }
 
-    /// <summary>Answers CompareState.</summary>
+    /// <summary>Handles the CompareState call.</summary>
     public Func<CompareStateRequest, ServerCallContext, Task<CompareStateResponse>>? CompareState { get; set; }
 
-    /// <summary>Answers Propose.</summary>
+    /// <summary>Handles the Propose call.</summary>
     public Func<ProposeRequest, ServerCallContext, Task<ProposeResponse>>? Propose { get; set; }
 
-    /// <summary>Answers Describe.</summary>
+    /// <summary>Handles the Describe call.</summary>
     public Func<DescribeResponse>? Describe { get; set; }
 }

@@ -18,43 +18,43 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// DotNext's view of one member. Every failed call throws a <see cref="MemberUnavailableException"/>, unless the
 /// caller's own token was cancelled. Any other exception would crash or hang the node.
 /// </summary>
-internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElector
+internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVotingMember
 {
-    // DotNext commits the median index of the first answers that form a majority. In a larger cluster, that is safe
-    // only if each answer covers the whole round. An answer to a snapshot, or to part of a long list of entries, covers
-    // only part of the round.
-    private const int MaxMembersForPartialAnswers = 3;
+    // In each replication round, DotNext commits the median index of the first responses that form a majority. With
+    // more members than this limit, that is safe only if each response acknowledges all entries of the round. A
+    // response to a snapshot, or to part of a long list of entries, is partial: it acknowledges only some of them.
+    private const int MaxMembersForPartialResponses = 3;
 
-    private readonly RaftEngine cluster;
-    private readonly AppendSender? appends;
+    private readonly RaftEngine engine;
+    private readonly AppendSender? appendSender;
     private readonly SnapshotSender? snapshotSender;
     private readonly RequestCoalescer<long?>? termRequests;
     private readonly PeerStatus status;
-    private readonly KeyValuePair<string, object?> tag;
+    private readonly KeyValuePair<string, object?> peerTag;
     private readonly CancellationTokenSource lifetime = new();
-    private CancellationTokenSource pending = new();
-    private IRaftClusterMember.ReplicationState replication;
+    private CancellationTokenSource pendingRequestsCancellation = new();
+    private IRaftClusterMember.ReplicationState replicationState;
     private volatile bool isRemoved;
 
-    /// <summary>Creates a member of the cluster. This node itself has no channel.</summary>
+    /// <summary>Creates a member of the cluster. The member that represents this node has no channel.</summary>
     public PeerMember(
-        PeerIdentity identity, RaftEngine cluster, LocalPeer local, SnapshotStore snapshots, RaftTimings timings,
+        PeerIdentity identity, RaftEngine engine, LocalPeer local, SnapshotStore snapshots, RaftTimings timings,
         TimeProvider time, ILogger logger)
     {
-        this.cluster = cluster;
+        this.engine = engine;
         Identity = identity;
         EndPoint = new DnsEndPoint(identity.Address.Host, identity.Address.Port);
         status = new PeerStatus(identity, logger);
-        tag = ReplicationMetrics.Tag("peer", identity.NodeId.ToString(CultureInfo.InvariantCulture));
+        peerTag = ReplicationMetrics.Tag("peer", identity.NodeId.ToString(CultureInfo.InvariantCulture));
         if (identity.MemberId != local.Identity.MemberId)
         {
-            ReplicationMetrics.PeerFailures.Add(0, tag);
+            ReplicationMetrics.PeerFailures.Add(0, peerTag);
             Channel = new PeerChannel(identity, local, timings, time);
-            appends = new AppendSender(identity, Channel, cluster.Traced, cluster.NextSequence);
-            Replicator = new FollowerReplicator(appends, cluster, time, logger);
-            appends.Answered += cluster.Pipeline.Advance;
-            appends.Answered += Replicator.Wake;
-            snapshotSender = new SnapshotSender(identity, Channel, appends, snapshots, timings, logger);
+            appendSender = new AppendSender(identity, Channel, engine.TracedEntries, engine.GetNextSequenceNumber);
+            Replicator = new FollowerReplicator(appendSender, engine, time, logger);
+            appendSender.RequestCompleted += engine.Pipeline.AdvanceCommitIndex;
+            appendSender.RequestCompleted += Replicator.Wake;
+            snapshotSender = new SnapshotSender(identity, Channel, appendSender, snapshots, timings, logger);
             termRequests = new RequestCoalescer<long?>(AskTermOnceAsync);
         }
     }
@@ -75,8 +75,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     /// <inheritdoc />
     public FollowerReplicator? Replicator { get; }
 
-    /// <summary>Whether the last call to this member was answered; this node itself always answers.</summary>
-    public bool IsAnswering => Status is ClusterMemberStatus.Available;
+    /// <summary>Whether the last call to this member was answered; always true for this node itself.</summary>
+    public bool IsResponding => Status is ClusterMemberStatus.Available;
 
     /// <inheritdoc />
     public ClusterMemberId Id => Identity.MemberId;
@@ -88,7 +88,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     public bool IsRemote => Channel is not null;
 
     /// <inheritdoc />
-    public bool IsLeader => ReferenceEquals(cluster.Leader, this);
+    public bool IsLeader => ReferenceEquals(engine.Leader, this);
 
     /// <inheritdoc />
     public ClusterMemberStatus Status => IsRemote ? status.Current : ClusterMemberStatus.Available;
@@ -97,46 +97,46 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     /// Asks the member for its current term, or returns null if it does not answer. Concurrent callers share one
     /// request, so a member that hangs has only one pending request at a time.
     /// </summary>
-    public Task<long?> AskTermAsync() => termRequests?.JoinAsync(CancellationToken.None) ?? Task.FromResult<long?>(cluster.AuditTrail.Term);
+    public Task<long?> RequestTermAsync() => termRequests?.JoinAsync(CancellationToken.None) ?? Task.FromResult<long?>(engine.AuditTrail.Term);
 
     /// <summary>Records that a committed member list has dropped this member, or given it another address.</summary>
     public void MarkAsRemoved() => isRemoved = true;
 
     /// <summary>
-    /// The start time of the latest append that this member answered; see
-    /// <see cref="AppendSender.LastConfirmedStart"/>.
+    /// The send timestamp of the latest append that this member answered; see
+    /// <see cref="AppendSender.LastConfirmedSendTimestamp"/>.
     /// </summary>
-    public long LastConfirmedStart => appends?.LastConfirmedStart ?? long.MaxValue;
+    public long LastConfirmedSendTimestamp => appendSender?.LastConfirmedSendTimestamp ?? long.MaxValue;
 
     /// <summary>The last entry that this member is known to have on disk in the current leader's term.</summary>
-    public long MatchIndex => appends?.MatchIndex ?? long.MaxValue;
+    public long MatchIndex => appendSender?.MatchIndex ?? long.MaxValue;
 
-    ulong IElector.NodeId => Identity.NodeId;
+    ulong IVotingMember.NodeId => Identity.NodeId;
 
-    // Tells DotNext where to start its next round.
-    // If a follower is far behind, a round sends only part of the missing entries,
-    // and the pipeline sends the rest. The next round must skip the entries that the pipeline has delivered. Otherwise
-    // every round would be partial: it would not count towards a commit, and it would wait for hung nodes.
+    // Tells DotNext where to start its next replication round. If a follower is far behind, a round sends only part of
+    // the missing entries, and the pipeline sends the rest. The next round must skip the entries that the pipeline has
+    // delivered. Otherwise every round would be partial: it would not count towards a commit, and it would wait for
+    // unresponsive nodes.
     ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
     {
         get
         {
-            // DotNext starts after a new leader's first entry, which no member has yet, so every member would refuse
-            // the first round.
-            var term = cluster.LeadershipTerm;
-            var (libraryStart, start) = cluster.FirstRound;
-            if (replication.NextIndex == libraryStart && appends?.MatchIndexIn(term) == 0)
+            // By default, DotNext's first round starts after the new leader's first entry. No member has that entry
+            // yet, so every member would refuse the round. Start at an earlier entry instead.
+            var term = engine.LeadershipTerm;
+            var (dotNextStartIndex, startIndex) = engine.FirstRound;
+            if (replicationState.NextIndex == dotNextStartIndex && appendSender?.GetMatchIndex(term) == 0)
             {
-                replication.NextIndex = start;
+                replicationState.NextIndex = startIndex;
             }
 
             // After a refused append there is no sent index, so DotNext can go back as far as it needs to.
-            if (cluster.Members.Count > MaxMembersForPartialAnswers && appends?.SentIndexIn(term) is { } sent)
+            if (engine.Members.Count > MaxMembersForPartialResponses && appendSender?.GetSentIndex(term) is { } sentIndex)
             {
-                replication.NextIndex = Math.Max(replication.NextIndex, Math.Min(sent, appends.MatchIndexIn(term)) + 1);
+                replicationState.NextIndex = Math.Max(replicationState.NextIndex, Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
             }
 
-            return ref replication;
+            return ref replicationState;
         }
     }
 
@@ -146,24 +146,24 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
         where TEntry : IRaftLogEntry
         where TList : IReadOnlyList<TEntry>
     {
-        if (appends is null)
+        if (appendSender is null)
         {
-            return Answer(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
+            return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
         try
         {
-            var result = await GuardAsync(
-                linked => appends.SendAsync<TEntry, TList>(term, entries, prevLogIndex, prevLogTerm, commitIndex, linked), cancellationToken);
+            var result = await CallMemberAsync(
+                linkedToken => appendSender.SendAsync<TEntry, TList>(term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken), cancellationToken);
             return entries.Count >= INodeLog.MaxEntriesPerRead
                 ? result with { Value = result.Value with { Result = ExcludeFromCommit(result.Value.Result) } }
                 : result;
         }
         catch (MemberUnavailableException) when (isRemoved)
         {
-            // The round started with the old member list, and the leader would step down without a majority of that
-            // list. So report a success that commits nothing.
-            return Answer(term, HeartbeatResult.Replicated, prevLogIndex);
+            // This member was removed, but the round still uses the old member list. The leader would step down unless
+            // a majority of that list responds, so report a success that commits nothing.
+            return CreateResult(term, HeartbeatResult.Replicated, prevLogIndex);
         }
     }
 
@@ -179,9 +179,9 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
 
         var snapshotTerm = snapshot.Term;
         var members = await configuration.ToByteArrayAsync(null, cancellationToken);
-        var result = await GuardAsync(
-            linked => snapshotSender.SendAsync(
-                term, snapshotIndex, snapshotTerm, members, configurationVersion, linked, lifetime.Token),
+        var result = await CallMemberAsync(
+            linkedToken => snapshotSender.SendAsync(
+                term, snapshotIndex, snapshotTerm, members, configurationVersion, linkedToken, lifetime.Token),
             cancellationToken);
         return result with { Value = ExcludeFromCommit(result.Value) };
     }
@@ -195,19 +195,19 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
         }
 
         var request = new SynchronizeRequest { CommitIndex = commitIndex };
-        var response = await GuardAsync(linked => Channel.SynchronizeAsync(request, linked), cancellationToken);
+        var response = await CallMemberAsync(linkedToken => Channel.SynchronizeAsync(request, linkedToken), cancellationToken);
         return response.HasCommitIndex ? response.CommitIndex : null;
     }
 
     /// <inheritdoc />
     public async Task<bool> ResignAsync(CancellationToken cancellationToken) => Channel is null
-        ? await cluster.GiveUpLeadershipAsync(cancellationToken)
-        : (await GuardAsync(Channel.ResignAsync, cancellationToken)).Resigned;
+        ? await engine.GiveUpLeadershipAsync(cancellationToken)
+        : (await CallMemberAsync(Channel.ResignAsync, cancellationToken)).Resigned;
 
     /// <inheritdoc />
     public ValueTask CancelPendingRequestsAsync()
     {
-        var abandoned = Interlocked.Exchange(ref pending, new CancellationTokenSource());
+        var abandoned = Interlocked.Exchange(ref pendingRequestsCancellation, new CancellationTokenSource());
         return new ValueTask(abandoned.CancelAsync());
     }
 
@@ -221,10 +221,10 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
         if (disposing)
         {
             lifetime.Cancel();
-            pending.Cancel();
+            pendingRequestsCancellation.Cancel();
             Replicator?.Dispose();
             Channel?.Dispose();
-            appends?.Dispose();
+            appendSender?.Dispose();
         }
 
         base.Dispose(disposing);
@@ -242,22 +242,22 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
         }
     }
 
-    // Keeps DotNext from counting a partial answer towards a commit. The pipeline counts it instead.
+    // Keeps DotNext from counting a partial response towards a commit. The pipeline counts it instead.
     private HeartbeatResult ExcludeFromCommit(HeartbeatResult result) =>
-        result is HeartbeatResult.ReplicatedWithLeaderTerm && cluster.Members.Count > MaxMembersForPartialAnswers
+        result is HeartbeatResult.ReplicatedWithLeaderTerm && engine.Members.Count > MaxMembersForPartialResponses
             ? HeartbeatResult.Replicated
             : result;
 
-    private static Result<ReplicationStatus> Answer(long term, HeartbeatResult result, long lastIndex) =>
+    private static Result<ReplicationStatus> CreateResult(long term, HeartbeatResult result, long lastIndex) =>
         new() { Term = term, Value = new ReplicationStatus { Result = result, LastIndex = lastIndex } };
 
-    private async Task<T> GuardAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    private async Task<T> CallMemberAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {
         try
         {
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Volatile.Read(ref pending).Token);
-            var response = await call(linked.Token);
-            status.Answered();
+            using var linkedToken = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Volatile.Read(ref pendingRequestsCancellation).Token);
+            var response = await call(linkedToken.Token);
+            status.RecordSuccess();
             return response;
         }
 #pragma warning disable CA1031 // Any other exception would stop DotNext's loops permanently.
@@ -265,8 +265,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
 #pragma warning restore CA1031
         {
             cancellationToken.ThrowIfCancellationRequested();
-            status.Failed(e);
-            ReplicationMetrics.PeerFailures.Add(1, tag);
+            status.RecordFailure(e);
+            ReplicationMetrics.PeerFailures.Add(1, peerTag);
             throw new MemberUnavailableException(this, e is RpcException rpc ? rpc.Status.Detail : e.Message, e);
         }
     }

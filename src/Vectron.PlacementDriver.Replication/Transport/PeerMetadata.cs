@@ -3,7 +3,9 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>Writes and reads the request metadata that binds a call to two data directories.</summary>
+/// <summary>
+/// Writes and reads the request metadata that identifies the caller and the recipient by node id and incarnation.
+/// </summary>
 internal static class PeerMetadata
 {
     private const string ClusterKey = "vectron-cluster";
@@ -13,9 +15,9 @@ internal static class PeerMetadata
     /// <summary>Writes the metadata.</summary>
     public static Metadata Write(PeerCaller caller) => new()
     {
-        { ClusterKey, string.Create(CultureInfo.InvariantCulture, $"{caller.Cluster}/{caller.ClusterUid}") },
-        { FromKey, string.Create(CultureInfo.InvariantCulture, $"{caller.From}/{caller.FromIncarnation:N}/{caller.MembersVersion}") },
-        { ToKey, string.Create(CultureInfo.InvariantCulture, $"{caller.To}/{caller.ToIncarnation:N}") },
+        { ClusterKey, string.Create(CultureInfo.InvariantCulture, $"{caller.ClusterNumber}/{caller.ClusterUid}") },
+        { FromKey, string.Create(CultureInfo.InvariantCulture, $"{caller.FromNodeId}/{caller.FromIncarnation:N}/{caller.MembersVersion}") },
+        { ToKey, string.Create(CultureInfo.InvariantCulture, $"{caller.ToNodeId}/{caller.ToIncarnation:N}") },
     };
 
     /// <summary>Reads the metadata.</summary>
@@ -25,21 +27,21 @@ internal static class PeerMetadata
         var cluster = SplitValue(metadata, ClusterKey, 2);
         var from = SplitValue(metadata, FromKey, 3);
         var to = SplitValue(metadata, ToKey, 2);
-        if (ulong.TryParse(cluster[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        if (ulong.TryParse(cluster[0], NumberStyles.None, CultureInfo.InvariantCulture, out var clusterNumber)
             && TryParseNode(from, out var fromNode, out var fromIncarnation)
-            && long.TryParse(from[2], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var version)
+            && long.TryParse(from[2], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var membersVersion)
             && TryParseNode(to, out var toNode, out var toIncarnation))
         {
-            return new PeerCaller(number, cluster[1], fromNode, fromIncarnation, version, toNode, toIncarnation);
+            return new PeerCaller(clusterNumber, cluster[1], fromNode, fromIncarnation, membersVersion, toNode, toIncarnation);
         }
 
-        throw Invalid($"'{ClusterKey}', '{FromKey}' or '{ToKey}' is malformed");
+        throw CreateInvalidMetadataError($"'{ClusterKey}', '{FromKey}' or '{ToKey}' is malformed");
     }
 
     private static string[] SplitValue(Metadata metadata, string key, int count)
     {
         var parts = metadata.GetValue(key)?.Split('/') ?? [];
-        return parts.Length == count ? parts : throw Invalid($"'{key}' is missing or malformed");
+        return parts.Length == count ? parts : throw CreateInvalidMetadataError($"'{key}' is missing or malformed");
     }
 
     private static bool TryParseNode(string[] parts, out ulong node, out Guid incarnation)
@@ -49,6 +51,6 @@ internal static class PeerMetadata
             && Guid.TryParseExact(parts[1], "N", out incarnation);
     }
 
-    private static RpcException Invalid(string what) =>
-        new(new Status(StatusCode.InvalidArgument, $"this is the peer port, and the call's metadata {what}"));
+    private static RpcException CreateInvalidMetadataError(string problem) =>
+        new(new Status(StatusCode.InvalidArgument, $"this is the peer port, and the call's metadata {problem}"));
 }

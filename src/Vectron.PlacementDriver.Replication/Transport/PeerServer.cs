@@ -12,16 +12,16 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// as a singleton, with no limit on the size of received messages.
 /// </summary>
 internal sealed class PeerServer(
-    RaftEngine cluster, ElectionControl candidacy, LocalPeer local, CallGuard guard, AppendGate gate, SnapshotReceiver snapshots,
-    PeerHandlers handlers, UnknownCallers callers) : PeerService.PeerServiceBase
+    RaftEngine engine, ElectionControl elections, LocalPeer local, CallGuard guard, AppendGate gate, SnapshotReceiver snapshotReceiver,
+    PeerHandlers handlers, UnknownCallerReporter unknownCallers) : PeerService.PeerServiceBase
 {
     /// <inheritdoc />
     public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context)
     {
-        callers.Notice(request.Sender, context.Peer);
+        unknownCallers.ReportIfUnknown(request.Sender, context.Peer);
         var members = local.Members;
-        var response = new HelloResponse { Receiver = local.Describe(IsEmpty), MembersVersion = members.Version };
-        foreach (var member in members.Sorted)
+        var response = new HelloResponse { Receiver = local.CreateNodeIdentity(HasNoRaftState), MembersVersion = members.Version };
+        foreach (var member in members.SortedMembers)
         {
             response.KnownIncarnations[member.NodeId] = member.Incarnation.ToString("N");
         }
@@ -34,8 +34,8 @@ internal sealed class PeerServer(
     {
         RequireServing();
         var caller = await RequireMemberAsync(request, context);
-        candidacy.Admit(request);
-        var result = await cluster.AnswerPreVoteAsync(caller, request, context.CancellationToken);
+        elections.AllowVoteIfTransferRequested(request);
+        var result = await engine.HandlePreVoteAsync(caller, request, context.CancellationToken);
         return new PreVoteResponse
         {
             Term = result.Term,
@@ -53,8 +53,8 @@ internal sealed class PeerServer(
     {
         RequireServing();
         var caller = await RequireMemberAsync(request, context);
-        candidacy.Admit(request);
-        var result = await cluster.AnswerVoteAsync(caller, request, context.CancellationToken);
+        elections.AllowVoteIfTransferRequested(request);
+        var result = await engine.HandleVoteAsync(caller, request, context.CancellationToken);
         return new VoteResponse { Term = result.Term, Granted = result.Value };
     }
 
@@ -72,15 +72,15 @@ internal sealed class PeerServer(
         ServerCallContext context)
     {
         RequireServing();
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, cluster.Lifetime);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, engine.Lifetime);
         try
         {
-            await AppendIntake.RunAsync(
+            await AppendStreamReceiver.RunAsync(
                 requestStream, responseStream, request => AppendEntries(request, context), linked.Token);
         }
-        catch (OperationCanceledException) when (cluster.Lifetime.IsCancellationRequested)
+        catch (OperationCanceledException) when (engine.Lifetime.IsCancellationRequested)
         {
-            throw NotServing();
+            throw CreateNotServingError();
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed class PeerServer(
         IAsyncStreamReader<InstallSnapshotRequest> requestStream, ServerCallContext context)
     {
         RequireServing();
-        return snapshots.ReceiveAsync(requestStream, guard.RequireLeader(context), context.CancellationToken);
+        return snapshotReceiver.ReceiveAsync(requestStream, guard.RequireLeader(context), context.CancellationToken);
     }
 
     /// <inheritdoc />
@@ -97,7 +97,7 @@ internal sealed class PeerServer(
     {
         RequireServing();
         _ = guard.RequireMember(context);
-        return new ResignResponse { Resigned = await cluster.GiveUpLeadershipAsync(context.CancellationToken) };
+        return new ResignResponse { Resigned = await engine.GiveUpLeadershipAsync(context.CancellationToken) };
     }
 
     /// <inheritdoc />
@@ -107,7 +107,7 @@ internal sealed class PeerServer(
         _ = guard.RequireMember(context);
         return new StandForElectionResponse
         {
-            Standing = await candidacy.StartElectionAsync(request.Term, context.CancellationToken),
+            Standing = await elections.StartElectionAsync(request.Term, context.CancellationToken),
         };
     }
 
@@ -117,7 +117,7 @@ internal sealed class PeerServer(
         RequireServing();
         _ = guard.RequireMember(context);
         var response = new SynchronizeResponse();
-        if (await cluster.AnswerSynchronizeAsync(request.CommitIndex, context.CancellationToken) is { } index)
+        if (await engine.HandleSynchronizeAsync(request.CommitIndex, context.CancellationToken) is { } index)
         {
             response.CommitIndex = index;
         }
@@ -130,7 +130,7 @@ internal sealed class PeerServer(
     {
         RequireServing();
         _ = guard.RequireMember(context);
-        return Task.FromResult(new AskTermResponse { Term = cluster.AuditTrail.Term });
+        return Task.FromResult(new AskTermResponse { Term = engine.AuditTrail.Term });
     }
 
     /// <inheritdoc />
@@ -138,8 +138,8 @@ internal sealed class PeerServer(
     {
         RequireServing();
         var caller = guard.RequireMember(context);
-        var response = await (handlers.ReadIndex ?? throw NotServing())(new TermWitness(caller.From, request.Term), context);
-        cluster.Pipeline.SendCommit(caller.From, response.CommitIndex);
+        var response = await (handlers.ReadIndex ?? throw CreateNotServingError())(new TermWitness(caller.FromNodeId, request.Term), context);
+        engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.CommitIndex);
         return response;
     }
 
@@ -148,7 +148,7 @@ internal sealed class PeerServer(
     {
         RequireServing();
         _ = guard.RequireMember(context);
-        return (handlers.CompareState ?? throw NotServing())(request, context);
+        return (handlers.CompareState ?? throw CreateNotServingError())(request, context);
     }
 
     /// <inheritdoc />
@@ -156,30 +156,30 @@ internal sealed class PeerServer(
     {
         RequireServing();
         var caller = guard.RequireMember(context);
-        var response = await (handlers.Propose ?? throw NotServing())(request, context);
-        cluster.Pipeline.SendCommit(caller.From, response.Index);
+        var response = await (handlers.Propose ?? throw CreateNotServingError())(request, context);
+        engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.Index);
         return response;
     }
 
     /// <inheritdoc />
     public override Task<DescribeResponse> Describe(DescribeRequest request, ServerCallContext context)
     {
-        guard.RequireSameDirectories(context);
-        return Task.FromResult((handlers.Describe ?? throw NotServing())());
+        guard.RequireExpectedRecipient(context);
+        return Task.FromResult((handlers.Describe ?? throw CreateNotServingError())());
     }
 
-    private bool IsEmpty => local.Members.Count == 0 && cluster.AuditTrail is { LastEntryIndex: 0, Term: 0 };
+    private bool HasNoRaftState => local.Members.Count == 0 && engine.AuditTrail is { LastEntryIndex: 0, Term: 0 };
 
-    // A newly added member may not know yet that it was added, so it also accepts the member list from a candidate.
-    // Otherwise no election could succeed when its vote is needed for a majority.
+    // A newly added member may not know yet that it was added, so this method accepts a newer member list from a
+    // candidate. Otherwise an election that needs the new member's vote could never succeed.
     private async Task<PeerCaller> RequireMemberAsync(VoteRequest request, ServerCallContext context)
     {
-        PeerRequestCheck.Require(request);
+        PeerRequestValidator.Validate(request);
         if (request.ConfigurationVersion > Math.Max(0, local.Members.Version))
         {
-            guard.RequireSameDirectories(context);
-            var list = MemberConfiguration.Decode(request.Configuration.Span, "the candidate's member list");
-            await cluster.LearnMembersAsync(list, request.ConfigurationVersion);
+            guard.RequireExpectedRecipient(context);
+            var candidateMembers = MemberConfiguration.Decode(request.Configuration.Span, "the candidate's member list");
+            await engine.AdoptNewerMemberListAsync(candidateMembers, request.ConfigurationVersion);
         }
 
         return guard.RequireMember(context);
@@ -187,14 +187,14 @@ internal sealed class PeerServer(
 
     private void RequireServing()
     {
-        if (!cluster.IsServing)
+        if (!engine.IsServing)
         {
-            throw NotServing();
+            throw CreateNotServingError();
         }
 
         gate.RequireNoConflict();
     }
 
-    private RpcException NotServing() =>
+    private RpcException CreateNotServingError() =>
         new(new Status(StatusCode.Unavailable, $"node {local.Identity.NodeId} is starting or stopping"));
 }

@@ -15,7 +15,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     public ClusterMemberStatus Current => (ClusterMemberStatus)Volatile.Read(ref current);
 
     /// <summary>Records that the peer answered a call.</summary>
-    public void Answered()
+    public void RecordSuccess()
     {
         if (TryChangeStatus(ClusterMemberStatus.Available))
         {
@@ -24,9 +24,9 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     }
 
     /// <summary>Records that a call failed.</summary>
-    public void Failed(Exception failure)
+    public void RecordFailure(Exception failure)
     {
-        var changed = TryChangeStatus(ClusterMemberStatus.Unavailable);
+        var hasChanged = TryChangeStatus(ClusterMemberStatus.Unavailable);
         if (failure is RpcException { StatusCode: StatusCode.FailedPrecondition } refusal)
         {
             if (Interlocked.Exchange(ref lastRefusal, refusal.Status.Detail) != refusal.Status.Detail)
@@ -34,13 +34,13 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
                 TransportLog.PeerRefuses(logger, peer.NodeId, peer.Address, refusal.Status.Detail);
             }
         }
-        else if (changed && failure is not OperationCanceledException)
+        else if (hasChanged && failure is not OperationCanceledException)
         {
             var reason = failure is not RpcException rpc ? failure.Message
-                : UnsentCall.FindMisconfiguration(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
+                : PeerCallFailure.FindMisconfiguration(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
             TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, reason);
         }
     }
 
-    private bool TryChangeStatus(ClusterMemberStatus next) => Interlocked.Exchange(ref current, (int)next) != (int)next;
+    private bool TryChangeStatus(ClusterMemberStatus newStatus) => Interlocked.Exchange(ref current, (int)newStatus) != (int)newStatus;
 }

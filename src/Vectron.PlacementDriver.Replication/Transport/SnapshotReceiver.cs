@@ -8,14 +8,15 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>Receives a snapshot from the leader into a file, verifies it there, and only then passes it to the log.</summary>
 internal sealed class SnapshotReceiver(
-    RaftEngine cluster, AppendGate gate, SnapshotStore snapshots, long largestSnapshot, ILogger logger) : IDisposable
+    RaftEngine engine, AppendGate gate, SnapshotStore snapshots, long maxSnapshotBytes, ILogger logger) : IDisposable
 {
     private readonly SemaphoreSlim receiveLock = new(1);
     private CancellationTokenSource currentTransfer = new();
 
     /// <summary>
     /// Receives a snapshot, and aborts any earlier transfer. A leader sends one snapshot at a time, so the earlier
-    /// transfer can never finish. That transfer's connection may still look open for a minute if the sender lost power.
+    /// transfer can never finish. The abort is needed because the old connection may look open for a minute if its
+    /// sender lost power.
     /// </summary>
     /// <exception cref="RpcException">
     /// INVALID_ARGUMENT when the stream is not a complete, valid snapshot; ABORTED when a newer transfer has begun;
@@ -25,7 +26,7 @@ internal sealed class SnapshotReceiver(
         IAsyncStreamReader<InstallSnapshotRequest> stream, PeerCaller caller, CancellationToken cancellationToken)
     {
         var header = await ReadHeaderAsync(stream, cancellationToken);
-        var term = cluster.AuditTrail.Term;
+        var term = engine.AuditTrail.Term;
         if (header.Term < term)
         {
             return new InstallSnapshotResponse { Term = term, Outcome = AppendOutcome.Rejected };
@@ -53,7 +54,7 @@ internal sealed class SnapshotReceiver(
         await receiveLock.WaitAsync(cancellationToken);
         try
         {
-            var path = snapshots.NewUnfinishedPath();
+            var path = snapshots.CreateUnfinishedPath();
             using var snapshot = new ReceivedSnapshot(path, header.SnapshotTerm);
             await StoreAsync(stream, header, path, cancellationToken);
             VerifySnapshot(header, path);
@@ -69,10 +70,10 @@ internal sealed class SnapshotReceiver(
     {
         if (!await stream.MoveNext(cancellationToken) || stream.Current.Header is not { } header)
         {
-            throw PeerRequestCheck.Invalid("a snapshot must begin with its header");
+            throw PeerRequestValidator.CreateInvalidArgumentError("a snapshot must begin with its header");
         }
 
-        PeerRequestCheck.Require(header, largestSnapshot);
+        PeerRequestValidator.Validate(header, maxSnapshotBytes);
         return header;
     }
 
@@ -85,36 +86,36 @@ internal sealed class SnapshotReceiver(
             var part = stream.Current;
             if (part.PartCase is not InstallSnapshotRequest.PartOneofCase.Chunk)
             {
-                throw PeerRequestCheck.Invalid("only chunks may follow the snapshot header");
+                throw PeerRequestValidator.CreateInvalidArgumentError("only chunks may follow the snapshot header");
             }
 
             if (part.Chunk.Length > PeerChannel.ChunkSize)
             {
-                throw PeerRequestCheck.Invalid($"a chunk of {part.Chunk.Length} bytes is longer than the limit of {PeerChannel.ChunkSize}");
+                throw PeerRequestValidator.CreateInvalidArgumentError($"a chunk of {part.Chunk.Length} bytes is longer than the limit of {PeerChannel.ChunkSize}");
             }
 
             if (file.Length + part.Chunk.Length > header.Length)
             {
-                throw PeerRequestCheck.Invalid($"the snapshot is longer than the {header.Length} bytes in its header");
+                throw PeerRequestValidator.CreateInvalidArgumentError($"the snapshot is longer than the {header.Length} bytes in its header");
             }
 
-            RequireRoom(header, file.Length);
+            RequireDiskSpace(header, file.Length);
             await file.WriteAsync(part.Chunk.Memory, cancellationToken);
         }
 
         if (file.Length != header.Length)
         {
-            throw PeerRequestCheck.Invalid($"the snapshot ends after {file.Length} of {header.Length} bytes");
+            throw PeerRequestValidator.CreateInvalidArgumentError($"the snapshot ends after {file.Length} of {header.Length} bytes");
         }
     }
 
     // The node would exit if its log ran out of space. Other programs may use the disk too, so check before each chunk.
-    private void RequireRoom(SnapshotHeader header, long received)
+    private void RequireDiskSpace(SnapshotHeader header, long receivedBytes)
     {
-        var needed = 2 * header.Length; // Installing it makes a copy.
-        if (!snapshots.HasRoomFor(needed - received))
+        var neededBytes = 2 * header.Length; // Installing the snapshot makes a second copy of it.
+        if (!snapshots.HasRoomFor(neededBytes - receivedBytes))
         {
-            var reason = $"the disk has no room for the snapshot: installing it needs {needed} bytes in addition to the log. Free some space";
+            var reason = $"the disk has no room for the snapshot: installing it needs {neededBytes} bytes in addition to the log. Free some space";
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
         }
@@ -122,21 +123,21 @@ internal sealed class SnapshotReceiver(
 
     private static void VerifySnapshot(SnapshotHeader header, string path)
     {
-        SnapshotFileHeader stored;
+        SnapshotFileHeader fileHeader;
         try
         {
-            stored = SnapshotFile.Verify(path);
+            fileHeader = SnapshotFile.Verify(path);
         }
         catch (DataDirectoryException e)
         {
-            throw PeerRequestCheck.Invalid(e.Problem.Replace(path, "the received snapshot", StringComparison.Ordinal));
+            throw PeerRequestValidator.CreateInvalidArgumentError(e.MessageWithoutAdvice.Replace(path, "the received snapshot", StringComparison.Ordinal));
         }
 
-        if (stored.Index != header.SnapshotIndex || stored.Term != header.SnapshotTerm)
+        if (fileHeader.Index != header.SnapshotIndex || fileHeader.Term != header.SnapshotTerm)
         {
-            throw PeerRequestCheck.Invalid(
+            throw PeerRequestValidator.CreateInvalidArgumentError(
                 $"the header says index {header.SnapshotIndex}, term {header.SnapshotTerm}, " +
-                $"but the snapshot has index {stored.Index}, term {stored.Term}");
+                $"but the snapshot has index {fileHeader.Index}, term {fileHeader.Term}");
         }
     }
 }

@@ -10,28 +10,31 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Sends a snapshot to one member without blocking the leader. DotNext holds the log's read lock during its call, so
-/// the file is transferred in the background, over the bulk connection. Each round sends an empty append as the
-/// heartbeat and returns "rejected" until the file has arrived. A round waits briefly, so a small snapshot needs only
-/// one round.
+/// the file is transferred in the background, over the bulk connection. Until the file has arrived, each replication
+/// round sends an empty append as a heartbeat and reports "rejected" to DotNext. A round waits briefly for the
+/// transfer, so a small snapshot needs only one round.
 /// </summary>
 internal sealed class SnapshotSender(
-    PeerIdentity peer, PeerChannel channel, AppendSender appends, SnapshotStore snapshots, RaftTimings timings, ILogger logger)
+    PeerIdentity peer, PeerChannel channel, AppendSender appendSender, SnapshotStore snapshots, RaftTimings timings, ILogger logger)
 {
-    private static readonly TimeSpan DiskFullPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DiskFullRetryDelay = TimeSpan.FromSeconds(5);
 
     private long transferIndex;
     private Task<InstallSnapshotResponse?>? transfer;
 
-    /// <summary>Runs one round for the snapshot: probes the member, then starts, awaits or reports the transfer.</summary>
+    /// <summary>
+    /// Runs one replication round. If a probe shows that the member still needs the snapshot, this method returns the
+    /// result of a finished transfer, or starts a transfer if none is running.
+    /// </summary>
     /// <param name="term">The leader's term.</param>
     /// <param name="index">The snapshot's index.</param>
     /// <param name="snapshotTerm">The term of that index.</param>
     /// <param name="configuration">The member list's bytes.</param>
-    /// <param name="version">The member list's version.</param>
-    /// <param name="cancellationToken">Ends the round.</param>
-    /// <param name="lifetime">Ends the transfer.</param>
+    /// <param name="configurationVersion">The member list's version.</param>
+    /// <param name="cancellationToken">Cancels this round.</param>
+    /// <param name="lifetimeToken">Cancels the background transfer.</param>
     public async Task<Result<HeartbeatResult>> SendAsync(
-        long term, long index, long snapshotTerm, byte[] configuration, long version, CancellationToken cancellationToken, CancellationToken lifetime)
+        long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken cancellationToken, CancellationToken lifetimeToken)
     {
         var file = transfer is null or { IsCompleted: true } ? snapshots.OpenCurrent(index) : null;
         try
@@ -42,20 +45,20 @@ internal sealed class SnapshotSender(
                 return new Result<HeartbeatResult> { Term = probe.Term, Value = probe.Value.Result };
             }
 
-            if (CollectFinishedTransfer(index) is { } arrived)
+            if (CollectFinishedTransfer(index) is { } transferResult)
             {
-                return arrived;
+                return transferResult;
             }
 
             if (file is not null)
             {
-                StartTransfer(file, term, index, snapshotTerm, configuration, version, lifetime);
+                StartTransfer(file, term, index, snapshotTerm, configuration, configurationVersion, lifetimeToken);
                 file = null;
             }
 
-            if (transfer is { } running)
+            if (transfer is { } runningTransfer)
             {
-                _ = await Task.WhenAny(running, Task.Delay(timings.SnapshotWait, cancellationToken));
+                _ = await Task.WhenAny(runningTransfer, Task.Delay(timings.SnapshotWaitTime, cancellationToken));
             }
 
             return CollectFinishedTransfer(index) ?? new Result<HeartbeatResult> { Term = probe.Term, Value = HeartbeatResult.Rejected };
@@ -67,11 +70,11 @@ internal sealed class SnapshotSender(
     }
 
     private Task<Result<ReplicationStatus>> ProbeAsync(long term, long index, long snapshotTerm, CancellationToken cancellationToken) =>
-        appends.SendAsync(
+        appendSender.SendAsync(
             new AppendEntriesRequest { Term = term, PrevIndex = index, PrevTerm = snapshotTerm, CommitIndex = index }, cancellationToken);
 
     private void StartTransfer(
-        FileStream file, long term, long index, long snapshotTerm, byte[] configuration, long version, CancellationToken lifetime)
+        FileStream file, long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken lifetimeToken)
     {
         var header = new SnapshotHeader
         {
@@ -79,18 +82,18 @@ internal sealed class SnapshotSender(
             SnapshotIndex = index,
             SnapshotTerm = snapshotTerm,
             Length = file.Length,
-            ConfigurationVersion = version,
+            ConfigurationVersion = configurationVersion,
             Configuration = ByteString.CopyFrom(configuration),
         };
         TransportLog.SnapshotSending(logger, index, peer.NodeId, file.Length);
-        (transferIndex, transfer) = (index, Task.Run(() => TransferAsync(file, header, lifetime), CancellationToken.None));
+        (transferIndex, transfer) = (index, Task.Run(() => TransferAsync(file, header, lifetimeToken), CancellationToken.None));
     }
 
-    private async Task<InstallSnapshotResponse?> TransferAsync(FileStream file, SnapshotHeader header, CancellationToken lifetime)
+    private async Task<InstallSnapshotResponse?> TransferAsync(FileStream file, SnapshotHeader header, CancellationToken lifetimeToken)
     {
         try
         {
-            var response = await SendAsync(file, header, lifetime);
+            var response = await SendAsync(file, header, lifetimeToken);
             TransportLog.SnapshotSent(logger, header.SnapshotIndex, peer.NodeId);
             ReplicationMetrics.SnapshotsSent.Add(1);
             return response;
@@ -101,21 +104,21 @@ internal sealed class SnapshotSender(
             if (e is RpcException { StatusCode: StatusCode.ResourceExhausted })
             {
                 // The member's disk is full. Without a pause, the next round would fail at once for the same reason.
-                await Task.Delay(DiskFullPause, lifetime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(DiskFullRetryDelay, lifetimeToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             return null;
         }
     }
 
-    private async Task<InstallSnapshotResponse> SendAsync(FileStream file, SnapshotHeader header, CancellationToken lifetime)
+    private async Task<InstallSnapshotResponse> SendAsync(FileStream file, SnapshotHeader header, CancellationToken lifetimeToken)
     {
         snapshots.BeginSending();
         try
         {
             using (file)
             {
-                return await channel.InstallSnapshotAsync(header, file, lifetime);
+                return await channel.InstallSnapshotAsync(header, file, lifetimeToken);
             }
         }
         finally
@@ -126,15 +129,15 @@ internal sealed class SnapshotSender(
 
     private Result<HeartbeatResult>? CollectFinishedTransfer(long index)
     {
-        if (transfer is not { IsCompletedSuccessfully: true } done)
+        if (transfer is not { IsCompletedSuccessfully: true } finishedTransfer)
         {
             return null;
         }
 
         transfer = null;
-        return done.GetAwaiter().GetResult() is { } response && transferIndex == index
-            && WireOutcome.Read(response.Outcome) is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm
-            ? new Result<HeartbeatResult> { Term = response.Term, Value = WireOutcome.Read(response.Outcome) }
+        return finishedTransfer.GetAwaiter().GetResult() is { } response && transferIndex == index
+            && WireOutcome.FromWire(response.Outcome) is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm
+            ? new Result<HeartbeatResult> { Term = response.Term, Value = WireOutcome.FromWire(response.Outcome) }
             : null;
     }
 }

@@ -3,10 +3,10 @@ using LogEntry = Vectron.PlacementDriver.Protocol.Peer.V1.LogEntry;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>The entries of a request, starting at a given position.</summary>
-internal sealed class WireEntryProducer(IReadOnlyList<LogEntry> entries, int from) : ILogEntryProducer<WireEntry>
+/// <summary>Enumerates the entries of an append request for DotNext, starting at a given offset.</summary>
+internal sealed class WireEntryProducer(IReadOnlyList<LogEntry> entries, int startOffset) : ILogEntryProducer<WireEntry>
 {
-    private int position = from - 1;
+    private int position = startOffset - 1;
 
     /// <inheritdoc />
     public long RemainingCount => entries.Count - position - 1;

@@ -9,7 +9,7 @@ internal static class WireOutcome
 {
     /// <summary>Converts from the wire format.</summary>
     /// <exception cref="RpcException">The peer sent an outcome that no version of the protocol defines.</exception>
-    public static HeartbeatResult Read(AppendOutcome outcome) => outcome switch
+    public static HeartbeatResult FromWire(AppendOutcome outcome) => outcome switch
     {
         AppendOutcome.Rejected => HeartbeatResult.Rejected,
         AppendOutcome.Replicated => HeartbeatResult.Replicated,
@@ -19,7 +19,7 @@ internal static class WireOutcome
     };
 
     /// <summary>Converts to the wire format.</summary>
-    public static AppendOutcome Write(HeartbeatResult result) => result switch
+    public static AppendOutcome ToWire(HeartbeatResult result) => result switch
     {
         HeartbeatResult.Replicated => AppendOutcome.Replicated,
         HeartbeatResult.ReplicatedWithLeaderTerm => AppendOutcome.ReplicatedWithLeaderTerm,

@@ -4,23 +4,24 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// Applies committed entries to the state machine in order, on the thread that signals first, and wakes the callers that wait for them.
+/// Applies committed entries to the state machine in order, and wakes the callers that wait for those entries. The work
+/// runs on the first thread that calls <see cref="Signal"/>.
 /// </summary>
-/// <param name="machine">The state machine, already restored.</param>
+/// <param name="stateMachine">The state machine, already restored.</param>
 /// <param name="findCommittedEntry">Returns the entry at an index once it is committed and on this node's disk; null before that.</param>
 /// <param name="onApplied">Called with the last index that was applied.</param>
 #pragma warning disable CA1001 // The semaphore is never disposed: late signals may still use it, and it holds no handle.
-internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogEntry?> findCommittedEntry, Action<long> onApplied)
+internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long, LogEntry?> findCommittedEntry, Action<long> onApplied)
 #pragma warning restore CA1001
 {
     private readonly SemaphoreSlim applyLock = new(1);
     private readonly List<Waiter> waiters = [];
     private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Exception? stopError;
-    private long signals;
-    private long appliedIndex = machine.AppliedIndex;
+    private long signalCount;
+    private long appliedIndex = stateMachine.AppliedIndex;
 
-    /// <summary>The last entry that the state contains.</summary>
+    /// <summary>The index of the last entry that was applied to the state.</summary>
     public long AppliedIndex => Volatile.Read(ref appliedIndex);
 
     /// <summary>Completes with the first error.</summary>
@@ -44,21 +45,21 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
     /// </summary>
     public void Signal()
     {
-        _ = Interlocked.Increment(ref signals);
+        _ = Interlocked.Increment(ref signalCount);
         if (applyLock.Wait(0))
         {
-            _ = RunAsync();
+            _ = RunApplyLoopAsync();
         }
     }
 
-    /// <summary>Replaces the state while no entry is being applied.</summary>
+    /// <summary>Runs a snapshot installation while no entry is being applied.</summary>
     public async ValueTask InstallAsync(Func<ValueTask> install, CancellationToken cancellationToken)
     {
         await applyLock.WaitAsync(cancellationToken);
         try
         {
             await install();
-            Volatile.Write(ref appliedIndex, machine.AppliedIndex);
+            Volatile.Write(ref appliedIndex, stateMachine.AppliedIndex);
         }
         finally
         {
@@ -108,15 +109,15 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
 
     private void Stop(Exception error)
     {
-        Waiter[] waiting;
+        Waiter[] pendingWaiters;
         lock (waiters)
         {
             stopError ??= error;
-            waiting = [.. waiters];
+            pendingWaiters = [.. waiters];
             waiters.Clear();
         }
 
-        foreach (var waiter in waiting)
+        foreach (var waiter in pendingWaiters)
         {
             _ = waiter.TrySetException(WrapFailure(error));
         }
@@ -140,18 +141,18 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
         await waiter.Task;
     }
 
-    private async Task RunAsync()
+    private async Task RunApplyLoopAsync()
     {
-        long handledSignals;
+        long handledSignalCount;
         do
         {
-            handledSignals = Volatile.Read(ref signals);
+            handledSignalCount = Volatile.Read(ref signalCount);
             try
             {
                 while (!IsStopped && findCommittedEntry(AppliedIndex + 1) is { } entry)
                 {
                     var index = AppliedIndex + 1;
-                    await machine.ApplyAsync(entry, index, new ReadOnlySequence<byte>(entry.Payload), entry.Context, CancellationToken.None);
+                    await stateMachine.ApplyAsync(entry, index, new ReadOnlySequence<byte>(entry.Payload), entry.Context, CancellationToken.None);
                     entry.Context = null;
                     Volatile.Write(ref appliedIndex, index);
                 }
@@ -169,25 +170,25 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
             _ = applyLock.Release();
             CompleteWaiters();
         }
-        while (!IsStopped && Volatile.Read(ref signals) != handledSignals && applyLock.Wait(0));
+        while (!IsStopped && Volatile.Read(ref signalCount) != handledSignalCount && applyLock.Wait(0));
     }
 
     private void CompleteWaiters()
     {
-        List<Waiter>? due = null;
+        List<Waiter>? readyWaiters = null;
         lock (waiters)
         {
             for (var i = waiters.Count - 1; i >= 0; i--)
             {
                 if (waiters[i].Index <= AppliedIndex)
                 {
-                    (due ??= []).Add(waiters[i]);
+                    (readyWaiters ??= []).Add(waiters[i]);
                     waiters.RemoveAt(i);
                 }
             }
         }
 
-        foreach (var waiter in due ?? [])
+        foreach (var waiter in readyWaiters ?? [])
         {
             _ = waiter.TrySetResult();
         }

@@ -6,13 +6,14 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed class LogContent
 {
     /// <summary>
-    /// The number of bytes of applied payloads to keep in memory. Older payloads are read from disk if a lagging
-    /// follower needs them. With a small limit, most payloads are garbage-collected before they reach generation 2.
+    /// How many payload bytes of already applied entries are kept in memory. Older payloads are read from disk if a
+    /// lagging follower needs them. With a small limit, most payloads are garbage-collected before they reach
+    /// generation 2.
     /// </summary>
-    public const long MaxBytes = 2 << 20;
+    public const long MaxCachedBytes = 2 << 20;
 
     private readonly List<LogEntry> entries = [];
-    private long bytes;
+    private long cachedBytes;
     private int onDiskOnlyCount;
 
     /// <summary>The index before the first entry. This is the snapshot's index, or 0.</summary>
@@ -33,34 +34,34 @@ internal sealed class LogContent
     /// <summary>The entry at an index after <see cref="BaseIndex"/>.</summary>
     public LogEntry this[long index] => entries[(int)(index - BaseIndex - 1)];
 
-    /// <summary>The term of the entry at an index from <see cref="BaseIndex"/> on.</summary>
-    public long TermOf(long index) => index == BaseIndex ? BaseTerm : this[index].Term;
+    /// <summary>Returns the term of the entry at an index, which must be at least <see cref="BaseIndex"/>.</summary>
+    public long GetTerm(long index) => index == BaseIndex ? BaseTerm : this[index].Term;
 
     /// <summary>Returns an inclusive range of entries. The entry at <see cref="BaseIndex"/> is a placeholder with only a term.</summary>
-    public LogEntry[] CopyOf(long first, long last)
+    public LogEntry[] GetRange(long firstIndex, long lastIndex)
     {
-        if (first > last)
+        if (firstIndex > lastIndex)
         {
             return [];
         }
 
-        var range = CollectionsMarshal.AsSpan(entries)[(int)Math.Max(0, first - BaseIndex - 1)..(int)(last - BaseIndex)];
-        return first > BaseIndex ? [.. range] : [new LogEntry(default) { Term = BaseTerm }, .. range];
+        var range = CollectionsMarshal.AsSpan(entries)[(int)Math.Max(0, firstIndex - BaseIndex - 1)..(int)(lastIndex - BaseIndex)];
+        return firstIndex > BaseIndex ? [.. range] : [new LogEntry(default) { Term = BaseTerm }, .. range];
     }
 
-    /// <summary>Stores an entry, and removes any existing entries from its index on.</summary>
+    /// <summary>Stores an entry, and removes any existing entries at or after its index.</summary>
     public void Put(long index, LogEntry entry)
     {
-        var keptCount = (int)(index - BaseIndex - 1);
-        Remove(keptCount, entries.Count - keptCount);
+        var retainedCount = (int)(index - BaseIndex - 1);
+        Remove(retainedCount, entries.Count - retainedCount);
         entries.Add(entry);
-        bytes += entry.Length;
+        cachedBytes += entry.Length;
     }
 
     /// <summary>Removes the entries that a snapshot has replaced.</summary>
     public void RemoveUpTo(long index)
     {
-        var term = TermOf(index);
+        var term = GetTerm(index);
         Remove(0, (int)(index - BaseIndex));
         (BaseIndex, BaseTerm) = (index, term);
     }
@@ -69,31 +70,31 @@ internal sealed class LogContent
     public void Reset(long index, long term)
     {
         entries.Clear();
-        (bytes, onDiskOnlyCount) = (0, 0);
+        (cachedBytes, onDiskOnlyCount) = (0, 0);
         (BaseIndex, BaseTerm) = (index, term);
     }
 
     /// <summary>
     /// Drops the oldest payloads from memory until the rest fits the limit. Payloads after the given index are kept.
     /// </summary>
-    public void Shrink(long upTo, LogSegments segments)
+    public void EvictPayloads(long maxIndex, LogSegments segments)
     {
-        while (bytes > MaxBytes && BaseIndex + onDiskOnlyCount < upTo)
+        while (cachedBytes > MaxCachedBytes && BaseIndex + onDiskOnlyCount < maxIndex)
         {
-            bytes -= entries[onDiskOnlyCount].Length;
+            cachedBytes -= entries[onDiskOnlyCount].Length;
             entries[onDiskOnlyCount] = entries[onDiskOnlyCount].WithoutPayload(segments);
             onDiskOnlyCount++;
         }
     }
 
-    private void Remove(int first, int count)
+    private void Remove(int offset, int count)
     {
-        for (var i = Math.Max(first, onDiskOnlyCount); i < first + count; i++)
+        for (var i = Math.Max(offset, onDiskOnlyCount); i < offset + count; i++)
         {
-            bytes -= entries[i].Length;
+            cachedBytes -= entries[i].Length;
         }
 
-        entries.RemoveRange(first, count);
-        onDiskOnlyCount -= Math.Clamp(onDiskOnlyCount - first, 0, count);
+        entries.RemoveRange(offset, count);
+        onDiskOnlyCount -= Math.Clamp(onDiskOnlyCount - offset, 0, count);
     }
 }

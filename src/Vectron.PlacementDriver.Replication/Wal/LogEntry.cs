@@ -46,10 +46,15 @@ internal sealed class LogEntry : IRaftLogEntry
     /// <summary>Where the payload begins in the log, once it is on disk.</summary>
     public long Position { get; set; }
 
-    /// <summary>The local proposer's context; null once the entry is applied.</summary>
+    /// <summary>
+    /// The object that this node attached when it proposed the entry; null once the entry is applied.
+    /// </summary>
     public object? Context { get; set; }
 
-    /// <summary>The entry's sequence number, counted since the log was opened; 0 for older entries.</summary>
+    /// <summary>
+    /// The entry's sequence number, counted since the log was opened; 0 for entries that were loaded from disk at
+    /// startup.
+    /// </summary>
     public long Sequence { get; set; }
 
     bool ILogEntry.IsSnapshot => false;
@@ -72,8 +77,10 @@ internal sealed class LogEntry : IRaftLogEntry
         };
     }
 
-    /// <summary>Returns a copy that reads its payload from disk. The entry must be written and applied.</summary>
-    public LogEntry WithoutPayload(LogSegments files) => new(this, files);
+    /// <summary>
+    /// Returns a copy that reads its payload from disk. The entry must already be on disk and applied.
+    /// </summary>
+    public LogEntry WithoutPayload(LogSegments logSegments) => new(this, logSegments);
 
     bool IDataTransferObject.TryGetMemory(out ReadOnlyMemory<byte> memory)
     {

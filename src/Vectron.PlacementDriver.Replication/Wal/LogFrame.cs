@@ -5,16 +5,16 @@ using System.IO.Hashing;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// One write to the log: the length of its records, their hash, and the records. The hash includes the position in the log, so a
-/// frame is valid only at its own position.
+/// A frame is one write to the log. It consists of the length of its records, their hash, and the records. The hash
+/// includes the position in the log, so a frame is valid only at its own position.
 /// </summary>
 internal static class LogFrame
 {
-    /// <summary>Bytes before the records.</summary>
+    /// <summary>The size in bytes of the header that precedes the records.</summary>
     public const int HeaderSize = sizeof(int) + sizeof(ulong);
 
     /// <summary>Creates an empty frame to write records into.</summary>
-    public static ArrayBufferWriter<byte> New()
+    public static ArrayBufferWriter<byte> Create()
     {
         var frame = new ArrayBufferWriter<byte>(HeaderSize);
         frame.Advance(HeaderSize);
@@ -22,15 +22,15 @@ internal static class LogFrame
     }
 
     /// <summary>Fills in the header of a frame whose records are complete.</summary>
-    public static void Finish(Span<byte> frame, long position)
+    public static void WriteHeader(Span<byte> frame, long position)
     {
         var records = frame[HeaderSize..];
         BinaryPrimitives.WriteInt32LittleEndian(frame, records.Length);
         BinaryPrimitives.WriteUInt64LittleEndian(frame[sizeof(int)..], XxHash3.HashToUInt64(records, position));
     }
 
-    /// <summary>Returns the size of the frame at the beginning of some bytes; 0 if there is no valid frame.</summary>
-    public static int SizeOf(ReadOnlySpan<byte> bytes, long position)
+    /// <summary>Returns the size of the frame at the start of a buffer; 0 if there is no valid frame.</summary>
+    public static int GetValidFrameSize(ReadOnlySpan<byte> bytes, long position)
     {
         if (bytes.Length <= HeaderSize)
         {
@@ -45,11 +45,11 @@ internal static class LogFrame
     }
 
     /// <summary>Whether a valid frame begins anywhere after the first byte.</summary>
-    public static bool FollowsIn(ReadOnlySpan<byte> bytes, long position)
+    public static bool ContainsLaterFrame(ReadOnlySpan<byte> bytes, long position)
     {
         for (var i = 1; i < bytes.Length - HeaderSize; i++)
         {
-            if (SizeOf(bytes[i..], position + i) > 0)
+            if (GetValidFrameSize(bytes[i..], position + i) > 0)
             {
                 return true;
             }

@@ -7,37 +7,37 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// <summary>Encodes and decodes the log's records. Numbers are little-endian.</summary>
 internal static class LogRecords
 {
-    private const byte Version = 1;
-    private const byte Start = 1;
-    private const byte Vote = 2;
-    private const byte Entry = 3;
-    private const byte IsConfiguration = 1;
-    private const byte HasCommandId = 2;
+    private const byte FormatVersion = 1;
+    private const byte StartRecordType = 1;
+    private const byte VoteRecordType = 2;
+    private const byte EntryRecordType = 3;
+    private const byte IsConfigurationFlag = 1;
+    private const byte HasCommandIdFlag = 2;
 
     private const int MemberIdSize = 28;
-    private const int VoteSize = 1 + sizeof(long) + 1 + MemberIdSize;
+    private const int VoteRecordSize = 1 + sizeof(long) + 1 + MemberIdSize;
     private const int EntryHeaderSize = 1 + 1 + (2 * sizeof(long)) + (2 * sizeof(int));
 
     /// <summary>The size of the record that begins a segment.</summary>
-    public const int StartSize = 2 + (2 * sizeof(long)) + VoteSize;
+    public const int StartRecordSize = 2 + (2 * sizeof(long)) + VoteRecordSize;
 
     /// <summary>Writes the record that begins a segment.</summary>
-    public static void Write(IBufferWriter<byte> output, LogStart start)
+    public static void Write(IBufferWriter<byte> output, SegmentStart start)
     {
-        var bytes = output.GetSpan(StartSize);
-        (bytes[0], bytes[1]) = (Start, Version);
+        var bytes = output.GetSpan(StartRecordSize);
+        (bytes[0], bytes[1]) = (StartRecordType, FormatVersion);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[2..], start.BaseIndex);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[10..], start.BaseTerm);
-        output.Advance(StartSize - VoteSize);
+        output.Advance(StartRecordSize - VoteRecordSize);
         Write(output, start.Vote);
     }
 
     /// <summary>Writes a vote.</summary>
     public static void Write(IBufferWriter<byte> output, LogVote vote)
     {
-        var bytes = output.GetSpan(VoteSize)[..VoteSize];
+        var bytes = output.GetSpan(VoteRecordSize)[..VoteRecordSize];
         bytes.Clear();
-        bytes[0] = Vote;
+        bytes[0] = VoteRecordType;
         BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], vote.Term);
         if (vote.Candidate is { } candidate)
         {
@@ -45,15 +45,15 @@ internal static class LogRecords
             candidate.Format(bytes[10..]);
         }
 
-        output.Advance(VoteSize);
+        output.Advance(VoteRecordSize);
     }
 
     /// <summary>Writes an entry. Its payload comes last.</summary>
     public static void Write(IBufferWriter<byte> output, long index, LogEntry entry)
     {
         var bytes = output.GetSpan(EntryHeaderSize + entry.Length);
-        bytes[0] = Entry;
-        bytes[1] = (byte)((entry.IsConfiguration ? IsConfiguration : 0) | (entry.CommandId is null ? 0 : HasCommandId));
+        bytes[0] = EntryRecordType;
+        bytes[1] = (byte)((entry.IsConfiguration ? IsConfigurationFlag : 0) | (entry.CommandId is null ? 0 : HasCommandIdFlag));
         BinaryPrimitives.WriteInt64LittleEndian(bytes[2..], index);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[10..], entry.Term);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[18..], entry.CommandId ?? 0);
@@ -64,20 +64,20 @@ internal static class LogRecords
 
     /// <summary>Reads the records of a frame into the log.</summary>
     /// <param name="records">The records.</param>
-    /// <param name="position">Their position in the log.</param>
-    /// <param name="log">Receives their content.</param>
+    /// <param name="position">The byte position of the records in the log.</param>
+    /// <param name="log">Receives the decoded entries and votes.</param>
     /// <exception cref="DataDirectoryException">The records were written by a newer version, or conflict with earlier
     /// records.</exception>
     public static void Read(ReadOnlyMemory<byte> records, long position, LogContent log)
     {
-        for (var at = 0; at < records.Length;)
+        for (var offset = 0; offset < records.Length;)
         {
-            var bytes = records.Span[at..];
-            at += bytes[0] switch
+            var bytes = records.Span[offset..];
+            offset += bytes[0] switch
             {
-                Start => ReadStart(bytes, log),
-                Vote => ReadVote(bytes, log),
-                Entry => ReadEntry(records[at..], position + at, log),
+                StartRecordType => ReadStart(bytes, log),
+                VoteRecordType => ReadVote(bytes, log),
+                EntryRecordType => ReadEntry(records[offset..], position + offset, log),
                 _ => throw new DataDirectoryException("the log was written by a newer version of the program: start that version instead"),
             };
         }
@@ -85,7 +85,7 @@ internal static class LogRecords
 
     private static int ReadStart(ReadOnlySpan<byte> bytes, LogContent log)
     {
-        if (bytes[1] > Version)
+        if (bytes[1] > FormatVersion)
         {
             throw new DataDirectoryException("the log was written by a newer version of the program: start that version instead");
         }
@@ -96,7 +96,7 @@ internal static class LogRecords
             log.Reset(index, term);
         }
 
-        return StartSize - VoteSize;
+        return StartRecordSize - VoteRecordSize;
     }
 
     private static int ReadVote(ReadOnlySpan<byte> bytes, LogContent log)
@@ -104,7 +104,7 @@ internal static class LogRecords
         log.Vote = new LogVote(
             BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
             bytes[9] == 0 ? null : new ClusterMemberId(bytes.Slice(10, MemberIdSize)));
-        return VoteSize;
+        return VoteRecordSize;
     }
 
     private static int ReadEntry(ReadOnlyMemory<byte> record, long position, LogContent log)
@@ -115,7 +115,7 @@ internal static class LogRecords
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[10..]);
         if (index > log.LastIndex + 1)
         {
-            throw DataDirectoryException.Damaged($"entry {index} follows entry {log.LastIndex}");
+            throw DataDirectoryException.CreateForDamage($"entry {index} follows entry {log.LastIndex}");
         }
 
         if (index <= log.BaseIndex)
@@ -128,8 +128,8 @@ internal static class LogRecords
         log.Put(index, new LogEntry(record.Slice(EntryHeaderSize, length))
         {
             Term = term,
-            IsConfiguration = (bytes[1] & IsConfiguration) != 0,
-            CommandId = (bytes[1] & HasCommandId) != 0 ? BinaryPrimitives.ReadInt32LittleEndian(bytes[18..]) : null,
+            IsConfiguration = (bytes[1] & IsConfigurationFlag) != 0,
+            CommandId = (bytes[1] & HasCommandIdFlag) != 0 ? BinaryPrimitives.ReadInt32LittleEndian(bytes[18..]) : null,
             Position = position + EntryHeaderSize,
         });
         return EntryHeaderSize + length;

@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed partial class SegmentLog
 {
     /// <inheritdoc/>
-    public ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken) =>
+    public ValueTask<bool> TryCopyEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken) =>
         applier.IsStopped
             ? throw new OperationCanceledException("the log is closed")
-            : ReadAsync(new EntryCopier(request), first, last, cancellationToken);
+            : ReadAsync(new EntryCopier(request), firstIndex, lastIndex, cancellationToken);
 
     /// <inheritdoc/>
     public new async ValueTask<TResult> ReadAsync<TResult>(
@@ -29,11 +29,11 @@ internal sealed partial class SegmentLog
             ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
             if (startIndex < content.BaseIndex || (startIndex == content.BaseIndex && startIndex > 0 && !reader.LogEntryMetadataOnly))
             {
-                var newest = machine.Snapshot!;
-                (snapshot, snapshotIndex, startIndex) = (newest, newest.Index, newest.Index + 1);
+                var newestSnapshot = stateMachine.Snapshot!;
+                (snapshot, snapshotIndex, startIndex) = (newestSnapshot, newestSnapshot.Index, newestSnapshot.Index + 1);
             }
 
-            entries = content.CopyOf(startIndex, reader.LogEntryMetadataOnly ? endIndex : Math.Min(endIndex, startIndex + INodeLog.MaxEntriesPerRead - 1));
+            entries = content.GetRange(startIndex, reader.LogEntryMetadataOnly ? endIndex : Math.Min(endIndex, startIndex + INodeLog.MaxEntriesPerRead - 1));
             isFromDisk = Array.Exists(entries, entry => entry.IsOnDiskOnly);
             if (isFromDisk)
             {

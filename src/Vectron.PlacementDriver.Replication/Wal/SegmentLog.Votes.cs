@@ -23,9 +23,9 @@ internal sealed partial class SegmentLog
         }
     }
 
-    void INodeLog.Expect(VoteCandidate candidate) => Volatile.Write(ref expectedCandidate, candidate);
+    void INodeLog.BeginVoteRequest(VoteCandidate candidate) => Volatile.Write(ref expectedCandidate, candidate);
 
-    void INodeLog.Forget(VoteCandidate candidate) => Interlocked.CompareExchange(ref expectedCandidate, null, candidate);
+    void INodeLog.EndVoteRequest(VoteCandidate candidate) => Interlocked.CompareExchange(ref expectedCandidate, null, candidate);
 
     bool IPersistentState.IsVotedFor(in ClusterMemberId id)
     {
@@ -36,30 +36,31 @@ internal sealed partial class SegmentLog
     }
 
     ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token) =>
-        new(Vote(vote => new LogVote(vote.Term + 1, member)));
+        new(UpdateVote(vote => new LogVote(vote.Term + 1, member)));
 
     ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token)
     {
-        _ = Vote(vote => new LogVote(term, resetLastVote ? FindLikelyVote(term) : vote.Candidate));
+        _ = UpdateVote(vote => new LogVote(term, resetLastVote ? PredictVote(term) : vote.Candidate));
         return ValueTask.CompletedTask;
     }
 
     ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token)
     {
-        _ = Vote(vote => vote with { Candidate = member });
+        _ = UpdateVote(vote => vote with { Candidate = member });
         return ValueTask.CompletedTask;
     }
 
-    // DotNext stores the term first and the vote second. Storing the likely vote with the term saves the second write. DotNext still
-    // decides whether to grant the vote, and a stored vote that is never granted is harmless.
-    private ClusterMemberId? FindLikelyVote(long term) =>
+    // Returns the candidate that this node will probably vote for. DotNext stores the term first and the vote second,
+    // so storing the predicted vote with the term saves the second write. DotNext still decides whether to grant the
+    // vote, and a stored vote that is never granted is harmless.
+    private ClusterMemberId? PredictVote(long term) =>
         Volatile.Read(ref expectedCandidate) is { } candidate && candidate.Term == term && term > content.Vote.Term
         && (candidate.LastTerm, candidate.LastIndex).CompareTo((content.LastTerm, content.LastIndex)) >= 0
             ? candidate.Id
             : null;
 
     // DotNext never calls this concurrently.
-    private long Vote(Func<LogVote, LogVote> change)
+    private long UpdateVote(Func<LogVote, LogVote> change)
     {
         LogVote vote;
         lock (sync)
@@ -74,7 +75,7 @@ internal sealed partial class SegmentLog
         }
 
         // Write even if nothing changed, because an earlier write may have failed.
-        Write();
+        WriteToDisk();
         isWritingVote = false;
         return vote.Term;
     }

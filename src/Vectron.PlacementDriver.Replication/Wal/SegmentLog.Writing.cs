@@ -8,7 +8,7 @@ internal sealed partial class SegmentLog
     private const int MaxBufferBytes = 4 << 20;
     private const long MinRolloverBytes = 1 << 20;
 
-    private void Put(long index, LogEntry entry)
+    private void AddPendingEntry(long index, LogEntry entry)
     {
         entry.Sequence = ++lastSequence;
         content.Put(index, entry);
@@ -16,7 +16,7 @@ internal sealed partial class SegmentLog
         pendingEntries.Add((entry, pendingFrame.WrittenCount - entry.Length));
     }
 
-    private void PutAll(List<LogEntry> entries, long startIndex, bool skipCommitted)
+    private void AddPendingEntries(List<LogEntry> entries, long startIndex, bool skipCommitted)
     {
         lock (sync)
         {
@@ -29,16 +29,16 @@ internal sealed partial class SegmentLog
             isLeader = false;
             for (var i = (int)Math.Max(0, commitIndex - startIndex + 1); i < entries.Count; i++)
             {
-                Put(startIndex + i, entries[i]);
+                AddPendingEntry(startIndex + i, entries[i]);
             }
         }
     }
 
-    private void WriteIgnoringErrors()
+    private void WriteToDiskIgnoringErrors()
     {
         try
         {
-            Write();
+            WriteToDisk();
         }
 #pragma warning disable CA1031 // The watchdog gets the error from the Failed task, and callers that wait for these entries get it too.
         catch (Exception)
@@ -48,7 +48,7 @@ internal sealed partial class SegmentLog
     }
 
     // Returns once all records added so far are on disk, even if another thread wrote them.
-    private void Write()
+    private void WriteToDisk()
     {
         try
         {
@@ -57,8 +57,9 @@ internal sealed partial class SegmentLog
             {
                 BeginWriting();
 
-                // Reset inside the lock, so that a stalled disk blocks only one more thread, not one per entry.
-                Volatile.Write(ref isWriteDue, 0);
+                // Clear the flag inside the lock. If the disk stalls, only one more background write is then queued and
+                // blocked, instead of one per entry.
+                Volatile.Write(ref isWriteScheduled, 0);
                 WritePending();
                 CompactLog();
                 isWriting = false;
@@ -71,7 +72,7 @@ internal sealed partial class SegmentLog
         }
         finally
         {
-            // Completed outside the lock, because continuations run on this thread.
+            // Complete the task outside the lock, because continuations run on this thread.
             _ = Interlocked.Exchange(ref nextWrite, new TaskCompletionSource()).TrySetResult();
         }
     }
@@ -79,19 +80,19 @@ internal sealed partial class SegmentLog
     private long Commit(long endIndex)
     {
         long count;
-        var applyInline = false;
+        var shouldApplyInline = false;
         lock (sync)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
             count = Math.Max(0, endIndex - commitIndex);
             if (count > 0)
             {
-                applyInline = isLeader && count == 1 && content[endIndex].Length <= MaxInlineBytes;
+                shouldApplyInline = isLeader && count == 1 && content[endIndex].Length <= MaxInlineBytes;
                 Volatile.Write(ref commitIndex, endIndex);
             }
         }
 
-        if (applyInline)
+        if (shouldApplyInline)
         {
             applier.Signal();
         }
@@ -103,7 +104,8 @@ internal sealed partial class SegmentLog
         return count;
     }
 
-    // The caller holds the lock. After a failed write the end of the log is unknown, so no further write is allowed.
+    // The caller must hold the write lock. After a failed write the end of the log is unknown, so no further write is
+    // allowed.
     private void BeginWriting()
     {
         if (isWriting)
@@ -117,7 +119,7 @@ internal sealed partial class SegmentLog
     private void WritePending()
     {
         long sequence;
-        LogStart start;
+        SegmentStart start;
         lock (sync)
         {
             if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
@@ -127,35 +129,35 @@ internal sealed partial class SegmentLog
 
             (pendingFrame, activeFrame) = (activeFrame, pendingFrame);
             (pendingEntries, activeEntries) = (activeEntries, pendingEntries);
-            (sequence, start) = (lastSequence, NextSegmentStart());
+            (sequence, start) = (lastSequence, CreateSegmentStart());
         }
 
-        var began = Stopwatch.GetTimestamp();
-        Disk.Begin();
-        if (segments.IsFull)
+        var startTimestamp = Stopwatch.GetTimestamp();
+        Disk.BeginWrite();
+        if (segments.IsLastSegmentFull)
         {
-            segments.Begin(nextStart);
+            segments.StartSegment(nextSegmentStart);
         }
 
         var position = segments.Write(activeFrame);
-        Disk.End();
+        Disk.EndWrite();
         foreach (var (entry, offset) in activeEntries)
         {
             entry.Position = position + offset;
         }
 
-        endMarker.Reach(segments.End, commitIndex: 0);
-        ReplicationMetrics.WalWriteTime.Record(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+        endMarker.Advance(segments.EndPosition, commitIndex: 0);
+        ReplicationMetrics.WalWriteTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalMilliseconds);
         ReplicationMetrics.WalWriteSize.Record(activeFrame.WrittenCount);
-        nextStart = start;
+        nextSegmentStart = start;
         Volatile.Write(ref durableSequence, sequence);
         activeEntries.Clear();
         activeFrame.ResetWrittenCount();
         activeFrame.Advance(LogFrame.HeaderSize);
-        activeFrame = activeFrame.Capacity > MaxBufferBytes ? LogFrame.New() : activeFrame;
+        activeFrame = activeFrame.Capacity > MaxBufferBytes ? LogFrame.Create() : activeFrame;
     }
 
-    private LogStart NextSegmentStart() => new(content.LastIndex, content.LastTerm, content.Vote);
+    private SegmentStart CreateSegmentStart() => new(content.LastIndex, content.LastTerm, content.Vote);
 
     private bool IsOnDisk(long index)
     {
@@ -165,7 +167,7 @@ internal sealed partial class SegmentLog
         }
     }
 
-    private LogEntry? FindDue(long index)
+    private LogEntry? FindCommittedEntry(long index)
     {
         lock (sync)
         {
@@ -177,7 +179,7 @@ internal sealed partial class SegmentLog
     private void CompactLog()
     {
         // Skip a snapshot that is still being installed.
-        var index = machine.Snapshot?.Index ?? 0;
+        var index = stateMachine.Snapshot?.Index ?? 0;
         if (index > applier.AppliedIndex)
         {
             return;
@@ -186,7 +188,7 @@ internal sealed partial class SegmentLog
         bool isNewSnapshot;
         lock (sync)
         {
-            content.Shrink(applier.AppliedIndex, segments);
+            content.EvictPayloads(applier.AppliedIndex, segments);
             isNewSnapshot = index > content.BaseIndex;
             if (isNewSnapshot)
             {
@@ -196,19 +198,20 @@ internal sealed partial class SegmentLog
 
         if (isNewSnapshot && segments.LastSegmentBytes > MinRolloverBytes)
         {
-            segments.Begin(nextStart);
+            segments.StartSegment(nextSegmentStart);
         }
 
-        if (segments.ReleaseUpTo(index) is var released && (isNewSnapshot || released is not null))
+        if (segments.ReleaseUpTo(index) is var releasedSegments && (isNewSnapshot || releasedSegments is not null))
         {
-            cleaner.Delete(released, index);
+            cleaner.ScheduleDeletion(releasedSegments, index);
         }
     }
 
-    // Aligns the log with the snapshot, at start-up and after an install. The snapshot may be ahead of the log or conflict with it.
+    // Aligns the log with the snapshot, at start-up and after a snapshot is installed. The snapshot may be ahead of the
+    // log or conflict with it.
     private void AlignWithSnapshot()
     {
-        var (index, term) = machine.Snapshot is { } snapshot ? (snapshot.Index, snapshot.Term) : (0, 0);
+        var (index, term) = stateMachine.Snapshot is { } snapshot ? (snapshot.Index, snapshot.Term) : (0, 0);
         lock (writeLock)
         {
             BeginWriting();
@@ -217,7 +220,7 @@ internal sealed partial class SegmentLog
                 WritePending();
                 lock (sync)
                 {
-                    if (index <= content.LastIndex && content.TermOf(index) == term)
+                    if (index <= content.LastIndex && content.GetTerm(index) == term)
                     {
                         content.RemoveUpTo(index);
                         break;
@@ -227,14 +230,14 @@ internal sealed partial class SegmentLog
                     if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
                     {
                         content.Reset(index, term);
-                        nextStart = NextSegmentStart();
-                        segments.Begin(nextStart);
+                        nextSegmentStart = CreateSegmentStart();
+                        segments.StartSegment(nextSegmentStart);
                         break;
                     }
                 }
             }
 
-            cleaner.Delete(segments.ReleaseUpTo(index), index);
+            cleaner.ScheduleDeletion(segments.ReleaseUpTo(index), index);
             isWriting = false;
         }
 

@@ -10,9 +10,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// The write-ahead log: entries, terms and votes in one stream. All pending records share one write. A leader sends an
-/// entry to the followers while it is still writing the entry. A follower acknowledges an entry only after writing it
-/// to disk.
+/// The write-ahead log: stores entries, terms and votes in one stream. All pending records are written together. A
+/// leader sends an entry to the followers while it is still writing the entry. A follower acknowledges an entry only
+/// after writing it to disk.
 /// </summary>
 /// <remarks>
 /// DotNext accepts only logs that derive from its own log class. The base class therefore gets an empty log in a
@@ -28,37 +28,37 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private readonly Lock writeLock = new();
     private readonly string folder;
     private readonly LogContent content;
-    private readonly LogEnd endMarker;
+    private readonly LogEndMarker endMarker;
     private readonly LogSegments segments;
     private readonly LogApplier applier;
     private readonly LogCleaner cleaner;
-    private readonly ReplicatedStateMachine machine;
+    private readonly ReplicatedStateMachine stateMachine;
     private readonly Func<CancellationToken, Task>? beforeFlush;
-    private readonly FreeSpace space;
-    private ArrayBufferWriter<byte> pendingFrame = LogFrame.New();
-    private ArrayBufferWriter<byte> activeFrame = LogFrame.New();
+    private readonly FreeSpaceGuard freeSpace;
+    private ArrayBufferWriter<byte> pendingFrame = LogFrame.Create();
+    private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
     private List<(LogEntry Entry, int Offset)> pendingEntries = [];
     private List<(LogEntry Entry, int Offset)> activeEntries = [];
-    private LogStart nextStart;
+    private SegmentStart nextSegmentStart;
     private long commitIndex;
     private long lastSequence;
     private long durableSequence;
     private TaskCompletionSource nextWrite = new();
-    private int isWriteDue;
+    private int isWriteScheduled;
     private bool isWriting;
     private bool isLeader;
 
     private SegmentLog(
-        string folder, LogContent content, LogSegments segments, LogEnd endMarker, ReplicatedStateMachine machine, DiskMonitor disk,
+        string folder, LogContent content, LogSegments segments, LogEndMarker endMarker, ReplicatedStateMachine stateMachine, DiskMonitor disk,
         LogCleaner cleaner, Func<CancellationToken, Task>? beforeFlush)
-        : base(new Options { Location = MakeUnusedFolder(folder) }, new UnusedStateMachine())
+        : base(new Options { Location = RecreateUnusedFolder(folder) }, new UnusedStateMachine())
     {
         (this.folder, this.content, this.segments, this.endMarker) = (folder, content, segments, endMarker);
-        (this.machine, Disk, this.cleaner, this.beforeFlush) = (machine, disk, cleaner, beforeFlush);
-        space = new FreeSpace(folder);
-        nextStart = NextSegmentStart();
-        applier = new LogApplier(machine, FindDue, applied => endMarker.Reach(position: 0, applied));
-        segments.OnDamage = applier.Fail;
+        (this.stateMachine, Disk, this.cleaner, this.beforeFlush) = (stateMachine, disk, cleaner, beforeFlush);
+        freeSpace = new FreeSpaceGuard(folder);
+        nextSegmentStart = CreateSegmentStart();
+        applier = new LogApplier(stateMachine, FindCommittedEntry, applied => endMarker.Advance(position: 0, applied));
+        segments.OnCorruption = applier.Fail;
         AlignWithSnapshot();
         commitIndex = Math.Max(content.BaseIndex, Math.Min(endMarker.CommitIndex, content.LastIndex));
     }
@@ -93,15 +93,15 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
     /// <inheritdoc/>
-    public void RequireSpace()
+    public void ThrowIfDiskFull()
     {
         try
         {
-            space.Require();
+            freeSpace.ThrowIfDiskFull();
         }
-        catch (IOException full)
+        catch (IOException exception)
         {
-            applier.Fail(full);
+            applier.Fail(exception);
             throw;
         }
     }
@@ -110,7 +110,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     /// <exception cref="DataDirectoryException">An entry cannot be applied, for instance because it is from a newer version.</exception>
     public override async Task InitializeAsync(CancellationToken cancellationToken)
     {
-        await cleaner.Done;
+        await cleaner.Completion;
         applier.Signal();
         try
         {
@@ -118,11 +118,11 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         }
         catch (IOException e) when (e.InnerException is IOException or UnauthorizedAccessException)
         {
-            throw DataDirectory.Explain(folder, e.InnerException);
+            throw DataDirectory.WrapDiskError(folder, e.InnerException);
         }
         catch (IOException e)
         {
-            throw LogFailure.Explain(folder, e);
+            throw LogFailure.CreateException(folder, e);
         }
     }
 
@@ -131,32 +131,32 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         where TEntry : IRaftLogEntry
     {
         applier.ThrowIfStopped();
-        RequireSpace();
-        var began = Stopwatch.GetTimestamp();
-        var own = await LogEntry.CopyAsync(entry, cancellationToken);
+        ThrowIfDiskFull();
+        var startTimestamp = Stopwatch.GetTimestamp();
+        var entryCopy = await LogEntry.CopyAsync(entry, cancellationToken);
         long index;
         lock (sync)
         {
-            if (own.Term < content.LastTerm)
+            if (entryCopy.Term < content.LastTerm)
             {
-                throw new StaleTermException(own.Term, content.LastTerm);
+                throw new StaleTermException(entryCopy.Term, content.LastTerm);
             }
 
             isLeader = true;
             index = content.LastIndex + 1;
-            Put(index, own);
+            AddPendingEntry(index, entryCopy);
         }
 
-        ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
-        if (own.Context is PendingBatch { Trace: { } trace })
+        ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
+        if (entryCopy.Context is PendingBatch { TraceSpan: { } trace })
         {
             Traced.Add(index, trace.Context);
         }
 
         // Write in the background, so that the caller can send the entry to the followers meanwhile.
-        if (Interlocked.Exchange(ref isWriteDue, 1) == 0)
+        if (Interlocked.Exchange(ref isWriteScheduled, 1) == 0)
         {
-            _ = ThreadPool.UnsafeQueueUserWorkItem(static log => log.WriteIgnoringErrors(), this, preferLocal: false);
+            _ = ThreadPool.UnsafeQueueUserWorkItem(static log => log.WriteToDiskIgnoringErrors(), this, preferLocal: false);
         }
 
         return index;
@@ -172,11 +172,11 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
             return;
         }
 
-        RequireSpace();
+        ThrowIfDiskFull();
         await applier.InstallAsync(
             async () =>
             {
-                await machine.ApplyAsync(entry, startIndex, ReadOnlySequence<byte>.Empty, context: null, cancellationToken);
+                await stateMachine.ApplyAsync(entry, startIndex, ReadOnlySequence<byte>.Empty, context: null, cancellationToken);
                 try
                 {
                     AlignWithSnapshot();
@@ -197,25 +197,25 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     {
         if (entries.RemainingCount > 0)
         {
-            RequireSpace();
+            ThrowIfDiskFull();
             var copies = new List<LogEntry>((int)entries.RemainingCount);
             while (await entries.MoveNextAsync())
             {
                 copies.Add(await LogEntry.CopyAsync(entries.Current, cancellationToken));
             }
 
-            PutAll(copies, startIndex, skipCommitted);
+            AddPendingEntries(copies, startIndex, skipCommitted);
         }
 
         // Write even without new entries, because the entries of an earlier, abandoned call may not be on disk yet.
-        var began = Stopwatch.GetTimestamp();
+        var startTimestamp = Stopwatch.GetTimestamp();
         if (beforeFlush is not null)
         {
             await beforeFlush(cancellationToken);
         }
 
-        Write();
-        ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+        WriteToDisk();
+        ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
     }
 
     /// <inheritdoc/>
@@ -241,7 +241,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     /// <inheritdoc/>
     protected override async ValueTask DisposeAsyncCore()
     {
-        WriteIgnoringErrors();
+        WriteToDiskIgnoringErrors();
         await applier.CloseAsync();
         lock (writeLock)
         {
@@ -249,7 +249,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
             endMarker.Dispose();
         }
 
-        await cleaner.Done;
+        await cleaner.Completion;
         await base.DisposeAsyncCore();
     }
 }

@@ -2,7 +2,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>A placeholder for DotNext's own log, which stays empty.</summary>
+/// <summary>A no-op state machine. DotNext's base log class requires one, although that log stays empty.</summary>
 internal sealed class UnusedStateMachine : IStateMachine
 {
     /// <inheritdoc/>

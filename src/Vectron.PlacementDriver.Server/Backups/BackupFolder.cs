@@ -18,11 +18,11 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     private const int BufferBytes = 1 << 20;
 
     // The cluster's identity is on the second line of a backup, which ends well within this many bytes.
-    private const int HeaderBytes = 1 << 20;
+    private const int MaxHeaderBytes = 1 << 20;
 
-    /// <summary>When this node took its newest backup of a cluster; null if there is no backup.</summary>
-    public DateTimeOffset? FindNewest(ClusterIdentity cluster) =>
-        Directory.Exists(path) ? List(cluster).Max(backup => (DateTimeOffset?)backup.Time) : null;
+    /// <summary>Returns the time of this node's newest backup of a cluster; null if there is no backup.</summary>
+    public DateTimeOffset? FindNewestBackupTime(ClusterIdentity cluster) =>
+        Directory.Exists(path) ? ListBackups(cluster).Max(backup => (DateTimeOffset?)backup.Time) : null;
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
@@ -36,14 +36,14 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
             ? Directory.CreateDirectory(path)
             : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var file = Path.Combine(
-            path, string.Create(CultureInfo.InvariantCulture, $"{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{OwnerName(cluster)}-index-{state.AppliedIndex}.jsonl"));
+            path, string.Create(CultureInfo.InvariantCulture, $"{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{GetOwnerName(cluster)}-index-{state.AppliedIndex}.jsonl"));
 
-        // The name is the same each time, so a file that a crash left behind is removed here.
-        var temporaryPath = Path.Combine(path, $".{OwnerName(cluster)}{UnfinishedSuffix}");
+        // The temporary file always has the same name, so a leftover from an earlier crash is deleted here.
+        var temporaryPath = Path.Combine(path, $".{GetOwnerName(cluster)}{UnfinishedSuffix}");
         File.Delete(temporaryPath);
         try
         {
-            using (var output = new FileStream(temporaryPath, PrivateFileOptions()))
+            using (var output = new FileStream(temporaryPath, CreatePrivateFileOptions()))
             {
                 SnapshotCodec.Write(state, output);
                 output.Flush();
@@ -66,13 +66,13 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     /// changes.
     /// </summary>
     /// <param name="state">The state that was just saved.</param>
-    /// <param name="saved">The backup that was just saved. It is never deleted.</param>
-    /// <param name="keep">How many backups to keep, including the new backup.</param>
-    public void Trim(PlacementSnapshot state, string saved, int keep)
+    /// <param name="savedPath">The backup that was just saved. It is never deleted.</param>
+    /// <param name="retainedCount">How many backups to keep, including the new backup.</param>
+    public void DeleteOldBackups(PlacementSnapshot state, string savedPath, int retainedCount)
     {
         var cluster = state.Identity!;
-        var older = List(cluster).Where(backup => backup.Path != saved && backup.Index <= state.AppliedIndex);
-        foreach (var backup in older.Where(backup => BelongsTo(backup.Path, cluster)).Skip(keep - 1))
+        var older = ListBackups(cluster).Where(backup => backup.Path != savedPath && backup.Index <= state.AppliedIndex);
+        foreach (var backup in older.Where(backup => BelongsTo(backup.Path, cluster)).Skip(retainedCount - 1))
         {
             File.Delete(backup.Path);
         }
@@ -82,7 +82,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     private static void VerifyFile(string file, PlacementSnapshot state)
     {
         using var input = File.OpenRead(file);
-        if (Convert.ToHexStringLower(SHA256.HashData(input)) != SnapshotCodec.Hash(state))
+        if (Convert.ToHexStringLower(SHA256.HashData(input)) != SnapshotCodec.ComputeHash(state))
         {
             throw new IOException($"{file} failed verification: its content differs from the state that was written");
         }
@@ -93,7 +93,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         try
         {
             using var input = File.OpenRead(file);
-            var buffer = new byte[Math.Min(input.Length, HeaderBytes)];
+            var buffer = new byte[Math.Min(input.Length, MaxHeaderBytes)];
             input.ReadExactly(buffer);
             var reader = new Utf8JsonReader(buffer.AsSpan(Array.IndexOf(buffer, (byte)'\n') + 1));
             return JsonElement.ParseValue(ref reader).GetProperty("totals").GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid);
@@ -105,7 +105,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     }
 
     // A backup holds the whole state, so other users must not read it. Each write reaches the disk before it returns.
-    private static FileStreamOptions PrivateFileOptions()
+    private static FileStreamOptions CreatePrivateFileOptions()
     {
         var options = new FileStreamOptions
         {
@@ -122,19 +122,19 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         return options;
     }
 
-    private string OwnerName(ClusterIdentity cluster) =>
+    private string GetOwnerName(ClusterIdentity cluster) =>
         string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
 
-    // Newest first, by log index, because the clock may have been set back.
-    private IEnumerable<(string Path, DateTimeOffset Time, long Index)> List(ClusterIdentity cluster)
+    // Returns the newest backup first. Sorts by log index rather than by time, because the clock may have been set back.
+    private IEnumerable<(string Path, DateTimeOffset Time, long Index)> ListBackups(ClusterIdentity cluster)
     {
         var backups = new List<(string Path, DateTimeOffset Time, long Index)>();
         foreach (var file in Directory.EnumerateFiles(path))
         {
-            var name = FileName().Match(Path.GetFileName(file));
-            if (name.Groups["owner"].Value == OwnerName(cluster)
-                && DateTimeOffset.TryParseExact(name.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-                && long.TryParse(name.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
+            var match = FileNameRegex().Match(Path.GetFileName(file));
+            if (match.Groups["owner"].Value == GetOwnerName(cluster)
+                && DateTimeOffset.TryParseExact(match.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+                && long.TryParse(match.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
             {
                 backups.Add((file, time, index));
             }
@@ -144,5 +144,5 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     }
 
     [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)\.jsonl\z")]
-    private static partial Regex FileName();
+    private static partial Regex FileNameRegex();
 }

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 internal sealed partial class BackupSchedule : BackgroundService
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
 
     private readonly PlacementDriverOptions options;
     private readonly IReplicationHost replication;
@@ -23,9 +23,10 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly ILogger<BackupSchedule> logger;
     private readonly BackupFolder? folder;
     private DateTimeOffset? newestBackupTime;
-    private long? failedAt;
+    private long? lastFailureTimestamp;
 
-    // The time of the newest backup or, without any backup, the last time that the cluster was seen empty.
+    // The backup age is measured from this time: the time of the newest backup or, if there is no backup, the last time
+    // that the cluster was seen empty.
     private long ageOriginUnixMs;
 
     public BackupSchedule(
@@ -37,7 +38,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_age_seconds",
-            () => Age.TotalSeconds,
+            () => NewestBackupAge.TotalSeconds,
             description: "Age of this node's newest scheduled backup; without one, the time since the cluster was first used.");
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_interval_seconds",
@@ -46,18 +47,18 @@ internal sealed partial class BackupSchedule : BackgroundService
     }
 
     /// <summary>The age of the newest backup, for the metric.</summary>
-    public TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageOriginUnixMs)));
+    public TimeSpan NewestBackupAge => TimeSpan.FromMilliseconds(Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageOriginUnixMs)));
 
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        if (folder is null || (failedAt is { } failed && time.GetElapsedTime(failed) < RetryAfter) || replication.Current.Identity is not { } cluster)
+        if (folder is null || (lastFailureTimestamp is { } failureTimestamp && time.GetElapsedTime(failureTimestamp) < RetryDelay) || replication.Current.Identity is not { } cluster)
         {
             return;
         }
 
-        // Skip an empty cluster. It may be waiting for a restore, and its empty backup would become the newest file in
-        // the folder.
+        // Skip an empty cluster, which is the only kind that has no obstacle to a restore. It may be waiting for a
+        // restore, and its empty backup would become the newest file in the folder.
         if (RestoreRule.FindObstacle(replication.Current) is null)
         {
             SetAgeOrigin(time.GetUtcNow());
@@ -66,7 +67,7 @@ internal sealed partial class BackupSchedule : BackgroundService
 
         try
         {
-            if (IsDue(folder, cluster))
+            if (IsBackupDue(folder, cluster))
             {
                 var state = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
                 await Task.Run(() => Save(folder, state), cancellationToken).WaitAsync(cancellationToken);
@@ -79,9 +80,9 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            failedAt = time.GetTimestamp();
+            lastFailureTimestamp = time.GetTimestamp();
             Log.Failed(logger, options.BackupDirectory!, failure.Message);
-            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} failed within the last hour; the node's log says why");
+            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} failed within the last hour; see the node's log for the reason");
         }
     }
 
@@ -97,17 +98,17 @@ internal sealed partial class BackupSchedule : BackgroundService
 
     // The schedule continues from the newest file, so that frequent restarts neither skip backups nor cause all the old
     // backups to be deleted.
-    private bool IsDue(BackupFolder backups, ClusterIdentity cluster)
+    private bool IsBackupDue(BackupFolder backups, ClusterIdentity cluster)
     {
-        newestBackupTime ??= backups.FindNewest(cluster);
-        if (newestBackupTime is not { } last)
+        newestBackupTime ??= backups.FindNewestBackupTime(cluster);
+        if (newestBackupTime is not { } lastBackupTime)
         {
             return true;
         }
 
-        SetAgeOrigin(last);
+        SetAgeOrigin(lastBackupTime);
         var now = time.GetUtcNow();
-        return now - last >= options.BackupInterval || now < last;
+        return now - lastBackupTime >= options.BackupInterval || now < lastBackupTime;
     }
 
     private void Save(BackupFolder backups, PlacementSnapshot state)
@@ -117,14 +118,14 @@ internal sealed partial class BackupSchedule : BackgroundService
         newestBackupTime = now;
         SetAgeOrigin(now);
         Log.Saved(logger, file, state.Revision);
-        backups.Trim(state, file, options.BackupKeep);
+        backups.DeleteOldBackups(state, file, options.BackupKeep);
     }
 
-    private void SetAgeOrigin(DateTimeOffset moment) => Volatile.Write(ref ageOriginUnixMs, moment.ToUnixTimeMilliseconds());
+    private void SetAgeOrigin(DateTimeOffset origin) => Volatile.Write(ref ageOriginUnixMs, origin.ToUnixTimeMilliseconds());
 
     private static partial class Log
     {
-        [LoggerMessage(3500, LogLevel.Information, "Saved and checked the backup {File}, revision {Revision}")]
+        [LoggerMessage(3500, LogLevel.Information, "Saved and verified the backup {File}, revision {Revision}")]
         public static partial void Saved(ILogger logger, string file, long revision);
 
         [LoggerMessage(3501, LogLevel.Error, "A scheduled backup to {Directory} failed: {Reason}")]

@@ -16,7 +16,7 @@ internal sealed partial class BackupService
     /// <inheritdoc/>
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
     {
-        var command = new RequestCheck().Pass(new BeginRestore(request.Reason));
+        var command = new RequestValidator().EnsureValid(new BeginRestore(request.Reason));
         await EnsureFeatureLevelAsync(request, context);
         if (request.DryRun)
         {
@@ -33,7 +33,7 @@ internal sealed partial class BackupService
     /// <inheritdoc/>
     public override async Task<AddRestorePartResponse> AddRestorePart(AddRestorePartRequest request, ServerCallContext context)
     {
-        var command = new RequestCheck().Pass(
+        var command = new RequestValidator().EnsureValid(
             new AddRestorePart(request.RestoreId, request.Number, ImmutableArray.Create(request.Data.Span)));
         await calls.ExecuteCommandAsync(command, request, context);
         return new AddRestorePartResponse();
@@ -42,7 +42,7 @@ internal sealed partial class BackupService
     /// <inheritdoc/>
     public override async Task<FinishRestoreResponse> FinishRestore(FinishRestoreRequest request, ServerCallContext context)
     {
-        var command = new RequestCheck().Pass(new FinishRestore(request.RestoreId, request.Parts, request.Sha256));
+        var command = new RequestValidator().EnsureValid(new FinishRestore(request.RestoreId, request.Parts, request.Sha256));
         var state = (await calls.ExecuteCommandAsync(command, request, context)).Snapshot;
         return new FinishRestoreResponse
         {
@@ -60,8 +60,8 @@ internal sealed partial class BackupService
     public override async Task<AbandonRestoreResponse> AbandonRestore(AbandonRestoreRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        var parts = snapshot.Incoming?.Parts.Length ?? 0;
-        var command = new RequestCheck().Pass(new AbandonRestore(request.RestoreId, parts, request.Reason));
+        var partCount = snapshot.IncomingBackup?.Parts.Length ?? 0;
+        var command = new RequestValidator().EnsureValid(new AbandonRestore(request.RestoreId, partCount, request.Reason));
         await calls.ExecuteCommandAsync(command, request, context);
         return new AbandonRestoreResponse();
     }
@@ -70,8 +70,8 @@ internal sealed partial class BackupService
     // the level here, so that a restore does not have to wait.
     private async Task EnsureFeatureLevelAsync(BeginRestoreRequest request, ServerCallContext context)
     {
-        var level = (await calls.ReadAsync(context)).FeatureLevel;
-        if (request.Version <= level)
+        var clusterLevel = (await calls.ReadAsync(context)).FeatureLevel;
+        if (request.Version <= clusterLevel)
         {
             return;
         }
@@ -83,14 +83,14 @@ internal sealed partial class BackupService
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, string.Create(
                 CultureInfo.InvariantCulture,
-                $"the backup was made at feature level {request.Version}, and this cluster is at level {level}: node {string.Join(", ", outdatedNodeIds)} "
+                $"the backup was made at feature level {request.Version}, and this cluster is at level {clusterLevel}: node {string.Join(", ", outdatedNodeIds)} "
                 + $"does not support level {request.Version}, or does not answer. Run a version that supports it on every node, without -max-feature-level, and restore again")));
         }
 
         if (!request.DryRun)
         {
             // Do not pass the call's idempotency key: it belongs to the restore command.
-            await replication.ProposeAsync(new RaiseFeatureLevel((int)request.Version), key: null, context.Deadline, calls.DeadlineOf(context));
+            await replication.ProposeAsync(new RaiseFeatureLevel((int)request.Version), key: null, context.Deadline, calls.GetDeadlineToken(context));
         }
     }
 

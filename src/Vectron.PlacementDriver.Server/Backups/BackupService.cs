@@ -21,14 +21,14 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
         // The state is immutable: even a slow reader gets the state of a single log index.
         var snapshot = await calls.ReadAsync(context);
         var cancellationToken = context.CancellationToken;
-        await responseStream.WriteAsync(new TakeBackupResponse { Description = Describe(snapshot) }, cancellationToken);
+        await responseStream.WriteAsync(new TakeBackupResponse { Description = CreateDescription(snapshot) }, cancellationToken);
 
         // Limits the data that waits in the pipe: a slow reader pauses the writer.
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 * PartBytes, resumeWriterThreshold: 2 * PartBytes));
-        var writeTask = Task.Run(() => WriteAsync(snapshot, (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue), pipe.Writer), CancellationToken.None);
+        var writeTask = Task.Run(() => WriteSnapshotAsync(snapshot, (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue), pipe.Writer), CancellationToken.None);
         try
         {
-            await SendAsync(pipe.Reader, responseStream, cancellationToken);
+            await SendPartsAsync(pipe.Reader, responseStream, cancellationToken);
         }
         finally
         {
@@ -37,7 +37,7 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
         }
     }
 
-    private static async Task WriteAsync(PlacementSnapshot snapshot, int maxFeatureLevel, PipeWriter writer)
+    private static async Task WriteSnapshotAsync(PlacementSnapshot snapshot, int maxFeatureLevel, PipeWriter writer)
     {
         Exception? failure = null;
         try
@@ -54,27 +54,27 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
         await writer.CompleteAsync(failure);
     }
 
-    private static async Task SendAsync(
+    private static async Task SendPartsAsync(
         PipeReader reader, IServerStreamWriter<TakeBackupResponse> output, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var read = await reader.ReadAtLeastAsync(PartBytes, cancellationToken);
-            foreach (var memory in read.Buffer)
+            var readResult = await reader.ReadAtLeastAsync(PartBytes, cancellationToken);
+            foreach (var memory in readResult.Buffer)
             {
                 await output.WriteAsync(
                     new TakeBackupResponse { Data = UnsafeByteOperations.UnsafeWrap(memory) }, cancellationToken);
             }
 
-            reader.AdvanceTo(read.Buffer.End);
-            if (read.IsCompleted)
+            reader.AdvanceTo(readResult.Buffer.End);
+            if (readResult.IsCompleted)
             {
                 return;
             }
         }
     }
 
-    private static BackupDescription Describe(PlacementSnapshot snapshot) => new()
+    private static BackupDescription CreateDescription(PlacementSnapshot snapshot) => new()
     {
         ClusterNumber = snapshot.Identity?.Number ?? 0,
         ClusterUid = snapshot.Identity?.Uid ?? "",

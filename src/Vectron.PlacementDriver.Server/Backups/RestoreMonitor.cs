@@ -11,26 +11,26 @@ namespace Vectron.PlacementDriver.Server.Backups;
 internal sealed class RestoreMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     private ulong restoreId;
-    private int parts;
-    private long lastProgressAt;
+    private int partCount;
+    private long lastProgressTimestamp;
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
-        if (replication.Status.Role != RaftRole.Leader || replication.Current.Incoming is not { } incoming)
+        if (replication.Status.Role != RaftRole.Leader || replication.Current.IncomingBackup is not { } pendingRestore)
         {
             restoreId = 0;
             return null;
         }
 
-        // Measure the time on this leader only, so that a clock jump or an outage does not abandon a restore.
-        if (incoming.Id != restoreId || incoming.Parts.Length != parts)
+        // Use this leader's own monotonic clock, so that a clock jump or an outage cannot make a restore time out.
+        if (pendingRestore.Id != restoreId || pendingRestore.Parts.Length != partCount)
         {
-            (restoreId, parts, lastProgressAt) = (incoming.Id, incoming.Parts.Length, time.GetTimestamp());
+            (restoreId, partCount, lastProgressTimestamp) = (pendingRestore.Id, pendingRestore.Parts.Length, time.GetTimestamp());
         }
 
-        return time.GetElapsedTime(lastProgressAt) >= RestoreRule.PartTimeout
-            ? new AbandonRestore(restoreId, parts, $"no part arrived for {RestoreRule.PartTimeout.TotalMinutes:0} minutes")
+        return time.GetElapsedTime(lastProgressTimestamp) >= RestoreRule.PartTimeout
+            ? new AbandonRestore(restoreId, partCount, $"no part arrived for {RestoreRule.PartTimeout.TotalMinutes:0} minutes")
             : null;
     }
 }

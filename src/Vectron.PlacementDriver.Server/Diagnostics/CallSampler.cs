@@ -4,11 +4,11 @@ using OpenTelemetry.Trace;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Samples a fraction of the traces that client calls start on this node. Heartbeats between nodes never start a trace.
+/// Traces a fraction of the incoming client calls. Heartbeats between nodes never start a trace.
 /// </summary>
-internal sealed class CallSampler(double share) : Sampler
+internal sealed class CallSampler(double samplingRatio) : Sampler
 {
-    private readonly TraceIdRatioBasedSampler ratioSampler = new(share);
+    private readonly TraceIdRatioBasedSampler ratioSampler = new(samplingRatio);
 
     /// <inheritdoc/>
     public override SamplingResult ShouldSample(in SamplingParameters samplingParameters) =>

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Wires metrics, traces and <c>/debug/state</c>.</summary>
+/// <summary>Sets up metrics, traces and <c>/debug/state</c>.</summary>
 internal static class DiagnosticsSetup
 {
     /// <summary>Registers the meters and their exporters.</summary>
@@ -12,11 +12,11 @@ internal static class DiagnosticsSetup
         services.AddOpenTelemetry()
             .WithMetrics(metrics => metrics
                 .AddMeter(ServerMetrics.MeterName + "*", "System.Runtime", "Microsoft.AspNetCore.Server.Kestrel")
-                .AddMeter(LibraryMetrics.Meters)
-                .AddView(LibraryMetrics.Configure)
+                .AddMeter(LibraryMetrics.MeterNames)
+                .AddView(LibraryMetrics.ConfigureView)
                 .AddPrometheusExporter())
-            .AddExport(options);
-        return services.AddSingleton<ServerMetrics>().AddSingleton<StateMetrics>().AddSingleton<SchedulingMetrics>().AddSingleton<StateReport>();
+            .AddOtlpExport(options);
+        return services.AddSingleton<ServerMetrics>().AddSingleton<StateMetrics>().AddSingleton<SchedulingMetrics>().AddSingleton<StateReporter>();
     }
 
     /// <summary>Maps <c>/metrics</c>.</summary>
@@ -33,9 +33,9 @@ internal static class DiagnosticsSetup
     /// <summary>Maps <c>/debug/state</c>.</summary>
     public static IEndpointRouteBuilder MapDebugState(this IEndpointRouteBuilder endpoints)
     {
-        var report = endpoints.ServiceProvider.GetRequiredService<StateReport>();
+        var reporter = endpoints.ServiceProvider.GetRequiredService<StateReporter>();
         endpoints.MapGet("/debug/state", context => context.Response.WriteAsJsonAsync(
-            report.Describe(), DiagnosticsJson.Default.StateDescription, cancellationToken: context.RequestAborted));
+            reporter.Describe(), DiagnosticsJson.Default.StateDescription, cancellationToken: context.RequestAborted));
         return endpoints;
     }
 }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 internal static class LibraryMetrics
 {
     /// <summary>The names of the library's meters.</summary>
-    public static readonly string[] Meters = ["DotNext.IO.WriteAheadLog", "DotNext.Net.Cluster.Consensus.Raft.Server"];
+    public static readonly string[] MeterNames = ["DotNext.IO.WriteAheadLog", "DotNext.Net.Cluster.Consensus.Raft.Server"];
 
     private static readonly double[] MillisecondBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500];
 
@@ -20,8 +20,8 @@ internal static class LibraryMetrics
     // These instruments have labels with many values: methods, status codes, or types of errors.
     private static readonly string[] HighCardinalityPrefixes = ["vectron.pd.rpc.duration", "kestrel.", "dotnet.exceptions"];
 
-    /// <summary>Returns how an instrument of any meter is exported; null for the defaults.</summary>
-    public static MetricStreamConfiguration? Configure(Instrument instrument) =>
+    /// <summary>Returns the export configuration for an instrument of any meter; null to use the defaults.</summary>
+    public static MetricStreamConfiguration? ConfigureView(Instrument instrument) =>
         // Drop this Kestrel metric: it is updated twice per call with four labels, and requests never wait in that
         // queue.
         instrument.Name == "kestrel.queued_requests" ? MetricStreamConfiguration.Drop
@@ -29,21 +29,21 @@ internal static class LibraryMetrics
         : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? new() { CardinalityLimit = MaxSeries }
         : instrument.Name switch
         {
-            "entries-flush-duration" => Histogram(
+            "entries-flush-duration" => CreateHistogramView(
                 "vectron.pd.wal.flush.duration", "One flush of the log to disk, in milliseconds.", MillisecondBuckets),
-            "entries-append-bytes" => Histogram(
+            "entries-append-bytes" => CreateHistogramView(
                 "vectron.pd.wal.append.size", "Bytes of one write into the log.", [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576]),
-            "broadcast-time" => Histogram(
+            "broadcast-time" => CreateHistogramView(
                 "vectron.pd.raft.broadcast.duration", "From sending a round of appends to a majority's answers, on the leader, in milliseconds.", MillisecondBuckets),
-            "transitions-to-candidate-count" => Renamed(
+            "transitions-to-candidate-count" => CreateRenamedView(
                 "vectron.pd.raft.elections.started", "Times this node stood for election."),
             _ => MetricStreamConfiguration.Drop,
         };
 
     // Drops the library's tags. They hold the node's address or folder, which never change within a process.
-    private static MetricStreamConfiguration Renamed(string name, string description) =>
+    private static MetricStreamConfiguration CreateRenamedView(string name, string description) =>
         new() { Name = name, Description = description, TagKeys = [], CardinalityLimit = MaxSeries };
 
-    private static ExplicitBucketHistogramConfiguration Histogram(string name, string description, double[] boundaries) =>
+    private static ExplicitBucketHistogramConfiguration CreateHistogramView(string name, string description, double[] boundaries) =>
         new() { Name = name, Description = description, TagKeys = [], CardinalityLimit = MaxSeries, Boundaries = boundaries };
 }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <summary>Configures logging to the console: text on a terminal, one JSON object per line otherwise.</summary>
 internal static class LogSetup
 {
-    private const string Template = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
+    private const string OutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
     // Sources whose information messages matter to developers, not to operators.
     private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
@@ -25,7 +25,7 @@ internal static class LogSetup
             LogThreshold.Warn => LogEventLevel.Warning,
             _ => LogEventLevel.Error,
         };
-        logging.MinimumLevel.Is(level).Enrich.WithProperty("node", options.NodeId).Enrich.With<VisibleProperties>();
+        logging.MinimumLevel.Is(level).Enrich.WithProperty("node", options.NodeId).Enrich.With<LogEscapingEnricher>();
         if (level == LogEventLevel.Information)
         {
             foreach (var source in FrameworkSources)
@@ -49,7 +49,7 @@ internal static class LogSetup
         logging.MinimumLevel.Override("Microsoft.Extensions.Diagnostics.HealthChecks", LogEventLevel.Fatal);
         if (options.LogFormat == LogFormat.Text || (options.LogFormat == LogFormat.Auto && !Console.IsOutputRedirected))
         {
-            logging.WriteTo.Console(outputTemplate: Template, formatProvider: CultureInfo.InvariantCulture);
+            logging.WriteTo.Console(outputTemplate: OutputTemplate, formatProvider: CultureInfo.InvariantCulture);
         }
         else
         {
@@ -58,9 +58,9 @@ internal static class LogSetup
     }
 
     // The gRPC library logs an error when a client cancels a call before the request has arrived. The library also logs
-    // an error when the deadline ends a response just before the answer is written, because the web server then refuses
+    // an error when a call's deadline expires just before the response is written, because the web server then rejects
     // the write.
-    private static bool IsAbandonedCall(LogEvent entry) =>
-        entry.Exception is IOException or InvalidOperationException { Source: "Microsoft.AspNetCore.Server.Kestrel.Core" }
-        && entry.Properties.GetValueOrDefault("SourceContext") is ScalarValue { Value: "Grpc.AspNetCore.Server.ServerCallHandler" };
+    private static bool IsAbandonedCall(LogEvent logEvent) =>
+        logEvent.Exception is IOException or InvalidOperationException { Source: "Microsoft.AspNetCore.Server.Kestrel.Core" }
+        && logEvent.Properties.GetValueOrDefault("SourceContext") is ScalarValue { Value: "Grpc.AspNetCore.Server.ServerCallHandler" };
 }

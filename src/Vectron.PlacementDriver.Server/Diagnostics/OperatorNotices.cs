@@ -13,14 +13,14 @@ internal sealed class OperatorNotices(TimeProvider time)
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
 
     private readonly Lock sync = new();
-    private ImmutableArray<(string Text, long At)> notices = [];
+    private ImmutableArray<(string Text, long Timestamp)> notices = [];
 
-    /// <summary>The notices of the last hour, oldest first.</summary>
-    public ImmutableArray<string> Recent()
+    /// <summary>Returns the notices of the last hour, oldest first.</summary>
+    public ImmutableArray<string> GetRecent()
     {
         lock (sync)
         {
-            notices = notices.RemoveAll(notice => time.GetElapsedTime(notice.At) > Lifetime);
+            notices = notices.RemoveAll(notice => time.GetElapsedTime(notice.Timestamp) > Lifetime);
             return [.. notices.Select(notice => notice.Text)];
         }
     }
@@ -31,9 +31,9 @@ internal sealed class OperatorNotices(TimeProvider time)
     {
         lock (sync)
         {
-            var others = notices.RemoveAll(notice => notice.Text == text || time.GetElapsedTime(notice.At) > Lifetime);
+            var otherNotices = notices.RemoveAll(notice => notice.Text == text || time.GetElapsedTime(notice.Timestamp) > Lifetime);
             var isNew = notices.All(notice => notice.Text != text);
-            notices = [.. others.TakeLast(MaxNotices - 1), (text, time.GetTimestamp())];
+            notices = [.. otherNotices.TakeLast(MaxNotices - 1), (text, time.GetTimestamp())];
             return isNew;
         }
     }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <summary>The names of Raft roles in responses and metrics.</summary>
 internal static class RoleName
 {
-    /// <summary>The role in lower case.</summary>
+    /// <summary>Returns the role's name in lower case.</summary>
     public static string Of(RaftRole role) => role switch
     {
         RaftRole.Leader => "leader",

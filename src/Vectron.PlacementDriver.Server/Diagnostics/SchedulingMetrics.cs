@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Metrics about moves, splits and merges, and about scheduling that is paused. Equal on all nodes.</summary>
+/// <summary>Metrics about moves, splits, merges and scheduling pauses. All nodes report the same values.</summary>
 internal sealed class SchedulingMetrics
 {
     private readonly IReplicationHost replication;
@@ -16,16 +16,16 @@ internal sealed class SchedulingMetrics
     {
         this.replication = replication;
         var meter = meters.Create(ServerMetrics.MeterName);
-        meter.CreateObservableGauge("vectron.pd.moves", Moves, "{move}", "Moves of replicas in progress, by kind.");
-        meter.CreateObservableGauge("vectron.pd.reshapes", Reshapes, "{reshape}", "Splits and merges of shards in progress, by kind.");
-        meter.CreateObservableGauge("vectron.pd.scheduling.paused", Pauses, description: "1 while an operator has paused a kind of scheduling, by kind.");
+        meter.CreateObservableGauge("vectron.pd.moves", ObserveMoves, "{move}", "Moves of replicas in progress, by kind.");
+        meter.CreateObservableGauge("vectron.pd.reshapes", ObserveReshapes, "{reshape}", "Splits and merges of shards in progress, by kind.");
+        meter.CreateObservableGauge("vectron.pd.scheduling.paused", ObservePauses, description: "1 while an operator has paused a kind of scheduling, by kind.");
         meter.CreateObservableGauge(
             "vectron.pd.frozen", () => replication.Current.Freeze is null ? 0 : 1, description: "1 while the cluster is frozen because its state may be out of date.");
         meter.CreateObservableGauge(
-            "vectron.pd.shards.hot", () => LoadMap.Of(replication.Current).CountHot(), "{shard}", "Shards with many times the mean query rate.");
+            "vectron.pd.shards.hot", () => LoadMap.Of(replication.Current).CountHotShards(), "{shard}", "Shards with many times the mean query rate.");
     }
 
-    private IEnumerable<Measurement<int>> Moves()
+    private IEnumerable<Measurement<int>> ObserveMoves()
     {
         var state = replication.Current;
         var counts = new int[Enum.GetValues<MoveKind>().Length];
@@ -34,22 +34,22 @@ internal sealed class SchedulingMetrics
             counts[(int)state.Shards[id].Move!.Kind]++;
         }
 
-        return Enum.GetValues<MoveKind>().Select(kind => MeasurementOfKind(counts[(int)kind], MoveName.Of(kind)));
+        return Enum.GetValues<MoveKind>().Select(kind => CreateMeasurement(counts[(int)kind], MoveName.Of(kind)));
     }
 
-    private IEnumerable<Measurement<int>> Reshapes()
+    private IEnumerable<Measurement<int>> ObserveReshapes()
     {
         var reshapes = replication.Current.Reshapes;
         return Enum.GetValues<ReshapeKind>().Select(
-            kind => MeasurementOfKind(reshapes.Values.Count(reshape => reshape.Kind == kind), ReshapeName.Of(kind)));
+            kind => CreateMeasurement(reshapes.Values.Count(reshape => reshape.Kind == kind), ReshapeName.Of(kind)));
     }
 
-    private IEnumerable<Measurement<int>> Pauses()
+    private IEnumerable<Measurement<int>> ObservePauses()
     {
         var pauses = replication.Current.Pauses;
         return Enum.GetValues<SchedulingKind>().Select(
-            kind => MeasurementOfKind(pauses.Any(pause => pause.Kind == kind) ? 1 : 0, SchedulingName.Of(kind)));
+            kind => CreateMeasurement(pauses.Any(pause => pause.Kind == kind) ? 1 : 0, SchedulingKindName.Of(kind)));
     }
 
-    private static Measurement<int> MeasurementOfKind(int value, string kind) => new(value, new KeyValuePair<string, object?>("kind", kind));
+    private static Measurement<int> CreateMeasurement(int value, string kind) => new(value, new KeyValuePair<string, object?>("kind", kind));
 }

@@ -14,13 +14,13 @@ internal sealed class ServerMetrics
     public const string MeterName = "Vectron.PlacementDriver";
 
     private readonly IReplicationHost replication;
-    private readonly Histogram<double> callSeconds;
+    private readonly Histogram<double> callDuration;
 
     public ServerMetrics(IMeterFactory meters, IReplicationHost replication, CallGate gate)
     {
         this.replication = replication;
         var meter = meters.Create(MeterName);
-        callSeconds = meter.CreateHistogram(
+        callDuration = meter.CreateHistogram(
             "vectron.pd.rpc.duration",
             "s",
             "Time of calls to the placement service, by method and status.",
@@ -28,38 +28,38 @@ internal sealed class ServerMetrics
             {
                 HistogramBucketBoundaries = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
             });
-        meter.CreateObservableGauge("vectron.pd.rpc.in_flight", () => gate.InFlight, "{call}", "Calls being served.");
+        meter.CreateObservableGauge("vectron.pd.rpc.in_flight", () => gate.InFlightCount, "{call}", "Calls being served.");
         meter.CreateObservableGauge(
-            "vectron.pd.build.info", BuildInfo, description: "1, with the version of the program and the id of the node.");
-        meter.CreateObservableGauge("vectron.pd.role", Roles, description: "1 for the role that this node has, by role.");
-        Gauge(meter, "vectron.pd.serving", "1 when this node knows a leader and is serving, else 0.", status => status.WaitingFor.Length == 0 ? 1 : 0);
-        Gauge(meter, "vectron.pd.raft.term", "Raft term.", status => status.Term);
-        Gauge(meter, "vectron.pd.raft.last_index", "Last entry in the log.", status => status.LastIndex);
-        Gauge(meter, "vectron.pd.raft.commit_index", "Last entry known to be committed.", status => status.CommitIndex);
-        Gauge(meter, "vectron.pd.raft.applied_index", "Last entry that the state reflects.", status => status.AppliedIndex);
-        Gauge(meter, "vectron.pd.raft.apply_lag", "Committed entries that the state does not reflect yet.", status => Math.Max(0, status.CommitIndex - status.AppliedIndex));
-        Gauge(meter, "vectron.pd.leader_node_id", "The leader that this node knows, 0 for none.", status => (long)status.LeaderNodeId);
+            "vectron.pd.build.info", ObserveBuildInfo, description: "1, with the version of the program and the id of the node.");
+        meter.CreateObservableGauge("vectron.pd.role", ObserveRoles, description: "1 for the role that this node has, by role.");
+        CreateStatusGauge(meter, "vectron.pd.serving", "1 when this node knows a leader and is serving, else 0.", status => status.WaitingFor.Length == 0 ? 1 : 0);
+        CreateStatusGauge(meter, "vectron.pd.raft.term", "Raft term.", status => status.Term);
+        CreateStatusGauge(meter, "vectron.pd.raft.last_index", "Last entry in the log.", status => status.LastIndex);
+        CreateStatusGauge(meter, "vectron.pd.raft.commit_index", "Last entry known to be committed.", status => status.CommitIndex);
+        CreateStatusGauge(meter, "vectron.pd.raft.applied_index", "Last entry that the state reflects.", status => status.AppliedIndex);
+        CreateStatusGauge(meter, "vectron.pd.raft.apply_lag", "Committed entries that the state does not reflect yet.", status => Math.Max(0, status.CommitIndex - status.AppliedIndex));
+        CreateStatusGauge(meter, "vectron.pd.leader_node_id", "The leader that this node knows, 0 for none.", status => (long)status.LeaderNodeId);
     }
 
-    /// <summary>Records a call that has ended.</summary>
-    public void CallEnded(string method, StatusCode status, TimeSpan elapsed) => callSeconds.Record(
+    /// <summary>Records the duration and status of a completed call.</summary>
+    public void RecordCall(string method, StatusCode status, TimeSpan elapsed) => callDuration.Record(
         elapsed.TotalSeconds, new TagList { { "method", method }, { "status", status.ToString() } });
 
-    private void Gauge(Meter meter, string name, string description, Func<RaftNodeStatus, long> value) =>
-        meter.CreateObservableGauge(name, () => value(replication.Status), description: description);
+    private void CreateStatusGauge(Meter meter, string name, string description, Func<RaftNodeStatus, long> getValue) =>
+        meter.CreateObservableGauge(name, () => getValue(replication.Status), description: description);
 
-    private Measurement<int> BuildInfo() => new(
+    private Measurement<int> ObserveBuildInfo() => new(
         1,
         new KeyValuePair<string, object?>("version", ProgramVersion.Text),
         new KeyValuePair<string, object?>("node", replication.Status.NodeId.ToString(CultureInfo.InvariantCulture)));
 
-    private IEnumerable<Measurement<int>> Roles()
+    private IEnumerable<Measurement<int>> ObserveRoles()
     {
-        var current = replication.Status.Role;
+        var currentRole = replication.Status.Role;
         foreach (var role in Enum.GetValues<RaftRole>())
         {
             yield return new Measurement<int>(
-                role == current ? 1 : 0, new KeyValuePair<string, object?>("role", RoleName.Of(role)));
+                role == currentRole ? 1 : 0, new KeyValuePair<string, object?>("role", RoleName.Of(role)));
         }
     }
 }

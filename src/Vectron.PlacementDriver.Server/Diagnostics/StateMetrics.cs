@@ -6,13 +6,16 @@ using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Metrics about the node's copy of the state: workers, collections, shards and their health. Equal on all nodes.</summary>
+/// <summary>
+/// Metrics about the node's copy of the state: workers, collections, shards and their health. All nodes report the same
+/// values.
+/// </summary>
 internal sealed class StateMetrics
 {
     private readonly IReplicationHost replication;
-    private readonly HealthReports reports;
+    private readonly HealthReportCache reports;
 
-    public StateMetrics(IMeterFactory meters, IReplicationHost replication, HealthReports reports)
+    public StateMetrics(IMeterFactory meters, IReplicationHost replication, HealthReportCache reports)
     {
         (this.replication, this.reports) = (replication, reports);
         var meter = meters.Create(ServerMetrics.MeterName);
@@ -20,9 +23,9 @@ internal sealed class StateMetrics
         CreateHealthGauges(meter);
     }
 
-    private StateSummary Summary => reports.Recent(replication.Current).Summary;
+    private StateSummary Summary => reports.GetRecent(replication.Current).Summary;
 
-    private HealthReport Report => reports.Recent(replication.Current).Report;
+    private HealthReport Report => reports.GetRecent(replication.Current).Report;
 
     private void CreateSizeGauges(Meter meter)
     {
@@ -30,15 +33,15 @@ internal sealed class StateMetrics
         meter.CreateObservableGauge(
             "vectron.pd.assignments_epoch", () => (long)replication.Current.AssignmentsEpoch, "{change}", "Changes to the workers' assignments.");
         meter.CreateObservableGauge("vectron.pd.feature_level", () => replication.Current.FeatureLevel, description: "The feature level that all nodes support.");
-        meter.CreateObservableGauge("vectron.pd.workers", WorkersByState, "{worker}", "Workers, by state and by whether their heartbeats arrive in time.");
+        meter.CreateObservableGauge("vectron.pd.workers", ObserveWorkersByState, "{worker}", "Workers, by state and by whether their heartbeats arrive in time.");
         meter.CreateObservableGauge("vectron.pd.collections", () => replication.Current.Collections.Count, "{collection}", "Collections.");
-        meter.CreateObservableGauge("vectron.pd.shards", () => Report.Shards, "{shard}", "Shards of existing collections.");
+        meter.CreateObservableGauge("vectron.pd.shards", () => Report.ShardCount, "{shard}", "Shards of existing collections.");
         meter.CreateObservableGauge(
-            "vectron.pd.shards.retiring", () => Summary.RetiringShards, "{shard}", "Shards of deleted collections that workers have not dropped yet.");
-        meter.CreateObservableGauge("vectron.pd.replicas", () => Summary.Replicas, "{replica}", "Replicas of existing collections' shards.");
-        meter.CreateObservableGauge("vectron.pd.worker.replicas.max", () => Summary.MaxReplicas, "{replica}", "The most replicas on one worker.");
-        meter.CreateObservableGauge("vectron.pd.worker.replicas.min", () => Summary.FewestReplicas, "{replica}", "The fewest replicas on a serving worker.");
-        meter.CreateObservableGauge("vectron.pd.vectors", () => Summary.Vectors, "{vector}", "Vectors, as the workers last reported; each replica counts.");
+            "vectron.pd.shards.retiring", () => Summary.RetiringShardCount, "{shard}", "Shards of deleted collections that workers have not dropped yet.");
+        meter.CreateObservableGauge("vectron.pd.replicas", () => Summary.ReplicaCount, "{replica}", "Replicas of existing collections' shards.");
+        meter.CreateObservableGauge("vectron.pd.worker.replicas.max", () => Summary.MaxReplicasPerWorker, "{replica}", "The most replicas on one worker.");
+        meter.CreateObservableGauge("vectron.pd.worker.replicas.min", () => Summary.MinReplicasPerWorker, "{replica}", "The fewest replicas on a serving worker.");
+        meter.CreateObservableGauge("vectron.pd.vectors", () => Summary.VectorCount, "{vector}", "Vectors, as the workers last reported; each replica counts.");
         meter.CreateObservableGauge(
             "vectron.pd.queries_per_second", () => Summary.MilliQueriesPerSecond / 1000.0, description: "Queries per second, as the workers last reported.");
         meter.CreateObservableGauge(
@@ -48,46 +51,46 @@ internal sealed class StateMetrics
     private void CreateHealthGauges(Meter meter)
     {
         meter.CreateObservableGauge("vectron.pd.degraded", () => Report.IsDegraded ? 1 : 0, description: "1 while the workers or shards are degraded.");
-        meter.CreateObservableGauge("vectron.pd.violations", Violations, "{violation}", "Shards or workers that fail a health check, by check and severity.");
+        meter.CreateObservableGauge("vectron.pd.violations", ObserveViolations, "{violation}", "Shards or workers that fail a health check, by check and severity.");
         meter.CreateObservableGauge(
-            "vectron.pd.workers.health", WorkersByHealth, "{worker}", "Workers, by status: up, joining, impaired, silent, down or retired.");
+            "vectron.pd.workers.health", ObserveWorkersByHealth, "{worker}", "Workers, by status: up, joining, impaired, silent, down or retired.");
         meter.CreateObservableGauge(
             "vectron.pd.workers.impaired", () => Report.CountOf(WorkerHealth.Impaired), "{worker}", "Workers that send heartbeats, but have hung replicas or get empty lists.");
         meter.CreateObservableGauge(
-            "vectron.pd.shards.without_leader", () => Report.LeaderlessShards, "{shard}", "Shards whose leader is unknown or does not serve.");
+            "vectron.pd.shards.without_leader", () => Report.LeaderlessShardCount, "{shard}", "Shards whose leader is unknown or does not serve.");
         meter.CreateObservableGauge(
-            "vectron.pd.shards.under_replicated", () => Report.UnderReplicatedShards, "{shard}", "Shards with fewer live, complete replicas than their replication factor.");
-        meter.CreateObservableGauge("vectron.pd.shards.doubtful", () => Report.DoubtfulShards, "{shard}", "Shards with a replica that might lack vectors.");
-        meter.CreateObservableGauge("vectron.pd.shards.redundancy", ShardsByHealth, "{shard}", "Shards, by status: full, reduced, no_majority or none.");
+            "vectron.pd.shards.under_replicated", () => Report.UnderReplicatedShardCount, "{shard}", "Shards with fewer live, complete replicas than their replication factor.");
+        meter.CreateObservableGauge("vectron.pd.shards.doubtful", () => Report.SuspectShardCount, "{shard}", "Shards with a replica that might lack vectors.");
+        meter.CreateObservableGauge("vectron.pd.shards.redundancy", ObserveShardsByHealth, "{shard}", "Shards, by status: full, reduced, no_majority or none.");
     }
 
-    private IEnumerable<Measurement<int>> WorkersByState()
+    private IEnumerable<Measurement<int>> ObserveWorkersByState()
     {
-        var counts = Summary.Workers;
+        var counts = Summary.WorkerCounts;
         return Enum.GetValues<WorkerState>().SelectMany(_ => (bool[])[true, false], (state, healthy) => new Measurement<int>(
-            counts.GetValueOrDefault((state, healthy)), Tag("healthy", healthy ? "true" : "false"), Tag("state", state.ToString().ToLowerInvariant())));
+            counts.GetValueOrDefault((state, healthy)), CreateTag("healthy", healthy ? "true" : "false"), CreateTag("state", state.ToString().ToLowerInvariant())));
     }
 
-    private IEnumerable<Measurement<int>> WorkersByHealth()
+    private IEnumerable<Measurement<int>> ObserveWorkersByHealth()
     {
         var report = Report;
-        return Enum.GetValues<WorkerHealth>().Select(health => new Measurement<int>(report.CountOf(health), Tag("status", HealthNames.Of(health))));
+        return Enum.GetValues<WorkerHealth>().Select(health => new Measurement<int>(report.CountOf(health), CreateTag("status", HealthNames.Of(health))));
     }
 
-    private IEnumerable<Measurement<int>> ShardsByHealth()
+    private IEnumerable<Measurement<int>> ObserveShardsByHealth()
     {
         var report = Report;
         return Enum.GetValues<ShardHealth>().Select(
-            health => new Measurement<int>(report.CountOf(health), Tag("level", HealthNames.Of(health).Replace(' ', '_'))));
+            health => new Measurement<int>(report.CountOf(health), CreateTag("level", HealthNames.Of(health).Replace(' ', '_'))));
     }
 
     // Every series is always exported, so that a repaired violation drops to 0 instead of going stale.
-    private IEnumerable<Measurement<int>> Violations()
+    private IEnumerable<Measurement<int>> ObserveViolations()
     {
-        var counts = Report.Findings.ToLookup(finding => (finding.Check, finding.Severity), finding => finding.Count);
-        return HealthReport.Checks.SelectMany(_ => Enum.GetValues<Severity>(), (check, severity) => new Measurement<int>(
-            counts[(check, severity)].Sum(), Tag("check", check), Tag("severity", HealthNames.Of(severity))));
+        var counts = Report.Findings.ToLookup(finding => (finding.CheckName, finding.Severity), finding => finding.Count);
+        return HealthReport.CheckNames.SelectMany(_ => Enum.GetValues<Severity>(), (check, severity) => new Measurement<int>(
+            counts[(check, severity)].Sum(), CreateTag("check", check), CreateTag("severity", HealthNames.Of(severity))));
     }
 
-    private static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);
+    private static KeyValuePair<string, object?> CreateTag(string name, string value) => new(name, value);
 }

@@ -4,34 +4,36 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Sizes and loads of one state. The state's health is in <see cref="Domain.Health.HealthReport"/>.</summary>
+/// <summary>Size and load totals of a snapshot. For its health, see <see cref="Domain.Health.HealthReport"/>.</summary>
 internal sealed record StateSummary
 {
-    /// <summary>Workers by state and by whether their heartbeats arrive in time; combinations without workers are absent.</summary>
-    public required ImmutableDictionary<(WorkerState State, bool Healthy), int> Workers { get; init; }
+    /// <summary>
+    /// The number of workers, by state and by whether their heartbeats arrive in time. Zero counts are omitted.
+    /// </summary>
+    public required ImmutableDictionary<(WorkerState State, bool Healthy), int> WorkerCounts { get; init; }
 
-    /// <summary>Workers whose heartbeats arrive in time.</summary>
-    public int HealthyWorkers => Workers.Where(count => count.Key.Healthy).Sum(count => count.Value);
+    /// <summary>The number of workers whose heartbeats arrive in time.</summary>
+    public int HealthyWorkerCount => WorkerCounts.Where(count => count.Key.Healthy).Sum(count => count.Value);
 
-    /// <summary>Shards of deleted collections.</summary>
-    public int RetiringShards { get; private set; }
+    /// <summary>The number of shards that belong to deleted collections.</summary>
+    public int RetiringShardCount { get; private set; }
 
-    /// <summary>Replicas of the shards that serve requests.</summary>
-    public int Replicas { get; private set; }
+    /// <summary>The total number of replicas of the shards that serve requests.</summary>
+    public int ReplicaCount { get; private set; }
 
-    /// <summary>Most replicas on one worker.</summary>
-    public int MaxReplicas { get; private set; }
+    /// <summary>The highest replica count of any worker.</summary>
+    public int MaxReplicasPerWorker { get; private set; }
 
-    /// <summary>Fewest replicas on a serving worker, not counting search-only workers.</summary>
-    public int FewestReplicas { get; private set; }
+    /// <summary>The lowest replica count of any serving worker, not counting search-only workers.</summary>
+    public int MinReplicasPerWorker { get; private set; }
 
-    /// <summary>Vectors on all workers.</summary>
-    public long Vectors { get; private set; }
+    /// <summary>The total number of vectors on all workers.</summary>
+    public long VectorCount { get; private set; }
 
     /// <summary>The total query rate of all workers, in thousandths of a query per second.</summary>
     public long MilliQueriesPerSecond { get; private set; }
 
-    /// <summary>The longest silence of a healthy worker, in cluster time.</summary>
+    /// <summary>The longest time since a healthy worker's last heartbeat, by the cluster clock.</summary>
     public long LongestSilenceMs { get; private set; }
 
     /// <summary>Computes the totals in one pass over the workers and shards.</summary>
@@ -39,7 +41,7 @@ internal sealed record StateSummary
     {
         var summary = new StateSummary
         {
-            Workers = snapshot.Workers.Values
+            WorkerCounts = snapshot.Workers.Values
                 .GroupBy(worker => (worker.State, worker.Healthy))
                 .ToImmutableDictionary(group => group.Key, group => group.Count()),
         };
@@ -50,11 +52,11 @@ internal sealed record StateSummary
 
     private void CountWorkers(PlacementSnapshot snapshot)
     {
-        var fewest = int.MaxValue;
+        var minReplicas = int.MaxValue;
         foreach (var worker in snapshot.Workers.Values)
         {
-            MaxReplicas = Math.Max(MaxReplicas, worker.Shards.Count);
-            Vectors += worker.Load.VectorCount;
+            MaxReplicasPerWorker = Math.Max(MaxReplicasPerWorker, worker.Shards.Count);
+            VectorCount += worker.Load.VectorCount;
             MilliQueriesPerSecond += worker.Load.MilliQueriesPerSecond;
             if (worker.Healthy)
             {
@@ -63,11 +65,11 @@ internal sealed record StateSummary
 
             if (worker is { IsServing: true, IsSearchOnly: false })
             {
-                fewest = Math.Min(fewest, worker.Shards.Count);
+                minReplicas = Math.Min(minReplicas, worker.Shards.Count);
             }
         }
 
-        FewestReplicas = fewest == int.MaxValue ? 0 : fewest;
+        MinReplicasPerWorker = minReplicas == int.MaxValue ? 0 : minReplicas;
     }
 
     private void CountShards(PlacementSnapshot snapshot)
@@ -76,11 +78,11 @@ internal sealed record StateSummary
         {
             if (shard.Retiring)
             {
-                RetiringShards++;
+                RetiringShardCount++;
             }
             else if (!shard.IsForming)
             {
-                Replicas += shard.Replicas.Length;
+                ReplicaCount += shard.Replicas.Length;
             }
         }
     }

@@ -15,8 +15,8 @@ internal static class TelemetryExport
 {
     // The activity sources of .NET's own clients. Each call between nodes creates a span in both sources, and the HTTP
     // client sends the trace context.
-    private const string GrpcCalls = "Grpc.Net.Client";
-    private const string HttpRequests = "System.Net.Http";
+    private const string GrpcClientSource = "Grpc.Net.Client";
+    private const string HttpClientSource = "System.Net.Http";
 
     /// <summary>
     /// Adds the environment variables that OpenTelemetry specifies (<c>OTEL_…</c>): intervals, headers, resource
@@ -32,7 +32,7 @@ internal static class TelemetryExport
     /// Adds the export that <c>-otlp-endpoint</c> configures. Without that flag, no trace listener is registered, so
     /// tracing costs nothing.
     /// </summary>
-    public static IOpenTelemetryBuilder AddExport(this IOpenTelemetryBuilder telemetry, PlacementDriverOptions options)
+    public static IOpenTelemetryBuilder AddOtlpExport(this IOpenTelemetryBuilder telemetry, PlacementDriverOptions options)
     {
         // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES are read last, so the operator's values win.
         telemetry.ConfigureResource(resource => resource
@@ -46,16 +46,16 @@ internal static class TelemetryExport
         return options.OtlpEndpoint is not { } endpoint ? telemetry : telemetry
             .UseOtlpExporter(OtlpExportProtocol.Grpc, endpoint)
             .WithTracing(tracing => tracing
-                .AddSource(ReplicationTracing.SourceName, GrpcCalls, HttpRequests)
-                .AddAspNetCoreInstrumentation(incoming => incoming.Filter = IsTraced)
+                .AddSource(ReplicationTracing.SourceName, GrpcClientSource, HttpClientSource)
+                .AddAspNetCoreInstrumentation(incoming => incoming.Filter = ShouldTrace)
                 .SetSampler(new ParentBasedSampler(new CallSampler(options.TracePercent / 100.0))));
     }
 
     // Traces start with calls from clients. A call between nodes is traced only when it carries the context of such a trace.
-    private static bool IsTraced(HttpContext call) => call.Features.Get<ListenerFeature>()?.ListenerKind switch
+    private static bool ShouldTrace(HttpContext context) => context.Features.Get<ListenerFeature>()?.ListenerKind switch
     {
         ListenerKind.Clients => true,
-        ListenerKind.Peers => call.Request.Headers.ContainsKey("traceparent"),
+        ListenerKind.Peers => context.Request.Headers.ContainsKey("traceparent"),
         _ => false,
     };
 }

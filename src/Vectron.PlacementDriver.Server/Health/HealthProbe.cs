@@ -17,9 +17,9 @@ internal static class HealthProbe
     {
         var errors = new SettingErrors();
         var reader = new SettingReader(values, errors);
-        var (address, clusterId) = (reader.AddressOrNone(NodeSettings.HttpAddr), reader.Id(NodeSettings.ClusterId));
-        var authorities = reader.OptionalPath(NodeSettings.TlsCa);
-        if (authorities is null && reader.OptionalPath(NodeSettings.TlsCert) is not null)
+        var (address, clusterId) = (reader.ReadAddressOrNone(NodeSettings.HttpAddr), reader.ReadId(NodeSettings.ClusterId));
+        var caFile = reader.ReadOptionalPath(NodeSettings.TlsCa);
+        if (caFile is null && reader.ReadOptionalPath(NodeSettings.TlsCert) is not null)
         {
             errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert: it is needed to check the node's certificate");
         }
@@ -30,22 +30,22 @@ internal static class HealthProbe
             return ServerExitCode.WrongSettings;
         }
 
-        if (address is not { } http)
+        if (address is not { } httpAddress)
         {
             await error.WriteLineAsync("healthcheck needs -http-addr, but it is set to none");
             return ServerExitCode.WrongSettings;
         }
 
-        var host = http.IsWildcard ? http with { Host = "localhost" } : http;
+        var host = httpAddress.IsWildcard ? httpAddress with { Host = "localhost" } : httpAddress;
         try
         {
-            using var certificate = authorities is null ? null : FindCertificate(reader);
-            using var handler = ClientTls.Handler(authorities, clusterId, certificate);
-            return await CallReadyzAsync(new Uri(ClientTls.Url(authorities, $"{host}/readyz")), handler, output, error);
+            using var certificate = caFile is null ? null : TryLoadCertificate(reader);
+            using var handler = ClientTls.CreateHandler(caFile, clusterId, certificate);
+            return await CallReadyzAsync(new Uri(ClientTls.BuildUrl(caFile, $"{host}/readyz")), handler, output, error);
         }
         catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
         {
-            await error.WriteLineAsync($"no answer from {host}: {Reason(exception)}");
+            await error.WriteLineAsync($"no answer from {host}: {GetFailureReason(exception)}");
             return ServerExitCode.Unexpected;
         }
         catch (CredentialException exception)
@@ -58,20 +58,20 @@ internal static class HealthProbe
     private static async Task<ServerExitCode> CallReadyzAsync(Uri url, SocketsHttpHandler handler, TextWriter output, TextWriter error)
     {
         using var client = new HttpClient(handler, disposeHandler: false) { Timeout = Timeout };
-        using var answer = await client.GetAsync(url);
-        var text = (await answer.Content.ReadAsStringAsync()).TrimEnd();
-        await (answer.IsSuccessStatusCode ? output : error).WriteLineAsync(text);
-        return answer.IsSuccessStatusCode ? ServerExitCode.Ok : ServerExitCode.Unexpected;
+        using var response = await client.GetAsync(url);
+        var text = (await response.Content.ReadAsStringAsync()).TrimEnd();
+        await (response.IsSuccessStatusCode ? output : error).WriteLineAsync(text);
+        return response.IsSuccessStatusCode ? ServerExitCode.Ok : ServerExitCode.Unexpected;
     }
 
     // A node explains why it is not ready only to authenticated callers. So the probe presents the node's own
     // certificate if that file is readable, and calls anonymously otherwise.
-    private static X509Certificate2? FindCertificate(SettingReader reader)
+    private static X509Certificate2? TryLoadCertificate(SettingReader reader)
     {
         try
         {
-            return reader.OptionalPath(NodeSettings.TlsCert) is { } certificate && reader.OptionalPath(NodeSettings.TlsKey) is { } key
-                ? TlsMaterial.ReadPair(certificate, key)
+            return reader.ReadOptionalPath(NodeSettings.TlsCert) is { } certificate && reader.ReadOptionalPath(NodeSettings.TlsKey) is { } key
+                ? TlsMaterial.ReadCertificateWithKey(certificate, key)
                 : null;
         }
         catch (CredentialException)
@@ -80,6 +80,6 @@ internal static class HealthProbe
         }
     }
 
-    private static string Reason(Exception exception) =>
-        exception.InnerException is AuthenticationException refusal ? refusal.Message : exception.Message;
+    private static string GetFailureReason(Exception exception) =>
+        exception.InnerException is AuthenticationException authenticationError ? authenticationError.Message : exception.Message;
 }

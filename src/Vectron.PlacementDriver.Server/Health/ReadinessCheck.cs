@@ -2,14 +2,14 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
-/// <summary>Feeds <see cref="Readiness"/> to the gRPC health service.</summary>
-internal sealed class ReadinessCheck(Readiness readiness) : IHealthCheck
+/// <summary>Reports the result of <see cref="ReadinessChecker"/> to the gRPC health service.</summary>
+internal sealed class ReadinessCheck(ReadinessChecker readiness) : IHealthCheck
 {
     /// <inheritdoc/>
     public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var obstacle = await readiness.FindObstacleAsync(cancellationToken);
-        return obstacle is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(obstacle.Reason);
+        var failure = await readiness.FindFailureAsync(cancellationToken);
+        return failure is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(failure.Reason);
     }
 }

@@ -9,64 +9,65 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// Logs the workers whose health changes from one state to the next. If many workers change at once, only the first few
 /// are named and the rest are counted.
 /// </summary>
-/// <param name="start">The initial state. Only changes after this state are logged.</param>
+/// <param name="initialState">The initial state. Only changes after this state are logged.</param>
 /// <param name="time">The clock.</param>
-/// <param name="logger">The log.</param>
-internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvider time, ILogger logger)
+/// <param name="logger">The logger.</param>
+internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, TimeProvider time, ILogger logger)
 {
     /// <summary>The maximum number of workers that are named per minute, for each status.</summary>
-    public const int MaxNamed = 20;
+    public const int MaxNamedWorkersPerMinute = 20;
 
-    private const string Unsteady = "unsteady";
+    private const string UnsteadyStatus = "unsteady";
 
-    private static readonly string Up = HealthNames.Of(WorkerHealth.Up);
-    private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
+    private static readonly string UpStatus = HealthNames.Of(WorkerHealth.Up);
+    private static readonly TimeSpan RateLimitWindow = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SummaryDelay = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, int> loggedCounts = [];
     private readonly Dictionary<string, int> suppressedCounts = [];
 
-    // Workers whose recovery is still to be logged. A restarted worker is Joining before it is Up.
-    private readonly HashSet<ulong> unhealthyWorkerIds = [.. start.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id)];
+    // Workers whose recovery has not been logged yet. The previous state alone does not identify them, because a
+    // restarted worker is Joining before it is Up.
+    private readonly HashSet<ulong> unhealthyWorkerIds = [.. initialState.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id)];
 
-    private PlacementSnapshot previousState = start;
-    private long windowStart = time.GetTimestamp();
-    private long firstSuppressedAt;
+    private PlacementSnapshot previousState = initialState;
+    private long windowStartTimestamp = time.GetTimestamp();
+    private long firstSuppressedTimestamp;
 
     /// <summary>Explains a worker's health status; empty if the status needs no explanation.</summary>
-    public static string Explain(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
+    public static string ExplainHealth(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
     {
         WorkerHealth.Silent or WorkerHealth.Down => $"no heartbeat for {Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs) / 1000} s",
         WorkerHealth.Retired => "its disk was lost or replaced",
-        WorkerHealth.Impaired when worker.HungShards is { } hung => $"{hung.Count} of its {worker.Shards.Count} replicas hang",
-        WorkerHealth.Impaired => "its data does not match the driver's state, so it gets empty lists",
+        WorkerHealth.Impaired when worker.HungShards is { } hungShards => $"{hungShards.Count} of its {worker.Shards.Count} replicas are hung",
+        WorkerHealth.Impaired => "its data does not match the driver's state, so it gets empty assignment lists",
         _ => "",
     };
 
     /// <summary>Logs the changes since the previous state.</summary>
-    public void Update(PlacementSnapshot now)
+    public void Update(PlacementSnapshot state)
     {
-        if (time.GetElapsedTime(windowStart) >= Window)
+        if (time.GetElapsedTime(windowStartTimestamp) >= RateLimitWindow)
         {
             loggedCounts.Clear();
-            windowStart = time.GetTimestamp();
+            windowStartTimestamp = time.GetTimestamp();
         }
 
-        var (changed, removed) = SnapshotChanges.Between(previousState.Workers, now.Workers);
+        var (changed, removed) = SnapshotChanges.Between(previousState.Workers, state.Workers);
 
-        // A retired worker without replicas leaves the list at once.
-        foreach (var worker in changed.Concat(removed.Select(id => now.AbsentWorkers.GetValueOrDefault(id)?.Worker).OfType<Worker>().Where(absentWorker => absentWorker.IsRetired)))
+        // A retired worker without replicas is removed from the worker list immediately, so check removed workers too.
+        foreach (var worker in changed.Concat(removed.Select(id => state.AbsentWorkers.GetValueOrDefault(id)?.Worker).OfType<Worker>().Where(absentWorker => absentWorker.IsRetired)))
         {
-            LogChanges(previousState.Workers.GetValueOrDefault(worker.Id), worker, now);
+            LogChanges(previousState.Workers.GetValueOrDefault(worker.Id), worker, state);
         }
 
         unhealthyWorkerIds.ExceptWith(removed);
-        previousState = now;
-        if (suppressedCounts.Count > 0 && time.GetElapsedTime(firstSuppressedAt) >= SummaryDelay)
+        previousState = state;
+        if (suppressedCounts.Count > 0 && time.GetElapsedTime(firstSuppressedTimestamp) >= SummaryDelay)
         {
             foreach (var (status, count) in suppressedCounts)
             {
-                Log.MoreWorkers(logger, status == Up ? LogLevel.Information : LogLevel.Warning, count, status);
+                Log.MoreWorkers(logger, status == UpStatus ? LogLevel.Information : LogLevel.Warning, count, status);
             }
 
             suppressedCounts.Clear();
@@ -75,22 +76,22 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
 
     private static bool IsUnhealthy(WorkerHealth health) => health is not (WorkerHealth.Up or WorkerHealth.Joining);
 
-    private void LogChanges(Worker? before, Worker worker, PlacementSnapshot now)
+    private void LogChanges(Worker? previous, Worker worker, PlacementSnapshot state)
     {
         var health = HealthOf.Worker(worker);
-        if (IsUnhealthy(health) && (before is null || HealthOf.Worker(before) != health))
+        if (IsUnhealthy(health) && (previous is null || HealthOf.Worker(previous) != health))
         {
             unhealthyWorkerIds.Add(worker.Id);
-            Warn(worker, HealthNames.Of(health), Explain(worker, now.ClockUnixMs));
+            Warn(worker, HealthNames.Of(health), ExplainHealth(worker, state.ClockUnixMs));
         }
-        else if (health == WorkerHealth.Up && unhealthyWorkerIds.Remove(worker.Id) && TryReserveLogLine(Up))
+        else if (health == WorkerHealth.Up && unhealthyWorkerIds.Remove(worker.Id) && TryReserveLogLine(UpStatus))
         {
             Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
         }
 
-        if (worker.IsUnsteadyAt(now.ClockUnixMs) && before?.IsUnsteadyAt(now.ClockUnixMs) != true)
+        if (worker.IsUnstableAt(state.ClockUnixMs) && previous?.IsUnstableAt(state.ClockUnixMs) != true)
         {
-            Warn(worker, Unsteady, $"it has restarted {worker.LastReturn!.Restarts} times in a row, and gets no new replicas until it has settled");
+            Warn(worker, UnsteadyStatus, $"it has restarted {worker.LastReturn!.Restarts} times in a row, and gets no new replicas until it is stable");
         }
     }
 
@@ -104,13 +105,13 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
 
     private bool TryReserveLogLine(string status)
     {
-        if (loggedCounts.GetValueOrDefault(status) < MaxNamed)
+        if (loggedCounts.GetValueOrDefault(status) < MaxNamedWorkersPerMinute)
         {
             loggedCounts[status] = loggedCounts.GetValueOrDefault(status) + 1;
             return true;
         }
 
-        firstSuppressedAt = suppressedCounts.Count == 0 ? time.GetTimestamp() : firstSuppressedAt;
+        firstSuppressedTimestamp = suppressedCounts.Count == 0 ? time.GetTimestamp() : firstSuppressedTimestamp;
         suppressedCounts[status] = suppressedCounts.GetValueOrDefault(status) + 1;
         return false;
     }

@@ -26,7 +26,8 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
         }
     }
 
-    // A linearizable read ends only after the log has been replayed, so old failures are not logged again.
+    // A linearizable read completes only after the Raft log has been replayed. Starting from its result prevents old
+    // worker failures from being logged again.
     private async Task<PlacementSnapshot> CatchUpAsync(PeriodicTimer timer, CancellationToken stoppingToken)
     {
         while (true)

@@ -11,16 +11,16 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// </summary>
 internal sealed class AuthorityEncoding : Encoding
 {
-    /// <summary>The one instance; it has no state.</summary>
+    /// <summary>The shared, stateless instance.</summary>
     public static readonly AuthorityEncoding Instance = new();
 
-    private const string Header = ":authority";
+    private const string AuthorityHeader = ":authority";
 
     private static readonly SearchValues<byte> HostCharacters =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~[]:"u8);
 
-    /// <summary>The encoding for a header; null for the server's default.</summary>
-    public static Encoding? Select(string header) => header == Header ? Instance : null;
+    /// <summary>Returns the encoding for a header; null to use the server's default.</summary>
+    public static Encoding? SelectForHeader(string headerName) => headerName == AuthorityHeader ? Instance : null;
 
     /// <inheritdoc/>
     public override int GetCharCount(byte[] bytes, int index, int count) => count;

@@ -20,16 +20,16 @@ internal sealed partial class CallDrain(
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    /// <exception cref="TimeoutException">Calls were still in flight; the remaining steps of the stop run anyway.</exception>
+    /// <exception cref="TimeoutException">Calls were still in flight; the remaining shutdown steps run anyway.</exception>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        Log.Draining(logger, gate.InFlight);
+        Log.Draining(logger, gate.InFlightCount);
         var timeout = Task.Delay(options.ShutdownTimeout / 2, time, cancellationToken);
-        var idle = gate.CloseAsync();
-        if (await Task.WhenAny(timeout, idle) == timeout)
+        var drained = gate.CloseAsync();
+        if (await Task.WhenAny(timeout, drained) == timeout)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new TimeoutException($"{gate.InFlight} calls were still in flight after half of -shutdown-timeout");
+            throw new TimeoutException($"{gate.InFlightCount} calls were still in flight after half of -shutdown-timeout");
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed partial class CallDrain(
 
     private static partial class Log
     {
-        [LoggerMessage(3010, LogLevel.Information, "Stopping: no new calls, waiting for {InFlight} in flight")]
+        [LoggerMessage(3010, LogLevel.Information, "Stopping: refusing new calls, waiting for {InFlight} calls in flight")]
         public static partial void Draining(ILogger logger, int inFlight);
 
         [LoggerMessage(3011, LogLevel.Information, "Stopped")]

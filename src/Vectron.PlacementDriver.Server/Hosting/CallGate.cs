@@ -6,21 +6,21 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>Counts calls in flight and refuses new calls once the node stops.</summary>
 internal sealed class CallGate : IDisposable
 {
-    private readonly CancellationTokenSource closing = new();
-    private readonly TaskCompletionSource idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int inFlight;
-    private volatile bool closed;
+    private readonly CancellationTokenSource closingSource = new();
+    private readonly TaskCompletionSource drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int inFlightCount;
+    private volatile bool isClosed;
 
     /// <summary>
     /// Cancelled when the gate closes. Streams observe this token, because they would never end by themselves.
     /// </summary>
-    public CancellationToken Closing => closing.Token;
+    public CancellationToken ClosingToken => closingSource.Token;
 
     /// <summary>Whether calls are refused.</summary>
-    public bool IsClosed => closed;
+    public bool IsClosed => isClosed;
 
-    /// <summary>Calls in flight.</summary>
-    public int InFlight => Volatile.Read(ref inFlight);
+    /// <summary>The number of calls in flight.</summary>
+    public int InFlightCount => Volatile.Read(ref inFlightCount);
 
     /// <summary>
     /// Admits a call, or returns false if the call must be refused. Call <see cref="Leave"/> once for each admitted
@@ -28,9 +28,10 @@ internal sealed class CallGate : IDisposable
     /// </summary>
     public bool TryEnter()
     {
-        // Count first, with a full fence: either this method sees that the gate is closed, or CloseAsync sees the count.
-        Interlocked.Increment(ref inFlight);
-        if (!closed)
+        // Increment before checking the flag. The increment is a full memory fence, so either this method sees that the
+        // gate is closed, or CloseAsync sees the new count.
+        Interlocked.Increment(ref inFlightCount);
+        if (!isClosed)
         {
             return true;
         }
@@ -42,29 +43,29 @@ internal sealed class CallGate : IDisposable
     /// <summary>Records that a call has ended.</summary>
     public void Leave()
     {
-        if (Interlocked.Decrement(ref inFlight) == 0 && closed)
+        if (Interlocked.Decrement(ref inFlightCount) == 0 && isClosed)
         {
-            idle.TrySetResult();
+            drained.TrySetResult();
         }
     }
 
     /// <summary>Refuses new calls from now on; the task completes when the calls in flight have ended.</summary>
     public Task CloseAsync()
     {
-        closed = true;
+        isClosed = true;
         Interlocked.MemoryBarrier();
-        if (InFlight == 0)
+        if (InFlightCount == 0)
         {
-            idle.TrySetResult();
+            drained.TrySetResult();
         }
 
-        closing.Cancel();
-        return idle.Task;
+        closingSource.Cancel();
+        return drained.Task;
     }
 
     /// <inheritdoc/>
-    public void Dispose() => closing.Dispose();
+    public void Dispose() => closingSource.Dispose();
 
-    /// <summary>The error for calls that arrive while the node stops.</summary>
-    public static RpcException Stopping() => RpcStatus.Unavailable("this node is stopping: call another node");
+    /// <summary>Creates the error for calls that arrive while the node is stopping.</summary>
+    public static RpcException CreateStoppingException() => RpcStatus.Unavailable("this node is stopping: call another node");
 }

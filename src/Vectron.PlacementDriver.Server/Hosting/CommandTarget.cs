@@ -5,11 +5,11 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>The node that a command calls, and the credentials that the command presents.</summary>
-/// <param name="Address">host:port to dial.</param>
+/// <summary>The node that a subcommand calls, and the credentials for that call.</summary>
+/// <param name="Address">The host:port to connect to.</param>
 /// <param name="ClusterId">The cluster that the node must belong to; checked only with TLS.</param>
-/// <param name="Authorities">File with the certificates of the CAs that sign nodes' certificates; null for plain text.</param>
-internal sealed record CommandTarget(string Address, ulong ClusterId, string? Authorities)
+/// <param name="CaFile">File with the certificates of the CAs that sign nodes' certificates; null for plain text.</param>
+internal sealed record CommandTarget(string Address, ulong ClusterId, string? CaFile)
 {
     private string? CertificateFile { get; init; }
 
@@ -25,23 +25,23 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Au
             Environment.GetEnvironmentVariable,
             new ConfigurationBuilder().Build().GetSection(NodeSettings.Section));
         var reader = new SettingReader(values, errors);
-        var address = reader.Address(NodeSettings.GrpcAddr);
+        var address = reader.ReadAddress(NodeSettings.GrpcAddr);
         var target = new CommandTarget(
             (address.IsWildcard ? address with { Host = "localhost" } : address).ToString(),
-            reader.Id(NodeSettings.ClusterId),
-            reader.OptionalPath(NodeSettings.TlsCa))
+            reader.ReadId(NodeSettings.ClusterId),
+            reader.ReadOptionalPath(NodeSettings.TlsCa))
         {
-            CertificateFile = reader.OptionalPath(NodeSettings.TlsCert),
-            KeyFile = reader.OptionalPath(NodeSettings.TlsKey),
-            TokenFile = reader.OptionalPath(NodeSettings.TokenFile),
+            CertificateFile = reader.ReadOptionalPath(NodeSettings.TlsCert),
+            KeyFile = reader.ReadOptionalPath(NodeSettings.TlsKey),
+            TokenFile = reader.ReadOptionalPath(NodeSettings.TokenFile),
         };
-        if (target is { Authorities: null } and not { CertificateFile: null, TokenFile: null })
+        if (target is { CaFile: null } and not { CertificateFile: null, TokenFile: null })
         {
             errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert or -token-file: these flags only work with TLS");
         }
         else if (target.CertificateFile is null != target.KeyFile is null)
         {
-            errors.Add(values[NodeSettings.TlsKey], "must be given if and only if -tls-cert is given");
+            errors.Add(values[NodeSettings.TlsKey], "must be given together with -tls-cert: set both or neither");
         }
 
         return target;
@@ -52,22 +52,23 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Au
     public GrpcChannel Connect(string address)
     {
         var certificate = TokenFile is null && CertificateFile is not null && KeyFile is not null
-            ? TlsMaterial.ReadPair(CertificateFile, KeyFile)
+            ? TlsMaterial.ReadCertificateWithKey(CertificateFile, KeyFile)
             : null;
         return GrpcChannel.ForAddress(
-            ClientTls.Url(Authorities, address),
+            ClientTls.BuildUrl(CaFile, address),
             new GrpcChannelOptions
             {
-                HttpHandler = ClientTls.Handler(Authorities, ClusterId, certificate),
+                HttpHandler = ClientTls.CreateHandler(CaFile, ClusterId, certificate),
                 DisposeHttpClient = true,
             });
     }
 
     /// <summary>
-    /// The headers of each call. If a token is configured, the headers contain it, and no client certificate is sent.
+    /// Creates the headers for a call. If a token is configured, the headers contain it, and no client certificate is
+    /// sent.
     /// </summary>
     /// <exception cref="CredentialException">The token cannot be read.</exception>
-    public Metadata Headers() => ClientTls.ReadToken(TokenFile) is { } token
+    public Metadata CreateHeaders() => ClientTls.ReadToken(TokenFile) is { } token
         ? new Metadata { { "authorization", $"Bearer {token}" } }
         : [];
 }

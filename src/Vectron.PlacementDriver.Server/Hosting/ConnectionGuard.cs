@@ -15,18 +15,20 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// address are served with an increasing delay. Open connections are not affected, so other clients behind the same
 /// address keep working.
 /// </summary>
-internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
+internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
-    // Tolerate harmless clients, such as port probes, which connect a few times a minute.
+    // A strike is a penalty point against a client address; strikes decay over time. Some strikes are tolerated, because
+    // harmless clients such as port probes connect a few times a minute.
     private const double ToleratedStrikes = 20;
     private const double MaxStrikes = 120;
-    private const double FloodStrikes = 20;
-    private const int MaxRecords = 10_000;
+    private const double StrikesPerFlood = 20;
+    private const int MaxTrackedAddresses = 10_000;
 
     private static readonly TimeSpan MinUsefulLifetime = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan WaitPerStrike = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan DelayPerStrike = TimeSpan.FromMilliseconds(50);
 
-    // No well-behaved client exceeds its budget by this much.
+    // A connection that would have to pause longer than this is closed. No well-behaved client exceeds its frame budget
+    // by that much.
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private static readonly PathString PlacementPath = "/" + PlacementService.Descriptor.FullName;
@@ -34,59 +36,59 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     private readonly ConcurrentDictionary<IPAddress, AddressRecord> records = new();
 
     /// <summary>Serves a connection, after a delay if earlier connections from the same address misbehaved.</summary>
-    /// <param name="connection">A connection that carries HTTP/2 in plain text; TLS is already removed.</param>
+    /// <param name="connection">A connection that carries HTTP/2 in plain text; any TLS layer has already decrypted it.</param>
     /// <param name="next">The rest of the connection pipeline.</param>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var clientAddress = AddressOf(connection.RemoteEndPoint);
+        var clientAddress = GetClientAddress(connection.RemoteEndPoint);
         if (!await AdmitAfterDelayAsync(connection, clientAddress))
         {
             return;
         }
 
         var budget = new FrameBudget(time);
-        var startedAt = time.GetTimestamp();
+        var startTimestamp = time.GetTimestamp();
         connection.Features.Set(budget);
         connection.Transport = new MeteredPipe(
-            new Http2FrameLimiter(connection.Transport.Input, budget, wait => PauseAsync(connection, clientAddress, wait)),
-            new SentMeter(connection.Transport.Output, budget));
+            new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, delay)),
+            new CountingPipeWriter(connection.Transport.Output, budget));
         try
         {
             await next(connection);
         }
         finally
         {
-            if (budget.Answers == 0 && time.GetElapsedTime(startedAt) < MinUsefulLifetime)
+            if (budget.AnsweredCallCount == 0 && time.GetElapsedTime(startTimestamp) < MinUsefulLifetime)
             {
-                RecordOf(clientAddress).Strike(1, time);
+                GetOrAddRecord(clientAddress).AddStrikes(1, time);
             }
         }
     }
 
     /// <summary>
-    /// Credits a connection for each answered call. <see cref="RpcInterceptor"/> does this for calls to the placement
-    /// service, because the interceptor already runs code at the end of those calls.
+    /// Middleware that adds to a connection's frame budget for each answered call. Skips calls to the placement service:
+    /// <see cref="RpcInterceptor"/> credits those, because it already runs code when they end.
     /// </summary>
-    public static Task CreditAsync(HttpContext context, RequestDelegate next) =>
-        context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : CallAndCreditAsync(context, next);
+    public static Task CreditCallAsync(HttpContext context, RequestDelegate next) =>
+        context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : InvokeAndCreditAsync(context, next);
 
-    private static async Task CallAndCreditAsync(HttpContext context, RequestDelegate next)
+    private static async Task InvokeAndCreditAsync(HttpContext context, RequestDelegate next)
     {
         await next(context);
         context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
     }
 
-    private async Task PauseAsync(ConnectionContext connection, IPAddress clientAddress, TimeSpan wait)
+    private async Task PauseOrAbortAsync(ConnectionContext connection, IPAddress clientAddress, TimeSpan delay)
     {
-        if (wait > MaxPause)
+        if (delay > MaxPause)
         {
-            RecordOf(clientAddress).Strike(FloodStrikes, time);
-            refusals.Flood(connection.RemoteEndPoint);
+            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood, time);
+            refusalLog.Flood(connection.RemoteEndPoint);
             connection.Abort(new ConnectionAbortedException("the connection sends a flood of HTTP/2 frames that belong to no call"));
             return;
         }
 
-        await Task.Delay(wait, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(delay, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async ValueTask<bool> AdmitAfterDelayAsync(ConnectionContext connection, IPAddress clientAddress)
@@ -96,27 +98,27 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
             return true;
         }
 
-        var wait = (record.StrikesAt(time) - ToleratedStrikes) * WaitPerStrike;
-        if (wait <= TimeSpan.Zero)
+        var delay = (record.GetCurrentStrikes(time) - ToleratedStrikes) * DelayPerStrike;
+        if (delay <= TimeSpan.Zero)
         {
             return true;
         }
 
-        refusals.Tarpit(connection.RemoteEndPoint);
+        refusalLog.Tarpit(connection.RemoteEndPoint);
         if (!record.TryStartWaiting())
         {
             connection.Abort();
             return false;
         }
 
-        await Task.Delay(wait, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(delay, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         record.StopWaiting();
         return !connection.ConnectionClosed.IsCancellationRequested;
     }
 
-    private AddressRecord RecordOf(IPAddress clientAddress)
+    private AddressRecord GetOrAddRecord(IPAddress clientAddress)
     {
-        if (records.Count >= MaxRecords)
+        if (records.Count >= MaxTrackedAddresses)
         {
             RemoveExpiredRecords();
         }
@@ -128,20 +130,20 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     {
         foreach (var (address, record) in records)
         {
-            if (record.StrikesAt(time) <= 0)
+            if (record.GetCurrentStrikes(time) <= 0)
             {
                 records.TryRemove(address, out _);
             }
         }
 
-        if (records.Count >= MaxRecords)
+        if (records.Count >= MaxTrackedAddresses)
         {
             records.Clear();
         }
     }
 
     // Treats an IPv6 /64 network as one address: a single client usually has a whole /64 network, with 2^64 addresses.
-    private static IPAddress AddressOf(EndPoint? endpoint)
+    private static IPAddress GetClientAddress(EndPoint? endpoint)
     {
         if (endpoint is not IPEndPoint { Address: var address })
         {
@@ -163,27 +165,27 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         private const double StrikeDecayPerSecond = 1;
 
         // Limits memory use: the data that delayed connections send stays buffered.
-        private const int MaxWaiting = 16;
+        private const int MaxWaitingConnections = 16;
 
         private readonly Lock sync = new();
         private double strikes;
-        private long lastStrikeAt;
-        private int waiting;
+        private long lastStrikeTimestamp;
+        private int waitingCount;
 
-        public double StrikesAt(TimeProvider time)
+        public double GetCurrentStrikes(TimeProvider time)
         {
             lock (sync)
             {
-                return Math.Max(0, strikes - (time.GetElapsedTime(lastStrikeAt).TotalSeconds * StrikeDecayPerSecond));
+                return Math.Max(0, strikes - (time.GetElapsedTime(lastStrikeTimestamp).TotalSeconds * StrikeDecayPerSecond));
             }
         }
 
-        public void Strike(double count, TimeProvider time)
+        public void AddStrikes(double count, TimeProvider time)
         {
             lock (sync)
             {
-                strikes = Math.Min(MaxStrikes, StrikesAt(time) + count);
-                lastStrikeAt = time.GetTimestamp();
+                strikes = Math.Min(MaxStrikes, GetCurrentStrikes(time) + count);
+                lastStrikeTimestamp = time.GetTimestamp();
             }
         }
 
@@ -191,8 +193,8 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         {
             lock (sync)
             {
-                var hasRoom = waiting < MaxWaiting;
-                waiting += hasRoom ? 1 : 0;
+                var hasRoom = waitingCount < MaxWaitingConnections;
+                waitingCount += hasRoom ? 1 : 0;
                 return hasRoom;
             }
         }
@@ -201,7 +203,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         {
             lock (sync)
             {
-                waiting--;
+                waitingCount--;
             }
         }
     }

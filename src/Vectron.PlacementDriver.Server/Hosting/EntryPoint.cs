@@ -11,17 +11,17 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>The entry point of the program: turns a command line into an exit code.</summary>
 internal static partial class EntryPoint
 {
-    private const string Program = "vectron-placementdriver";
+    private const string ProgramName = "vectron-placementdriver";
     private const string HealthCheckCommand = "healthcheck";
 
     /// <summary>Runs the program.</summary>
     /// <param name="args">The command line.</param>
-    /// <param name="output">Receives the output that was asked for.</param>
+    /// <param name="output">Receives regular text output, such as the help text.</param>
     /// <param name="binaryOutput">Receives the output of the offline commands, as bytes.</param>
-    /// <param name="error">Receives errors that occur before there is a log.</param>
+    /// <param name="error">Receives errors that occur before logging is set up.</param>
     public static async Task<ServerExitCode> RunAsync(string[] args, TextWriter output, Stream binaryOutput, TextWriter error)
     {
-        if (args.Length > 0 && OfflineCommands.Has(args[0]))
+        if (args.Length > 0 && OfflineCommands.IsOfflineCommand(args[0]))
         {
             return await OfflineCommands.RunAsync(args, binaryOutput, error, CancellationToken.None);
         }
@@ -31,13 +31,13 @@ internal static partial class EntryPoint
         var commandLine = CommandLine.Parse(isHealthCheck || isReadmit ? args[1..] : args, takesOperands: isReadmit);
         if (commandLine.Error is { } parseError)
         {
-            await error.WriteLineAsync($"{Program}: {parseError}; {Program} -help lists every flag");
+            await error.WriteLineAsync($"{ProgramName}: {parseError}; {ProgramName} -help lists every flag");
             return ServerExitCode.WrongSettings;
         }
 
-        if (commandLine.WantsHelp || commandLine.WantsVersion)
+        if (commandLine.IsHelpRequested || commandLine.IsVersionRequested)
         {
-            var text = commandLine.WantsHelp ? HelpText.Render() : $"{Program} {ProgramVersion.Text}\n";
+            var text = commandLine.IsHelpRequested ? HelpText.Render() : $"{ProgramName} {ProgramVersion.Text}\n";
             await output.WriteAsync(text);
             return ServerExitCode.Ok;
         }
@@ -47,15 +47,15 @@ internal static partial class EntryPoint
             return await ReadmitCommand.RunAsync(commandLine, TimeProvider.System, output, error);
         }
 
-        if (ReadAppSettings(out var readError) is not { } file)
+        if (ReadAppSettings(out var readError) is not { } appSettings)
         {
-            await error.WriteLineAsync($"{Program} cannot start, {readError}");
+            await error.WriteLineAsync($"{ProgramName} cannot start, {readError}");
             return ServerExitCode.WrongSettings;
         }
 
         var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
-        var values = SettingValues.Merge(commandLine.Values, Environment.GetEnvironmentVariable, file.GetSection(NodeSettings.Section));
+        var values = SettingValues.Merge(commandLine.Values, Environment.GetEnvironmentVariable, appSettings.GetSection(NodeSettings.Section));
         if (isHealthCheck)
         {
             return await HealthProbe.RunAsync(values, output, error);
@@ -63,10 +63,10 @@ internal static partial class EntryPoint
 
         var errors = new SettingErrors();
         var options = OptionsReader.Read(values, errors);
-        string[] warnings = [.. IgnoredSettings.InEnvironment(variables), .. IgnoredSettings.InFile(file), .. errors.Warnings];
+        string[] warnings = [.. IgnoredSettings.FindInEnvironment(variables), .. IgnoredSettings.FindInFile(appSettings), .. errors.Warnings];
         if (errors.Any)
         {
-            await error.WriteLineAsync($"{Program} cannot start, {errors}{string.Concat(warnings.Select(warning => $"\nwarning: {warning}"))}");
+            await error.WriteLineAsync($"{ProgramName} cannot start, {errors}{string.Concat(warnings.Select(warning => $"\nwarning: {warning}"))}");
             return ServerExitCode.WrongSettings;
         }
 
@@ -84,13 +84,13 @@ internal static partial class EntryPoint
         }
         catch (Exception exception) when (exception is InvalidDataException or FormatException or IOException or UnauthorizedAccessException)
         {
-            readError = $"appsettings.json cannot be read: {Describe(exception)}";
+            readError = $"appsettings.json cannot be read: {DescribeParseError(exception)}";
             return null;
         }
     }
 
     // The exception counts lines from 0, but editors count from 1.
-    private static string Describe(Exception failure)
+    private static string DescribeParseError(Exception failure)
     {
         for (var cause = failure; cause is not null; cause = cause.InnerException)
         {
@@ -107,12 +107,12 @@ internal static partial class EntryPoint
     {
         try
         {
-            GoDriverData.Refuse(options);
+            GoDriverData.ThrowIfPresent(options);
             await using (var app = PlacementDriverApp.Build(
                 options,
                 builder =>
                 {
-                    ReplicationWiring.AddReplica(builder, options);
+                    ReplicationWiring.AddReplicationServices(builder, options);
                     builder.Services.AddSingleton<IHostLifetime, SignalLifetime>();
                 },
                 ReplicationWiring.MapPeers))
@@ -128,20 +128,20 @@ internal static partial class EntryPoint
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            var code = ExitCodeOf(exception);
-            var text = code == ServerExitCode.Unexpected ? exception.ToString() : exception.Message;
-            await error.WriteLineAsync($"{Program}: {text}");
-            return code;
+            var exitCode = GetExitCode(exception);
+            var text = exitCode == ServerExitCode.Unexpected ? exception.ToString() : exception.Message;
+            await error.WriteLineAsync($"{ProgramName}: {text}");
+            return exitCode;
         }
     }
 
-    private static ServerExitCode ExitCodeOf(Exception exception) => exception switch
+    private static ServerExitCode GetExitCode(Exception exception) => exception switch
     {
         AddressUnavailableException => ServerExitCode.AddressUnavailable,
         CredentialException => ServerExitCode.WrongSettings,
         DataDirectoryException => ServerExitCode.DataDirectoryRefused,
         TimeoutException or OperationCanceledException => ServerExitCode.ShutdownTimedOut,
-        AggregateException aggregate when aggregate.InnerExceptions.All(inner => ExitCodeOf(inner) == ServerExitCode.ShutdownTimedOut) =>
+        AggregateException aggregate when aggregate.InnerExceptions.All(inner => GetExitCode(inner) == ServerExitCode.ShutdownTimedOut) =>
             ServerExitCode.ShutdownTimedOut,
         _ => ServerExitCode.Unexpected,
     };

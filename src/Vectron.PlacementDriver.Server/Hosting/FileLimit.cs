@@ -2,19 +2,20 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>How many files this process may have open; connections are files too.</summary>
+/// <summary>Reads the maximum number of open file descriptors for this process. Sockets count toward it.</summary>
 internal static class FileLimit
 {
-    private const string Path = "/proc/self/limits";
+    private const string LimitsPath = "/proc/self/limits";
     private const string LinePrefix = "Max open files";
 
-    /// <summary>The current limit; null where the system reports none.</summary>
-    public static long? Read() => File.Exists(Path) ? Find(File.ReadLines(Path)) : null;
+    /// <summary>Returns the current limit; null if the system reports none.</summary>
+    public static long? Read() => File.Exists(LimitsPath) ? Parse(File.ReadLines(LimitsPath)) : null;
 
     /// <summary>
-    /// Finds the limit in the lines of <c>/proc/self/limits</c> (proc_pid_limits(5)): name, soft limit, hard limit, unit.
+    /// Parses the soft limit from the lines of <c>/proc/self/limits</c>. Each line has a name, a soft limit, a hard
+    /// limit and a unit; see proc_pid_limits(5).
     /// </summary>
-    public static long? Find(IEnumerable<string> lines) =>
+    public static long? Parse(IEnumerable<string> lines) =>
         lines.FirstOrDefault(line => line.StartsWith(LinePrefix, StringComparison.Ordinal)) is { } limitLine
         && long.TryParse(
             limitLine[LinePrefix.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault(),

@@ -15,69 +15,69 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal sealed class FrameBudget(TimeProvider time)
 {
     /// <summary>Frames allowed per second without any calls.</summary>
-    public const int PerSecond = 500;
+    public const int FramesPerSecond = 500;
 
     /// <summary>The largest burst of frames.</summary>
-    public const int Burst = 1_000;
+    public const int MaxBurstFrames = 1_000;
 
     /// <summary>The cost of a reset that is not free, in frames.</summary>
-    public const int PerReset = 4;
+    public const int FramesPerReset = 4;
 
     /// <summary>The maximum number of free resets that a connection can save up from answered calls.</summary>
     public const int MaxFreeResets = 5_000;
 
     // Covers two window updates, a ping acknowledgement and one spare frame.
-    private const int FramesPerAnswer = 4;
+    private const int FramesPerAnsweredCall = 4;
 
     // Clients send at most one window update per 8 KiB received (an eighth of the 64 KiB window).
-    private const int BytesPerFrame = 4_096;
+    private const int SentBytesPerEarnedFrame = 4_096;
 
     private static readonly TimeSpan MinAgeForFreeReset = TimeSpan.FromMilliseconds(20);
 
-    private long earnedFrames = Burst;
+    private long earnedFrames = MaxBurstFrames;
     private long newFreeResets;
     private long freeResets;
     private long sentBytes;
     private double balance;
-    private long answers;
-    private long lastRefillAt = time.GetTimestamp();
+    private long answeredCallCount;
+    private long lastRefillTimestamp = time.GetTimestamp();
     private int checkpointStreamId;
-    private int oldStreamId;
-    private long checkpointAt = time.GetTimestamp();
+    private int lastFreeResetStreamId;
+    private long checkpointTimestamp = time.GetTimestamp();
 
     /// <summary>The number of answered calls.</summary>
-    public long Answers => Interlocked.Read(ref answers);
+    public long AnsweredCallCount => Interlocked.Read(ref answeredCallCount);
 
     /// <summary>Counts an answered call.</summary>
     public void RecordAnsweredCall()
     {
-        Interlocked.Increment(ref answers);
+        Interlocked.Increment(ref answeredCallCount);
         Interlocked.Increment(ref newFreeResets);
-        Interlocked.Add(ref earnedFrames, FramesPerAnswer);
+        Interlocked.Add(ref earnedFrames, FramesPerAnsweredCall);
     }
 
     /// <summary>
-    /// Records the newest call of the connection. Returns the stream id of a call that is at least
-    /// <see cref="MinAgeForFreeReset"/> old.
+    /// Records the connection's newest stream id, and returns the highest stream id that may be reset for free. Calls up
+    /// to that id are at least <see cref="MinAgeForFreeReset"/> old.
     /// </summary>
-    /// <param name="stream">The call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
-    public int Settle(int stream)
+    /// <param name="newestStreamId">The newest call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
+    public int UpdateFreeResetThreshold(int newestStreamId)
     {
-        if (time.GetElapsedTime(checkpointAt) >= MinAgeForFreeReset)
+        if (time.GetElapsedTime(checkpointTimestamp) >= MinAgeForFreeReset)
         {
-            (oldStreamId, checkpointStreamId, checkpointAt) = (checkpointStreamId, stream, time.GetTimestamp());
+            (lastFreeResetStreamId, checkpointStreamId, checkpointTimestamp) = (checkpointStreamId, newestStreamId, time.GetTimestamp());
         }
 
-        return oldStreamId;
+        return lastFreeResetStreamId;
     }
 
     /// <summary>Counts bytes sent to the client.</summary>
-    public void Sent(int bytes) => Interlocked.Add(ref sentBytes, bytes);
+    public void RecordSentBytes(int bytes) => Interlocked.Add(ref sentBytes, bytes);
 
     /// <summary>Charges the budget for received frames.</summary>
     /// <param name="frames">The number of control frames, not counting resets.</param>
-    /// <param name="resets">Calls that the client reset soon after they began.</param>
-    /// <returns>How long to wait before reading more; zero within the budget.</returns>
+    /// <param name="resets">The number of calls that the client reset soon after they began.</param>
+    /// <returns>How long to wait before reading more; zero if the connection is within its budget.</returns>
     public TimeSpan Spend(int frames, int resets = 0)
     {
         if (frames == 0 && resets == 0)
@@ -86,15 +86,15 @@ internal sealed class FrameBudget(TimeProvider time)
         }
 
         freeResets = Math.Min(MaxFreeResets, freeResets + Interlocked.Exchange(ref newFreeResets, 0));
-        var free = Math.Min(resets, freeResets);
-        freeResets -= free;
+        var usedFreeResets = Math.Min(resets, freeResets);
+        freeResets -= usedFreeResets;
 
         var now = time.GetTimestamp();
-        var refill = time.GetElapsedTime(lastRefillAt, now).TotalSeconds * PerSecond;
-        lastRefillAt = now;
-        var framesForBytes = Interlocked.Read(ref sentBytes) / BytesPerFrame;
-        Interlocked.Add(ref sentBytes, -framesForBytes * BytesPerFrame);
-        balance = Math.Min(Burst, balance + refill + framesForBytes + Interlocked.Exchange(ref earnedFrames, 0)) - frames - ((resets - free) * PerReset);
-        return balance >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-balance / PerSecond);
+        var refill = time.GetElapsedTime(lastRefillTimestamp, now).TotalSeconds * FramesPerSecond;
+        lastRefillTimestamp = now;
+        var framesForBytes = Interlocked.Read(ref sentBytes) / SentBytesPerEarnedFrame;
+        Interlocked.Add(ref sentBytes, -framesForBytes * SentBytesPerEarnedFrame);
+        balance = Math.Min(MaxBurstFrames, balance + refill + framesForBytes + Interlocked.Exchange(ref earnedFrames, 0)) - frames - ((resets - usedFreeResets) * FramesPerReset);
+        return balance >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-balance / FramesPerSecond);
     }
 }

@@ -12,37 +12,37 @@ internal static class GoDriverData
     private const string NodePrefix = "node-";
 
     /// <summary>
-    /// Refuses a data directory that holds data of the Go driver but no data of this program. Writes nothing.
+    /// Throws if the data directory holds data of the Go driver but no data of this program. Writes nothing.
     /// </summary>
-    /// <exception cref="DataDirectoryException">The directory is the Go driver's.</exception>
-    public static void Refuse(PlacementDriverOptions options)
+    /// <exception cref="DataDirectoryException">The directory belongs to the Go driver.</exception>
+    public static void ThrowIfPresent(PlacementDriverOptions options)
     {
         if (HasOwnData(options.NodeDirectory))
         {
             return;
         }
 
-        var nodes = ListNodes(options.DataDirectory);
-        var found = FindGoData(options.NodeDirectory) ?? (nodes.Any(HasOwnData) ? null : nodes.Select(FindGoData).FirstOrDefault(path => path is not null));
-        if (found is not null)
+        var nodeDirectories = ListNodeDirectories(options.DataDirectory);
+        var goDataPath = FindGoData(options.NodeDirectory) ?? (nodeDirectories.Any(HasOwnData) ? null : nodeDirectories.Select(FindGoData).FirstOrDefault(path => path is not null));
+        if (goDataPath is not null)
         {
             throw new DataDirectoryException(
-                $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver ({Path.GetFullPath(found)}), " +
+                $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver ({Path.GetFullPath(goDataPath)}), " +
                 "which this program cannot read. Nothing was changed. Start the Go driver on it again, start this program with another " +
                 "-data-dir and other ports, and run 'vectron-pd import ADDRESS_OF_THE_GO_DRIVER' (see docs/migration.md)");
         }
     }
 
-    private static bool HasOwnData(string node) => File.Exists(Path.Combine(node, "identity.json"));
+    private static bool HasOwnData(string nodeDirectory) => File.Exists(Path.Combine(nodeDirectory, "identity.json"));
 
     // The Go driver keeps the state of node N in node-N/nodehost-N.
-    private static string? FindGoData(string node)
+    private static string? FindGoData(string nodeDirectory)
     {
-        var path = Path.Combine(node, "nodehost-" + Path.GetFileName(node)[NodePrefix.Length..]);
+        var path = Path.Combine(nodeDirectory, "nodehost-" + Path.GetFileName(nodeDirectory)[NodePrefix.Length..]);
         return Directory.Exists(path) ? path : null;
     }
 
-    private static string[] ListNodes(string root)
+    private static string[] ListNodeDirectories(string root)
     {
         try
         {

@@ -9,24 +9,24 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// Reading pauses when the connection's <see cref="FrameBudget"/> is spent, so that a flood waits in the client's own
 /// buffers. HEADERS frames and DATA frames with a body are free, because they carry the calls.
 /// </summary>
-/// <param name="inner">Where the bytes come from.</param>
-/// <param name="budget">The frames that the connection may send.</param>
-/// <param name="pause">Called with the time to wait when the budget is spent; reading continues afterwards.</param>
-internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Func<TimeSpan, Task> pause) : PipeReader
+/// <param name="inner">The underlying reader.</param>
+/// <param name="budget">Limits the frames that the client may send.</param>
+/// <param name="pauseAsync">Called with the time to wait when the budget is spent; reading continues afterwards.</param>
+internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Func<TimeSpan, Task> pauseAsync) : PipeReader
 {
-    private const int HeaderBytes = 9;
-    private const int StreamOffset = 5;
-    private const byte Data = 0;
-    private const byte Headers = 1;
-    private const byte ResetStream = 3;
+    private const int FrameHeaderBytes = 9;
+    private const int StreamIdOffset = 5;
+    private const byte DataFrameType = 0;
+    private const byte HeadersFrameType = 1;
+    private const byte ResetStreamFrameType = 3;
 
-    // "PRI * HTTP/2.0", two line ends, "SM", two line ends.
+    // The length of the HTTP/2 connection preface: "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".
     private const int PrefaceBytes = 24;
 
-    private readonly byte[] header = new byte[HeaderBytes];
+    private readonly byte[] header = new byte[FrameHeaderBytes];
     private int headerBytesRead;
     private int newestStreamId;
-    private int oldStreamId;
+    private int lastFreeResetStreamId;
     private long bytesToSkip = PrefaceBytes;
     private long countedBytes;
     private ReadOnlySequence<byte> buffer;
@@ -35,10 +35,10 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
         var result = await inner.ReadAsync(cancellationToken);
-        var wait = Measure(result);
-        if (wait > TimeSpan.Zero)
+        var delay = ChargeBudget(result);
+        if (delay > TimeSpan.Zero)
         {
-            await pause(wait);
+            await pauseAsync(delay);
         }
 
         return result;
@@ -47,14 +47,14 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)
     {
-        var isRead = inner.TryRead(out result);
-        if (isRead)
+        var hasResult = inner.TryRead(out result);
+        if (hasResult)
         {
             // A synchronous read cannot wait. The next asynchronous read waits instead.
-            Measure(result);
+            ChargeBudget(result);
         }
 
-        return isRead;
+        return hasResult;
     }
 
     /// <inheritdoc/>
@@ -73,21 +73,21 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     /// <inheritdoc/>
     public override void Complete(Exception? exception = null) => inner.Complete(exception);
 
-    private TimeSpan Measure(ReadResult result)
+    private TimeSpan ChargeBudget(ReadResult result)
     {
         buffer = result.Buffer;
-        oldStreamId = budget.Settle(newestStreamId);
+        lastFreeResetStreamId = budget.UpdateFreeResetThreshold(newestStreamId);
         var (frames, resets) = (0, 0);
         foreach (var segment in buffer.Slice(countedBytes))
         {
-            Count(segment.Span, ref frames, ref resets);
+            CountFrames(segment.Span, ref frames, ref resets);
         }
 
         countedBytes = buffer.Length;
         return budget.Spend(frames, resets);
     }
 
-    private void Count(ReadOnlySpan<byte> bytes, ref int frames, ref int resets)
+    private void CountFrames(ReadOnlySpan<byte> bytes, ref int frames, ref int resets)
     {
         while (!bytes.IsEmpty)
         {
@@ -99,24 +99,24 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
                 continue;
             }
 
-            var taken = Math.Min(HeaderBytes - headerBytesRead, bytes.Length);
-            bytes[..taken].CopyTo(header.AsSpan(headerBytesRead));
-            headerBytesRead += taken;
-            bytes = bytes[taken..];
-            if (headerBytesRead == HeaderBytes)
+            var bytesToCopy = Math.Min(FrameHeaderBytes - headerBytesRead, bytes.Length);
+            bytes[..bytesToCopy].CopyTo(header.AsSpan(headerBytesRead));
+            headerBytesRead += bytesToCopy;
+            bytes = bytes[bytesToCopy..];
+            if (headerBytesRead == FrameHeaderBytes)
             {
                 headerBytesRead = 0;
                 bytesToSkip = (header[0] << 16) | (header[1] << 8) | header[2];
-                var stream = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamOffset)) & int.MaxValue;
+                var streamId = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamIdOffset)) & int.MaxValue;
                 switch (header[3])
                 {
-                    case Headers:
-                        newestStreamId = Math.Max(newestStreamId, stream);
+                    case HeadersFrameType:
+                        newestStreamId = Math.Max(newestStreamId, streamId);
                         break;
-                    case Data when bytesToSkip > 0:
+                    case DataFrameType when bytesToSkip > 0:
                         break;
-                    case ResetStream:
-                        resets += stream > oldStreamId ? 1 : 0;
+                    case ResetStreamFrameType:
+                        resets += streamId > lastFreeResetStreamId ? 1 : 0;
                         break;
                     default:
                         frames++;

@@ -12,12 +12,12 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// </summary>
 internal sealed partial class HttpPort : IDisposable
 {
-    private readonly Dictionary<EndPoint, Socket> reserved = [];
+    private readonly Dictionary<EndPoint, Socket> reservedSockets = [];
 
     public HttpPort(PlacementDriverOptions options, ILogger<HttpPort> logger)
     {
         Address = options.HttpListen;
-        if (options is { HttpIsOptional: true, HttpListen: { } http }
+        if (options is { IsHttpOptional: true, HttpListen: { } http }
             && (http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen) || !TryReserve(http.Port)))
         {
             Log.Taken(logger, http);
@@ -31,20 +31,20 @@ internal sealed partial class HttpPort : IDisposable
 
     /// <summary>Opens a listening socket, or returns the reserved socket. The caller must dispose the socket.</summary>
     /// <exception cref="SocketException">The address cannot be used.</exception>
-    public Socket Open(EndPoint endpoint) => reserved.Remove(endpoint, out var socket) ? socket : Listen(endpoint);
+    public Socket OpenSocket(EndPoint endpoint) => reservedSockets.Remove(endpoint, out var socket) ? socket : Listen(endpoint);
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        foreach (var socket in reserved.Values)
+        foreach (var socket in reservedSockets.Values)
         {
             socket.Dispose();
         }
 
-        reserved.Clear();
+        reservedSockets.Clear();
     }
 
-    // On Linux two processes can bind the same port. A conflict shows only when the socket starts to listen.
+    // On Linux two processes can bind the same port. A conflict is detected only when the socket starts to listen.
     private static Socket Listen(EndPoint endpoint)
     {
         var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
@@ -68,7 +68,7 @@ internal sealed partial class HttpPort : IDisposable
             var endpoint = new IPEndPoint(address, port);
             try
             {
-                reserved[endpoint] = Listen(endpoint);
+                reservedSockets[endpoint] = Listen(endpoint);
             }
             catch (SocketException exception) when (exception.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
             {

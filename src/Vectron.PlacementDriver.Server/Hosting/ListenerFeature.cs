@@ -1,4 +1,4 @@
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>Tells which listener accepted a connection.</summary>
+/// <summary>A connection feature that identifies the listener that accepted the connection.</summary>
 internal sealed record ListenerFeature(ListenerKind ListenerKind);

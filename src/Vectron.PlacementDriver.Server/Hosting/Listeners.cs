@@ -17,7 +17,7 @@ internal static class Listeners
     private const int MaxUnreadBytes = 64 * 1024;
     private const int MaxHeaders = 64;
     private const int MaxHeaderBytes = 16 * 1024;
-    private const int HeaderFieldBytes = 16 * 1024;
+    private const int MaxHeaderFieldBytes = 16 * 1024;
 
     private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(20);
@@ -27,53 +27,53 @@ internal static class Listeners
     /// <param name="kestrel">The server.</param>
     /// <param name="options">Addresses and limits.</param>
     /// <param name="httpAddress">The address of the HTTP listener; null for none.</param>
-    /// <param name="secure">Puts TLS on a listener; null for plain text.</param>
-    /// <param name="refusals">Logs clients that speak TLS to a plain-text listener.</param>
-    /// <param name="limit">The first check for every connection.</param>
+    /// <param name="configureTls">Enables TLS on a listener; null for plain text.</param>
+    /// <param name="refusalLog">Logs clients that start a TLS handshake on a plain-text listener.</param>
+    /// <param name="limiter">The first check for every connection.</param>
     /// <param name="guard">The second check, for client connections only.</param>
     public static void Configure(
         KestrelServerOptions kestrel,
         PlacementDriverOptions options,
         HostPort? httpAddress,
-        Action<ListenerKind, ListenOptions>? secure,
-        RefusalLog refusals,
-        ConnectionLimit limit,
+        Action<ListenerKind, ListenOptions>? configureTls,
+        RefusalLog refusalLog,
+        ConnectionLimiter limiter,
         ConnectionGuard guard)
     {
-        var totalLimit = ConnectionLimit.ComputeTotalLimit(options.MaxConnections, FileLimit.Read());
+        var totalLimit = ConnectionLimiter.ComputeTotalLimit(options.MaxConnections, FileLimit.Read());
         kestrel.AddServerHeader = false;
         kestrel.AllowResponseHeaderCompression = true;
 
         // A proxy that terminates TLS forwards the client's ":scheme https".
         kestrel.AllowAlternateSchemes = true;
-        kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Select;
+        kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.SelectForHeader;
         SetLimits(kestrel.Limits, options);
         Listen(kestrel, options.GrpcListen, ListenerKind.Clients, HttpProtocols.Http2, (kind, listener) =>
         {
-            Prepare(kind, listener);
+            AddMiddleware(kind, listener);
             listener.Use(next => connection => guard.ServeAsync(connection, next));
         });
-        Listen(kestrel, options.RaftListen, ListenerKind.Peers, HttpProtocols.Http2, Prepare);
+        Listen(kestrel, options.RaftListen, ListenerKind.Peers, HttpProtocols.Http2, AddMiddleware);
         if (httpAddress is { } http)
         {
-            // Plain HTTP/2 needs prior knowledge; browsers and probes speak HTTP/1.1 without TLS.
-            Listen(kestrel, http, ListenerKind.Http, HttpProtocols.Http1, Prepare);
+            // Without TLS, HTTP/2 cannot be negotiated, so browsers and probes use HTTP/1.1.
+            Listen(kestrel, http, ListenerKind.Http, HttpProtocols.Http1, AddMiddleware);
         }
 
-        void Prepare(ListenerKind kind, ListenOptions listener)
+        void AddMiddleware(ListenerKind kind, ListenOptions listener)
         {
-            listener.Use(next => connection => limit.ServeAsync(connection, kind, totalLimit, next));
-            if (secure is null)
+            listener.Use(next => connection => limiter.ServeAsync(connection, kind, totalLimit, next));
+            if (configureTls is null)
             {
                 listener.Use(next => connection =>
                 {
-                    connection.Transport = new PlainTextPipe(connection.Transport, () => refusals.Handshake(connection.RemoteEndPoint, kind));
+                    connection.Transport = new PlainTextPipe(connection.Transport, () => refusalLog.Handshake(connection.RemoteEndPoint, kind));
                     return next(connection);
                 });
             }
             else
             {
-                secure(kind, listener);
+                configureTls(kind, listener);
             }
         }
     }
@@ -84,19 +84,19 @@ internal static class Listeners
         {
             try
             {
-                return port.Open(endpoint);
+                return port.OpenSocket(endpoint);
             }
-            catch (SocketException exception) when (IsFatal(endpoint, exception.SocketErrorCode))
+            catch (SocketException exception) when (IsFatalBindError(endpoint, exception.SocketErrorCode))
             {
                 throw new AddressUnavailableException(
-                    $"cannot listen on {endpoint} ({FlagOf(endpoint, options)}): {exception.Message}", exception);
+                    $"cannot listen on {endpoint} ({GetAddressFlag(endpoint, options)}): {exception.Message}", exception);
             }
         };
 
     /// <summary>
     /// Removes the body size limit for calls between nodes: the peer service alone decides how large a message may be.
     /// </summary>
-    public static Task LiftBodyLimit(HttpContext context, RequestDelegate next)
+    public static Task RemoveBodySizeLimit(HttpContext context, RequestDelegate next)
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
         {
@@ -107,11 +107,11 @@ internal static class Listeners
     }
 
     // A machine without IPv6 has no ::1; Kestrel then serves localhost over IPv4 alone.
-    private static bool IsFatal(EndPoint endpoint, SocketError error) =>
+    private static bool IsFatalBindError(EndPoint endpoint, SocketError error) =>
         error is SocketError.AddressAlreadyInUse or SocketError.AccessDenied
         || endpoint is not IPEndPoint { Address: var address } || !IPAddress.IsLoopback(address);
 
-    private static string FlagOf(EndPoint endpoint, PlacementDriverOptions options)
+    private static string GetAddressFlag(EndPoint endpoint, PlacementDriverOptions options)
     {
         var port = (endpoint as IPEndPoint)?.Port;
         return port == options.GrpcListen.Port ? "-" + NodeSettings.GrpcAddr.Flag
@@ -127,15 +127,15 @@ internal static class Listeners
         limits.MaxRequestHeadersTotalSize = MaxHeaderBytes;
         limits.RequestHeadersTimeout = HeadersTimeout;
         limits.Http2.MaxStreamsPerConnection = options.MaxStreams;
-        limits.Http2.MaxRequestHeaderFieldSize = HeaderFieldBytes;
+        limits.Http2.MaxRequestHeaderFieldSize = MaxHeaderFieldBytes;
         limits.Http2.KeepAlivePingDelay = PingInterval;
         limits.Http2.KeepAlivePingTimeout = PingTimeout;
     }
 
     private static void Listen(
-        KestrelServerOptions kestrel, HostPort address, ListenerKind kind, HttpProtocols protocols, Action<ListenerKind, ListenOptions> prepare)
+        KestrelServerOptions kestrel, HostPort address, ListenerKind kind, HttpProtocols protocols, Action<ListenerKind, ListenOptions> addMiddleware)
     {
-        void Open(ListenOptions listener)
+        void ConfigureListener(ListenOptions listener)
         {
             listener.Protocols = protocols;
             listener.Use(next => connection =>
@@ -143,22 +143,22 @@ internal static class Listeners
                 connection.Features.Set(new ListenerFeature(kind));
                 return next(connection);
             });
-            prepare(kind, listener);
+            addMiddleware(kind, listener);
         }
 
         if (address.IsWildcard)
         {
-            kestrel.ListenAnyIP(address.Port, Open);
+            kestrel.ListenAnyIP(address.Port, ConfigureListener);
         }
         else if (address.Host == "localhost")
         {
-            kestrel.ListenLocalhost(address.Port, Open);
+            kestrel.ListenLocalhost(address.Port, ConfigureListener);
         }
         else
         {
             foreach (var ip in Resolve(address))
             {
-                kestrel.Listen(ip, address.Port, Open);
+                kestrel.Listen(ip, address.Port, ConfigureListener);
             }
         }
     }

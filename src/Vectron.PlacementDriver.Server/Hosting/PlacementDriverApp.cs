@@ -30,7 +30,7 @@ internal static class PlacementDriverApp
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Configuration.AddTelemetryVariables();
         builder.Services.AddSerilog(logging => LogSetup.Configure(logging, options));
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Listen(kestrel, options, credentials));
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => ConfigureListeners(kestrel, options, credentials));
         builder.Services.AddOptions<SocketTransportOptions>().Configure<HttpPort>((transport, port) => Listeners.Configure(transport, options, port));
         builder.Services
             .AddSingleton<HttpPort>()
@@ -48,7 +48,7 @@ internal static class PlacementDriverApp
             .AddTelemetry(options)
             .AddPage()
             .AddSingleton<CallGate>()
-            .AddSingleton<ConnectionLimit>()
+            .AddSingleton<ConnectionLimiter>()
             .AddSingleton<ConnectionGuard>()
             .AddHostedService<BackupSchedule>()
             .AddHostedService<StartupAnnouncement>()
@@ -58,18 +58,18 @@ internal static class PlacementDriverApp
         MapListener(
             ListenerKind.Clients,
             endpoints => endpoints.MapPlacementRpc(),
-            app.Services.GetRequiredService<LoadShedding>().InvokeAsync,
-            ConnectionGuard.CreditAsync);
-        MapListener(ListenerKind.Peers, mapPeers, Listeners.LiftBodyLimit);
+            app.Services.GetRequiredService<LoadSheddingMiddleware>().InvokeAsync,
+            ConnectionGuard.CreditCallAsync);
+        MapListener(ListenerKind.Peers, mapPeers, Listeners.RemoveBodySizeLimit);
         MapListener(
             ListenerKind.Http,
             endpoints => endpoints.MapNodeHealth().MapNodeMetrics().MapDebugState().MapPage(),
-            options is { Tls: null, HttpListen.IsLoopback: true } ? [LoopbackHosts.InvokeAsync] : []);
+            options is { Tls: null, HttpListen.IsLoopback: true } ? [DnsRebindingGuard.InvokeAsync] : []);
         return app;
 
         // Each listener has its own routes: an endpoint that is mapped for one listener cannot be reached through
         // another listener.
-        void MapListener(ListenerKind kind, Action<IEndpointRouteBuilder> map, params Func<HttpContext, RequestDelegate, Task>[] middleware) =>
+        void MapListener(ListenerKind kind, Action<IEndpointRouteBuilder> mapEndpoints, params Func<HttpContext, RequestDelegate, Task>[] middleware) =>
             app.MapWhen(context => context.Features.Get<ListenerFeature>()?.ListenerKind == kind, branch =>
             {
                 foreach (var step in middleware)
@@ -77,25 +77,25 @@ internal static class PlacementDriverApp
                     branch.Use(step);
                 }
 
-                branch.UseRouting().UseAccessControl().Use(ExactCallNames.InvokeAsync).UseEndpoints(map);
+                branch.UseRouting().UseAccessControl().Use(ExactMethodPathMiddleware.InvokeAsync).UseEndpoints(mapEndpoints);
             });
     }
 
-    private static void Listen(KestrelServerOptions kestrel, PlacementDriverOptions options, Credentials? credentials)
+    private static void ConfigureListeners(KestrelServerOptions kestrel, PlacementDriverOptions options, Credentials? credentials)
     {
         var services = kestrel.ApplicationServices;
         Listeners.Configure(
             kestrel,
             options,
             services.GetRequiredService<HttpPort>().Address,
-            Secure(services, credentials),
+            CreateTlsConfigurator(services, credentials),
             services.GetRequiredService<RefusalLog>(),
-            services.GetRequiredService<ConnectionLimit>(),
+            services.GetRequiredService<ConnectionLimiter>(),
             services.GetRequiredService<ConnectionGuard>());
     }
 
-    private static Action<ListenerKind, ListenOptions>? Secure(IServiceProvider services, Credentials? credentials) => credentials is null
+    private static Action<ListenerKind, ListenOptions>? CreateTlsConfigurator(IServiceProvider services, Credentials? credentials) => credentials is null
         ? null
         : (kind, listener) => new TlsListener(
-            credentials, kind, services.GetRequiredService<RefusalLog>(), services.GetRequiredService<TimeProvider>()).Secure(listener);
+            credentials, kind, services.GetRequiredService<RefusalLog>(), services.GetRequiredService<TimeProvider>()).Configure(listener);
 }

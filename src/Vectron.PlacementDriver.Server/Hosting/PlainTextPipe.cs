@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// invalid request.
 /// </summary>
 /// <param name="inner">The connection.</param>
-/// <param name="handshake">Called when the client starts a TLS handshake.</param>
-internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeReader, IDuplexPipe
+/// <param name="onTlsHandshake">Called when the client starts a TLS handshake.</param>
+internal sealed class PlainTextPipe(IDuplexPipe inner, Action onTlsHandshake) : PipeReader, IDuplexPipe
 {
     // The record type of a TLS handshake: RFC 8446, section 5.1. No HTTP request begins with a control character.
     private const byte HandshakeRecordType = 22;
 
-    private bool hasChecked;
+    private bool hasCheckedFirstByte;
 
     /// <inheritdoc/>
     public PipeReader Input => this;
@@ -28,13 +28,13 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeR
     /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)
     {
-        var isRead = inner.Input.TryRead(out result);
-        if (isRead)
+        var hasResult = inner.Input.TryRead(out result);
+        if (hasResult)
         {
             DetectHandshake(result);
         }
 
-        return isRead;
+        return hasResult;
     }
 
     /// <inheritdoc/>
@@ -51,12 +51,12 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeR
 
     private ReadResult DetectHandshake(ReadResult result)
     {
-        if (!hasChecked && !result.Buffer.IsEmpty)
+        if (!hasCheckedFirstByte && !result.Buffer.IsEmpty)
         {
-            hasChecked = true;
+            hasCheckedFirstByte = true;
             if (result.Buffer.FirstSpan[0] == HandshakeRecordType)
             {
-                handshake();
+                onTlsHandshake();
             }
         }
 

@@ -16,18 +16,18 @@ internal static class ProgramVersion
     /// For example <c>0.1.0+b4a2793847c7.1f2e3d4c</c>: the release, the source revision (if known at build time), and a
     /// hash of the compiled code, which also differs for changes that were never committed.
     /// </summary>
-    public static string Text { get; } = Compose();
+    public static string Text { get; } = BuildVersionText();
 
-    private static string Compose()
+    private static string BuildVersionText()
     {
-        var informational = typeof(ProgramVersion).Assembly
+        var informationalVersion = typeof(ProgramVersion).Assembly
             .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0";
-        var parts = informational.Split('+', 2);
+        var parts = informationalVersion.Split('+', 2);
         var revision = parts.Length == 1 ? "" : parts[1][..Math.Min(RevisionDigits, parts[1].Length)] + ".";
 
         // The compiler derives a module's id from everything that it compiles.
-        var modules = new[] { typeof(ProgramVersion), typeof(IReplicationHost), typeof(PlacementSnapshot), typeof(WorkerInfo) }
+        var moduleIds = new[] { typeof(ProgramVersion), typeof(IReplicationHost), typeof(PlacementSnapshot), typeof(WorkerInfo) }
             .SelectMany(type => type.Module.ModuleVersionId.ToByteArray()).ToArray();
-        return $"{parts[0]}+{revision}{Convert.ToHexStringLower(SHA256.HashData(modules).AsSpan(0, BuildHashBytes))}";
+        return $"{parts[0]}+{revision}{Convert.ToHexStringLower(SHA256.HashData(moduleIds).AsSpan(0, BuildHashBytes))}";
     }
 }

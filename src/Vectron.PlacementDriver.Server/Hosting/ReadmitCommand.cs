@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>The <c>readmit</c> subcommand: asks the leader to take back a node that lost its data directory.</summary>
+/// <summary>The <c>readmit</c> subcommand: asks the leader to readmit a node that lost its data directory.</summary>
 internal static class ReadmitCommand
 {
     /// <summary>The name of the subcommand.</summary>
@@ -16,7 +16,7 @@ internal static class ReadmitCommand
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Calls the node at <c>-grpc-addr</c>. If that node is not the leader, calls the leader that it reports.
+    /// Calls the node at <c>-grpc-addr</c>. If that node is not the leader, calls the leader named in its response.
     /// </summary>
     public static async Task<ServerExitCode> RunAsync(
         CommandLine commandLine, TimeProvider time, TextWriter output, TextWriter error)
@@ -29,8 +29,8 @@ internal static class ReadmitCommand
             return ServerExitCode.WrongSettings;
         }
 
-        if (commandLine.Operands is not [var node, var incarnation]
-            || !ulong.TryParse(node, NumberStyles.None, CultureInfo.InvariantCulture, out var nodeId))
+        if (commandLine.Operands is not [var nodeIdText, var incarnation]
+            || !ulong.TryParse(nodeIdText, NumberStyles.None, CultureInfo.InvariantCulture, out var nodeId))
         {
             await error.WriteLineAsync("readmit: usage: readmit -grpc-addr HOST:PORT NODE_ID INCARNATION");
             return ServerExitCode.WrongSettings;
@@ -77,7 +77,7 @@ internal static class ReadmitCommand
         {
             var deadline = (time.GetUtcNow() + Timeout).UtcDateTime;
             var client = new Protocol.Admin.V1.MemberService.MemberServiceClient(channel);
-            await client.ReadmitMemberAsync(request, target.Headers(), deadline);
+            await client.ReadmitMemberAsync(request, target.CreateHeaders(), deadline);
             return null;
         }
         catch (RpcException failure)

@@ -6,10 +6,10 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// Starts replication once the listeners are up, and transfers leadership before the listeners stop. Ends the process
 /// if the log or the state machine fails.
 /// </summary>
-internal sealed partial class ReplicationHostedService(ReplicationHost replication, ILoggerFactory loggers) : IHostedLifecycleService
+internal sealed partial class ReplicationHostedService(ReplicationHost replication, ILoggerFactory loggerFactory) : IHostedLifecycleService
 {
-    // Keep the category name of the first release: operators filter by it.
-    private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Hosting.ReplicaLife");
+    // Keep the log category name from the first release, because operators filter by it.
+    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Hosting.ReplicaLife");
 
     /// <inheritdoc/>
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -36,14 +36,14 @@ internal sealed partial class ReplicationHostedService(ReplicationHost replicati
     // Exits at once, not gracefully: a node that cannot write must not answer another call.
     private async Task ExitOnFailureAsync()
     {
-        Log.Broken(logger, await replication.Broken);
+        Log.Broken(logger, await replication.Failure);
         await global::Serilog.Log.CloseAndFlushAsync();
         Environment.Exit((int)ServerExitCode.Broken);
     }
 
     private static partial class Log
     {
-        [LoggerMessage(3030, LogLevel.Critical, "The log or the state machine broke; the process ends")]
+        [LoggerMessage(3030, LogLevel.Critical, "The Raft log or the state machine failed; the process is exiting")]
         public static partial void Broken(ILogger logger, Exception reason);
     }
 }

@@ -14,20 +14,20 @@ internal static class ReplicationWiring
     /// Hosted services stop in reverse order of registration, and these services are registered first. So when the
     /// node hands over leadership, calls in flight have ended and the listeners are still up.
     /// </remarks>
-    public static void AddReplica(WebApplicationBuilder builder, PlacementDriverOptions options) =>
+    public static void AddReplicationServices(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services
             .AddReplication(ToReplicationOptions(options), (services, replicationOptions) =>
             {
-                replicationOptions = replicationOptions with { Notices = services.GetRequiredService<OperatorNotices>().Recent };
+                replicationOptions = replicationOptions with { GetOperatorNotices = services.GetRequiredService<OperatorNotices>().GetRecent };
                 return services.GetService<PeerTls>() is { } tls
-                    ? replicationOptions with { SecureConnection = tls.Secure, CertificateEnd = () => tls.CertificateEnd }
+                    ? replicationOptions with { ConfigureTls = tls.ConfigureHandler, GetCertificateExpiry = () => tls.CertificateExpiry }
                     : replicationOptions;
             })
             .AddSingleton(provider => new NodeIncarnation(provider.GetRequiredService<ReplicationHost>().Incarnation))
             .AddHostedService<ReplicationHostedService>();
 
     /// <summary>Maps the services that the other nodes call.</summary>
-    public static void MapPeers(IEndpointRouteBuilder endpoints) => ReplicationSetup.MapPeers(endpoints);
+    public static void MapPeers(IEndpointRouteBuilder endpoints) => ReplicationSetup.MapPeerService(endpoints);
 
     private static ReplicationOptions ToReplicationOptions(PlacementDriverOptions options) => new()
     {

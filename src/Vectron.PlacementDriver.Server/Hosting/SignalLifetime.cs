@@ -10,7 +10,7 @@ internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, 
     : IHostLifetime, IDisposable
 {
     private readonly List<PosixSignalRegistration> registrations = [];
-    private int signals;
+    private int signalCount;
 
     /// <inheritdoc/>
     public Task WaitForStartAsync(CancellationToken cancellationToken)
@@ -29,7 +29,7 @@ internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, 
     private void OnSignal(PosixSignalContext context)
     {
         context.Cancel = true;
-        if (Interlocked.Increment(ref signals) == 1)
+        if (Interlocked.Increment(ref signalCount) == 1)
         {
             Log.Stopping(logger, context.Signal);
             lifetime.StopApplication();

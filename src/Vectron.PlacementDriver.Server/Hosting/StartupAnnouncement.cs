@@ -31,7 +31,7 @@ internal sealed partial class StartupAnnouncement(
         [LoggerMessage(
             3000,
             LogLevel.Information,
-            "Placement driver {Version}, node {NodeId} of {Members} in cluster {ClusterId}: grpc {Grpc}, raft {Raft}, http {Http}, clients dial {AdvertisedGrpc}, data in {Directory}")]
+            "Placement driver {Version}, node {NodeId} of {Members} in cluster {ClusterId}: grpc {Grpc}, raft {Raft}, http {Http}, clients connect to {AdvertisedGrpc}, data in {Directory}")]
         public static partial void Started(
             ILogger logger,
             string version,

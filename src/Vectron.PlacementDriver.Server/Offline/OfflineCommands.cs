@@ -13,28 +13,28 @@ namespace Vectron.PlacementDriver.Server.Offline;
 /// </summary>
 internal static class OfflineCommands
 {
-    private const string Inspect = "inspect";
-    private const string Dump = "dump";
-    private const string Diff = "diff";
-    private const string Salvage = "salvage";
-    private const string AcceptLoss = "--accept-loss";
+    private const string InspectCommand = "inspect";
+    private const string DumpCommand = "dump";
+    private const string DiffCommand = "diff";
+    private const string SalvageCommand = "salvage";
+    private const string AcceptLossFlag = "--accept-loss";
 
     /// <summary>The usage of these subcommands, for the help text.</summary>
     public const string Usage =
         $"""
-          vectron-placementdriver {Inspect} PATH [INDEX]
+          vectron-placementdriver {InspectCommand} PATH [INDEX]
               summarizes a backup or a stopped node's data directory; INDEX must still be in the log
-          vectron-placementdriver {Dump} PATH [INDEX]
+          vectron-placementdriver {DumpCommand} PATH [INDEX]
               prints the whole state as JSON lines, in the backup format
-          vectron-placementdriver {Diff} PATH FROM [TO]
+          vectron-placementdriver {DiffCommand} PATH FROM [TO]
               prints the objects that differ between two indexes or two backups: - old value, + new value
-          vectron-placementdriver {Salvage} PATH FILE [{AcceptLoss}]
+          vectron-placementdriver {SalvageCommand} PATH FILE [{AcceptLossFlag}]
               after a majority of the nodes is lost: reports what may be missing, and writes a backup from a
               surviving node's data directory, to restore into a new cluster
         """;
 
     /// <summary>Whether an argument is one of these subcommands.</summary>
-    public static bool Has(string name) => name is Inspect or Dump or Diff or Salvage;
+    public static bool IsOfflineCommand(string name) => name is InspectCommand or DumpCommand or DiffCommand or SalvageCommand;
 
     /// <summary>Runs a subcommand.</summary>
     public static async Task<ServerExitCode> RunAsync(string[] args, Stream output, TextWriter error, CancellationToken cancellationToken)
@@ -43,28 +43,28 @@ internal static class OfflineCommands
         {
             switch (args)
             {
-                case [Inspect, var path]:
+                case [InspectCommand, var path]:
                     await InspectAsync(path, null, output, cancellationToken);
                     return ServerExitCode.Ok;
-                case [Inspect, var path, var index]:
+                case [InspectCommand, var path, var index]:
                     await InspectAsync(path, ParseIndex(index), output, cancellationToken);
                     return ServerExitCode.Ok;
-                case [Dump, var path]:
-                    SnapshotCodec.Write((await ReadAsync(path, null, cancellationToken)).State, output);
+                case [DumpCommand, var path]:
+                    SnapshotCodec.Write((await ReadStateAsync(path, null, cancellationToken)).State, output);
                     return ServerExitCode.Ok;
-                case [Dump, var path, var index]:
-                    SnapshotCodec.Write((await ReadAsync(path, ParseIndex(index), cancellationToken)).State, output);
+                case [DumpCommand, var path, var index]:
+                    SnapshotCodec.Write((await ReadStateAsync(path, ParseIndex(index), cancellationToken)).State, output);
                     return ServerExitCode.Ok;
-                case [Diff, var path, var from]:
+                case [DiffCommand, var path, var from]:
                     await CompareAsync(path, from, path, null, output, cancellationToken);
                     return ServerExitCode.Ok;
-                case [Diff, var path, var from, var to]:
+                case [DiffCommand, var path, var from, var to]:
                     await CompareAsync(path, from, path, to, output, cancellationToken);
                     return ServerExitCode.Ok;
-                case [Salvage, var path, var file]:
-                    return await SalvageAsync(path, file, acceptsLoss: false, error, cancellationToken);
-                case [Salvage, var path, var file, AcceptLoss]:
-                    return await SalvageAsync(path, file, acceptsLoss: true, error, cancellationToken);
+                case [SalvageCommand, var path, var file]:
+                    return await SalvageAsync(path, file, isLossAccepted: false, error, cancellationToken);
+                case [SalvageCommand, var path, var file, AcceptLossFlag]:
+                    return await SalvageAsync(path, file, isLossAccepted: true, error, cancellationToken);
                 default:
                     await error.WriteLineAsync($"{args[0]}: usage:\n{Usage}");
                     return ServerExitCode.WrongSettings;
@@ -84,7 +84,7 @@ internal static class OfflineCommands
 
     private static async Task InspectAsync(string path, long? index, Stream output, CancellationToken cancellationToken)
     {
-        var loaded = await ReadAsync(path, index, cancellationToken);
+        var loaded = await ReadStateAsync(path, index, cancellationToken);
         var state = loaded.State;
         var description = new OfflineDescription(
             loaded.NodeId == 0 ? "backup" : "directory",
@@ -109,10 +109,10 @@ internal static class OfflineCommands
     private static async Task CompareAsync(
         string fromPath, string from, string toPath, string? to, Stream output, CancellationToken cancellationToken)
     {
-        // Two backups, or two indexes of one directory.
-        var isFile = File.Exists(fromPath);
-        var before = await ReadAsync(fromPath, isFile ? null : ParseIndex(from), cancellationToken);
-        var after = await ReadAsync(isFile ? from : toPath, isFile || to is null ? null : ParseIndex(to), cancellationToken);
+        // The arguments are either two backup files, or one data directory and the indexes to compare.
+        var isBackupFile = File.Exists(fromPath);
+        var before = await ReadStateAsync(fromPath, isBackupFile ? null : ParseIndex(from), cancellationToken);
+        var after = await ReadStateAsync(isBackupFile ? from : toPath, isBackupFile || to is null ? null : ParseIndex(to), cancellationToken);
         var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };
         await using var writerScope = writer;
         foreach (var line in StateDifference.Between(before.State, after.State))
@@ -122,7 +122,7 @@ internal static class OfflineCommands
     }
 
     private static async Task<ServerExitCode> SalvageAsync(
-        string path, string file, bool acceptsLoss, TextWriter error, CancellationToken cancellationToken)
+        string path, string file, bool isLossAccepted, TextWriter error, CancellationToken cancellationToken)
     {
         if (File.Exists(file))
         {
@@ -130,7 +130,7 @@ internal static class OfflineCommands
         }
 
         var loaded = await OfflineDirectory.ReadAsync(path, index: null, withUncommitted: true, cancellationToken);
-        if (acceptsLoss)
+        if (isLossAccepted)
         {
             var target = new FileStream(file, FileMode.CreateNew, FileAccess.Write, FileShare.None, 1 << 16, FileOptions.WriteThrough);
             await using var targetScope = target;
@@ -145,14 +145,14 @@ internal static class OfflineCommands
              {loaded.LastIndex - loaded.CommitIndex} of its entries may not have been committed; they are included.
              Anything that the lost nodes acknowledged after index {loaded.LastIndex} is lost for good: workers that
              registered, collections that were created or deleted, replicas that moved.
-             Salvage every surviving node, and restore the one with the highest index into a new cluster with empty data
-             directories. It may keep the -cluster-id. Never start the nodes of the old cluster again.
-             {(acceptsLoss ? $"Wrote {file}. Next: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLoss}")}
+             Salvage every surviving node, and restore the backup with the highest index into a new cluster with empty data
+             directories. The new cluster may use the same -cluster-id. Never start the nodes of the old cluster again.
+             {(isLossAccepted ? $"Wrote {file}. Next: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}")}
              """));
-        return acceptsLoss ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
+        return isLossAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
     }
 
-    private static async Task<OfflineState> ReadAsync(string path, long? index, CancellationToken cancellationToken)
+    private static async Task<OfflineState> ReadStateAsync(string path, long? index, CancellationToken cancellationToken)
     {
         if (!File.Exists(path))
         {

@@ -15,8 +15,8 @@ internal static class StateDifference
     /// </summary>
     public static IEnumerable<string> Between(PlacementSnapshot before, PlacementSnapshot after)
     {
-        var oldLines = Lines(before);
-        var newLines = Lines(after);
+        var oldLines = SerializeToLines(before);
+        var newLines = SerializeToLines(after);
         var otherLines = newLines.ToHashSet(StringComparer.Ordinal);
         foreach (var line in oldLines.Where(line => !otherLines.Contains(line)))
         {
@@ -30,12 +30,12 @@ internal static class StateDifference
         }
     }
 
-    private static List<string> Lines(PlacementSnapshot state)
+    private static List<string> SerializeToLines(PlacementSnapshot state)
     {
-        using var text = new MemoryStream();
-        SnapshotCodec.Write(state, text);
-        text.Position = 0;
-        using var reader = new StreamReader(text);
+        using var stream = new MemoryStream();
+        SnapshotCodec.Write(state, stream);
+        stream.Position = 0;
+        using var reader = new StreamReader(stream);
         var lines = new List<string>();
         while (reader.ReadLine() is { } line)
         {

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 internal sealed class ChartHistory(IReplicationHost replication, TimeProvider time) : IHostedService, IDisposable
 {
     private const int MaxSamples = 180;
-    private const double Thousandths = 1000;
+    private const double MilliQueriesPerQuery = 1000;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -15,24 +15,24 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
     private readonly Queue<ChartSample> samples = new();
     private ITimer? timer;
     private PlacementSnapshot lastSampledState = PlacementSnapshot.Empty;
-    private long sampledAt;
-    private double queries;
+    private long lastSampleTimestamp;
+    private double queriesPerSecond;
     private long sequence;
 
-    /// <summary>The samples after a sequence number, oldest first.</summary>
-    public IReadOnlyList<ChartSample> After(long seen)
+    /// <summary>Returns the samples after a sequence number, oldest first.</summary>
+    public IReadOnlyList<ChartSample> GetSamplesAfter(long lastSeenSequence)
     {
         lock (sync)
         {
-            return [.. samples.Where(sample => sample.Sequence > seen)];
+            return [.. samples.Where(sample => sample.Sequence > lastSeenSequence)];
         }
     }
 
     /// <inheritdoc/>
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        sampledAt = time.GetTimestamp();
-        timer = time.CreateTimer(_ => Sample(), state: null, Period, Period);
+        lastSampleTimestamp = time.GetTimestamp();
+        timer = time.CreateTimer(_ => RecordSample(), state: null, Period, Period);
         return Task.CompletedTask;
     }
 
@@ -42,12 +42,12 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
     /// <inheritdoc/>
     public void Dispose() => timer?.Dispose();
 
-    private void Sample()
+    private void RecordSample()
     {
         lock (sync)
         {
             // Delayed ticks can arrive together. A rate over such a short time would show a false peak.
-            var elapsed = time.GetElapsedTime(sampledAt);
+            var elapsed = time.GetElapsedTime(lastSampleTimestamp);
             if (elapsed < Period / 2)
             {
                 return;
@@ -56,19 +56,19 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
             var state = replication.Current;
             if (!ReferenceEquals(state.Workers, lastSampledState.Workers))
             {
-                queries = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / Thousandths);
+                queriesPerSecond = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / MilliQueriesPerQuery);
             }
 
             // The first state that a node loads contains the cluster's whole history, so its changes do not count
             // towards the rate.
             var changes = lastSampledState.Revision == 0 ? 0 : Math.Max(0, state.Revision - lastSampledState.Revision);
-            samples.Enqueue(new ChartSample(++sequence, time.GetUtcNow().ToUnixTimeMilliseconds(), changes / elapsed.TotalSeconds, queries));
+            samples.Enqueue(new ChartSample(++sequence, time.GetUtcNow().ToUnixTimeMilliseconds(), changes / elapsed.TotalSeconds, queriesPerSecond));
             if (samples.Count > MaxSamples)
             {
                 samples.Dequeue();
             }
 
-            (lastSampledState, sampledAt) = (state, time.GetTimestamp());
+            (lastSampledState, lastSampleTimestamp) = (state, time.GetTimestamp());
         }
     }
 }

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 internal sealed class Journal
 {
     /// <summary>Maximum number of entries.</summary>
-    public const int Kept = 500;
+    public const int MaxEntries = 500;
 
     // If more than this many shards of a collection change leaders at once, a single entry summarizes them.
     private const int MaxIndividualShardEntries = 20;
@@ -27,7 +27,7 @@ internal sealed class Journal
     private long sequence;
 
     /// <summary>Compares two states and records what happened between them.</summary>
-    public void Note(PlacementSnapshot before, PlacementSnapshot after)
+    public void RecordChanges(PlacementSnapshot before, PlacementSnapshot after)
     {
         lock (sync)
         {
@@ -39,16 +39,16 @@ internal sealed class Journal
     }
 
     /// <summary>Seeds the journal with the latest decisions from the cluster's history, which predate the journal.</summary>
-    public void Begin(PlacementSnapshot state)
+    public void SeedFromHistory(PlacementSnapshot state)
     {
         lock (sync)
         {
-            RecordDecisions(state.History.Entries.TakeLast(Kept / 2));
+            RecordDecisions(state.History.Entries.TakeLast(MaxEntries / 2));
         }
     }
 
     /// <summary>Records a change of this node's role, leader or term.</summary>
-    public void Note(RaftNodeStatus before, RaftNodeStatus after, long clock)
+    public void RecordChanges(RaftNodeStatus before, RaftNodeStatus after, long nowUnixMs)
     {
         if ((before.Role, before.LeaderNodeId, before.Term) == (after.Role, after.LeaderNodeId, after.Term))
         {
@@ -58,16 +58,16 @@ internal sealed class Journal
         lock (sync)
         {
             var leader = after.LeaderNodeId == 0 ? "no leader is known" : $"node {after.LeaderNodeId} leads";
-            Add(clock, "node", Text(after.NodeId), $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}", after.WaitingFor);
+            Add(nowUnixMs, "node", Text(after.NodeId), $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}", after.WaitingFor);
         }
     }
 
-    /// <summary>The entries after a sequence number, oldest first.</summary>
-    public IReadOnlyList<JournalEntry> After(long seen)
+    /// <summary>Returns the entries after a sequence number, oldest first.</summary>
+    public IReadOnlyList<JournalEntry> GetEntriesAfter(long lastSeenSequence)
     {
         lock (sync)
         {
-            return sequence == seen ? [] : [.. entries.Where(entry => entry.Sequence > seen)];
+            return sequence == lastSeenSequence ? [] : [.. entries.Where(entry => entry.Sequence > lastSeenSequence)];
         }
     }
 
@@ -91,8 +91,8 @@ internal sealed class Journal
         var (changed, removed) = SnapshotChanges.Between(before.Workers, after.Workers);
         foreach (var worker in changed)
         {
-            var old = before.Workers.GetValueOrDefault(worker.Id);
-            if (Describe(old, worker, after) is { Text: { } text } change)
+            var previous = before.Workers.GetValueOrDefault(worker.Id);
+            if (DescribeChange(previous, worker, after) is { Text: { } text } change)
             {
                 Add(after.ClockUnixMs, "worker", Text(worker.Id), text, change.Reason);
             }
@@ -104,12 +104,12 @@ internal sealed class Journal
         }
     }
 
-    private static (string? Text, string Reason) Describe(Worker? old, Worker now, PlacementSnapshot after) => old switch
+    private static (string? Text, string Reason) DescribeChange(Worker? previous, Worker current, PlacementSnapshot after) => previous switch
     {
-        null => ($"registered at {now.GrpcAddress}", ""),
-        _ when HealthOf.Worker(now) is var health && health != HealthOf.Worker(old) =>
-            ($"{HealthNames.Of(HealthOf.Worker(old))} → {HealthNames.Of(health)}", WorkerHealthLog.Explain(now, after.ClockUnixMs)),
-        _ when old.GrpcAddress != now.GrpcAddress => ($"moved from {old.GrpcAddress} to {now.GrpcAddress}", "it registered again with the same raft address"),
+        null => ($"registered at {current.GrpcAddress}", ""),
+        _ when HealthOf.Worker(current) is var health && health != HealthOf.Worker(previous) =>
+            ($"{HealthNames.Of(HealthOf.Worker(previous))} → {HealthNames.Of(health)}", WorkerHealthLog.ExplainHealth(current, after.ClockUnixMs)),
+        _ when previous.GrpcAddress != current.GrpcAddress => ($"moved from {previous.GrpcAddress} to {current.GrpcAddress}", "it registered again with the same raft address"),
         _ => (null, ""),
     };
 
@@ -117,9 +117,9 @@ internal sealed class Journal
     {
         var (changed, _) = SnapshotChanges.Between(before.Shards, after.Shards);
         var leaderChanges = changed
-            .Select(shard => (Old: before.Shards.GetValueOrDefault(shard.Id), Now: shard))
-            .Where(pair => pair.Old is not null && pair.Old.LeaderId != pair.Now.LeaderId)
-            .ToLookup(pair => pair.Now.Collection);
+            .Select(shard => (Previous: before.Shards.GetValueOrDefault(shard.Id), Current: shard))
+            .Where(pair => pair.Previous is not null && pair.Previous.LeaderId != pair.Current.LeaderId)
+            .ToLookup(pair => pair.Current.Collection);
         foreach (var group in leaderChanges)
         {
             if (group.Count() > MaxIndividualShardEntries)
@@ -128,15 +128,15 @@ internal sealed class Journal
                 continue;
             }
 
-            foreach (var (old, now) in group)
+            foreach (var (previous, current) in group)
             {
-                Add(after.ClockUnixMs, "shard", Text(now.Id), Describe(old!, now), "");
+                Add(after.ClockUnixMs, "shard", Text(current.Id), DescribeChange(previous!, current), "");
             }
         }
     }
 
     // Adds decisions from the cluster's own history, which includes the reasons. Skips decisions about workers and
-    // collections, which the comparison of states above covers.
+    // collections, because comparing the states already records those.
     private void RecordDecisions(IEnumerable<HistoryEntry> decisions)
     {
         foreach (var entry in decisions.Where(entry => entry.Subject is not (HistorySubject.Worker or HistorySubject.Collection)))
@@ -146,14 +146,14 @@ internal sealed class Journal
         }
     }
 
-    private static string Describe(Shard old, Shard now) => old.LeaderId == 0
-        ? $"worker {now.LeaderId} leads it ({now.Collection})"
-        : $"leader: worker {old.LeaderId} → {now.LeaderId} ({now.Collection})";
+    private static string DescribeChange(Shard previous, Shard current) => previous.LeaderId == 0
+        ? $"worker {current.LeaderId} leads it ({current.Collection})"
+        : $"leader: worker {previous.LeaderId} → {current.LeaderId} ({current.Collection})";
 
-    private void Add(long at, string kind, string subject, string text, string reason)
+    private void Add(long unixMs, string kind, string subject, string text, string reason)
     {
-        entries.Enqueue(new JournalEntry(++sequence, at, kind, subject, text, reason));
-        if (entries.Count > Kept)
+        entries.Enqueue(new JournalEntry(++sequence, unixMs, kind, subject, text, reason));
+        if (entries.Count > MaxEntries)
         {
             entries.Dequeue();
         }

@@ -4,37 +4,37 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
-/// The status of the members, shared by all browsers. The status is refreshed every two seconds while a browser has the
-/// page open.
+/// Caches the status of the cluster's nodes for all browsers. The status is refreshed every two seconds while a browser
+/// has the page open.
 /// </summary>
 internal sealed class MemberMonitor(IReplicationHost replication, TimeProvider time)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lock sync = new();
-    private Task<ImmutableArray<MemberReport>> latestSurvey = Task.FromResult(ImmutableArray<MemberReport>.Empty);
+    private Task<ImmutableArray<MemberReport>> latestRefresh = Task.FromResult(ImmutableArray<MemberReport>.Empty);
     private ImmutableArray<MemberReport> lastReports = [];
-    private long lastSurveyAt;
+    private long lastRefreshTimestamp;
 
     /// <summary>
-    /// Returns the last known reports. Only the first call waits for the members to answer. After that, the reports are
+    /// Returns the last known reports. Only the first call waits for the members to respond. After that, the reports are
     /// refreshed in the background.
     /// </summary>
-    public async ValueTask<ImmutableArray<MemberReport>> GetAsync(CancellationToken cancellationToken)
+    public async ValueTask<ImmutableArray<MemberReport>> GetReportsAsync(CancellationToken cancellationToken)
     {
-        Task<ImmutableArray<MemberReport>> survey;
+        Task<ImmutableArray<MemberReport>> refresh;
         lock (sync)
         {
-            if (latestSurvey.IsCompleted && (lastSurveyAt == 0 || time.GetElapsedTime(lastSurveyAt) >= Period))
+            if (latestRefresh.IsCompleted && (lastRefreshTimestamp == 0 || time.GetElapsedTime(lastRefreshTimestamp) >= RefreshInterval))
             {
-                lastReports = latestSurvey.IsCompletedSuccessfully ? latestSurvey.GetAwaiter().GetResult() : lastReports;
-                lastSurveyAt = time.GetTimestamp();
-                latestSurvey = replication.DescribeMembersAsync(CancellationToken.None);
+                lastReports = latestRefresh.IsCompletedSuccessfully ? latestRefresh.GetAwaiter().GetResult() : lastReports;
+                lastRefreshTimestamp = time.GetTimestamp();
+                latestRefresh = replication.DescribeMembersAsync(CancellationToken.None);
             }
 
-            survey = latestSurvey;
+            refresh = latestRefresh;
         }
 
-        return survey.IsCompleted || lastReports.IsEmpty ? await survey.WaitAsync(cancellationToken) : lastReports;
+        return refresh.IsCompleted || lastReports.IsEmpty ? await refresh.WaitAsync(cancellationToken) : lastReports;
     }
 }

@@ -4,16 +4,18 @@ using System.Security.Cryptography;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>The files of the page. They are embedded in the program: nothing is loaded from elsewhere at run time.</summary>
+/// <summary>
+/// The static files of the web page. They are embedded in the program: nothing is loaded from elsewhere at run time.
+/// </summary>
 internal sealed class PageAssets
 {
-    /// <summary>The start page.</summary>
-    public const string Index = "index.html";
+    /// <summary>The file name of the start page.</summary>
+    public const string IndexFileName = "index.html";
 
-    private const string Prefix = "page/";
+    private const string ResourcePrefix = "page/";
 
     // Allows content from this node only, and forbids framing.
-    private const string Policy =
+    private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; " +
         "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -23,14 +25,14 @@ internal sealed class PageAssets
     {
         var assembly = typeof(PageAssets).Assembly;
         files = assembly.GetManifestResourceNames()
-            .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
-            .ToDictionary(name => name[Prefix.Length..].Replace('\\', '/'), name => Load(assembly, name), StringComparer.Ordinal);
+            .Where(name => name.StartsWith(ResourcePrefix, StringComparison.Ordinal))
+            .ToDictionary(name => name[ResourcePrefix.Length..].Replace('\\', '/'), name => Load(assembly, name), StringComparer.Ordinal);
     }
 
     /// <summary>The names of the files.</summary>
     public IReadOnlyCollection<string> Names => files.Keys;
 
-    /// <summary>Answers with a file.</summary>
+    /// <summary>Writes a file to the response.</summary>
     public Task ServeAsync(HttpContext context, string name)
     {
         if (!files.TryGetValue(name, out var file))
@@ -40,22 +42,22 @@ internal sealed class PageAssets
         }
 
         var headers = context.Response.Headers;
-        headers.ContentSecurityPolicy = Policy;
+        headers.ContentSecurityPolicy = ContentSecurityPolicy;
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "no-referrer";
         headers.CacheControl = "no-cache";
-        headers.ETag = file.Tag;
+        headers.ETag = file.ETag;
         headers.Vary = "Accept-Encoding";
-        if (context.Request.Headers.IfNoneMatch.Contains(file.Tag))
+        if (context.Request.Headers.IfNoneMatch.Contains(file.ETag))
         {
             context.Response.StatusCode = StatusCodes.Status304NotModified;
             return Task.CompletedTask;
         }
 
-        var gzip = context.Request.Headers.AcceptEncoding.ToString().Contains("gzip", StringComparison.OrdinalIgnoreCase);
-        headers.ContentEncoding = gzip ? "gzip" : default;
+        var acceptsGzip = context.Request.Headers.AcceptEncoding.ToString().Contains("gzip", StringComparison.OrdinalIgnoreCase);
+        headers.ContentEncoding = acceptsGzip ? "gzip" : default;
         context.Response.ContentType = file.ContentType;
-        var content = gzip ? file.Compressed : file.Plain;
+        var content = acceptsGzip ? file.GzipContent : file.Content;
         context.Response.ContentLength = content.Length;
         return context.Response.Body.WriteAsync(content, context.RequestAborted).AsTask();
     }
@@ -63,19 +65,19 @@ internal sealed class PageAssets
     private static PageAsset Load(Assembly assembly, string name)
     {
         using var resource = assembly.GetManifestResourceStream(name)!;
-        using var plain = new MemoryStream();
-        resource.CopyTo(plain);
+        using var uncompressed = new MemoryStream();
+        resource.CopyTo(uncompressed);
         using var compressed = new MemoryStream();
         using (var gzip = new GZipStream(compressed, CompressionLevel.SmallestSize, leaveOpen: true))
         {
-            gzip.Write(plain.GetBuffer().AsSpan(0, (int)plain.Length));
+            gzip.Write(uncompressed.GetBuffer().AsSpan(0, (int)uncompressed.Length));
         }
 
-        var bytes = plain.ToArray();
-        return new PageAsset(ContentTypeOf(name), bytes, compressed.ToArray(), $"\"{Convert.ToHexStringLower(SHA256.HashData(bytes))[..16]}\"");
+        var bytes = uncompressed.ToArray();
+        return new PageAsset(GetContentType(name), bytes, compressed.ToArray(), $"\"{Convert.ToHexStringLower(SHA256.HashData(bytes))[..16]}\"");
     }
 
-    private static string ContentTypeOf(string name) => Path.GetExtension(name) switch
+    private static string GetContentType(string name) => Path.GetExtension(name) switch
     {
         ".html" => "text/html; charset=utf-8",
         ".js" => "text/javascript; charset=utf-8",

@@ -5,13 +5,13 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>One message to the page: the full state when <see cref="Whole"/>, otherwise the changes since the last message.</summary>
 internal sealed record PageChange
 {
-    /// <summary>Whether this replaces everything sent before.</summary>
+    /// <summary>Whether this message holds the full state, and so replaces all earlier messages.</summary>
     public required bool Whole { get; init; }
 
     /// <summary>The state's revision: the number of changes applied to the state.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>The cluster's clock, Unix milliseconds.</summary>
+    /// <summary>The cluster's clock, in Unix milliseconds.</summary>
     public required long Clock { get; init; }
 
     /// <summary>The cluster's number; 0 before its first command.</summary>
@@ -29,62 +29,62 @@ internal sealed record PageChange
     /// <summary>The node that serves the page.</summary>
     public required PageNode Node { get; init; }
 
-    /// <summary>The members.</summary>
+    /// <summary>The driver nodes that are members of the cluster.</summary>
     public required IReadOnlyList<PageMember> Members { get; init; }
 
     /// <summary>Workers that are new or changed.</summary>
     public required IReadOnlyList<PageWorker> Workers { get; init; }
 
-    /// <summary>Ids of workers that are gone.</summary>
+    /// <summary>The ids of removed workers.</summary>
     public required IReadOnlyList<ulong> WorkersGone { get; init; }
 
     /// <summary>Collections that are new or changed.</summary>
     public required IReadOnlyList<PageCollection> Collections { get; init; }
 
-    /// <summary>Names of collections that are gone.</summary>
+    /// <summary>The names of removed collections.</summary>
     public required IReadOnlyList<string> CollectionsGone { get; init; }
 
     /// <summary>Shards that are new or changed, or whose health changed.</summary>
     public required IReadOnlyList<PageShard> Shards { get; init; }
 
-    /// <summary>Ids of shards that are gone.</summary>
+    /// <summary>The ids of removed shards.</summary>
     public required IReadOnlyList<ulong> ShardsGone { get; init; }
 
-    /// <summary>What happened, oldest first.</summary>
+    /// <summary>New journal entries, oldest first.</summary>
     public required IReadOnlyList<JournalEntry> Journal { get; init; }
 
-    /// <summary>New points of the charts, oldest first.</summary>
+    /// <summary>New chart samples, oldest first.</summary>
     public IReadOnlyList<ChartSample> Samples { get; init; } = [];
 
     /// <summary>Describes the changes from one state to another.</summary>
-    /// <param name="before">The state that was sent last; null for none.</param>
-    /// <param name="now">The state to send.</param>
+    /// <param name="previous">The state that was sent last; null for none.</param>
+    /// <param name="current">The state to send.</param>
     /// <param name="node">The node that serves the page.</param>
-    /// <param name="members">The members.</param>
-    /// <param name="journal">What happened in between.</param>
+    /// <param name="members">The driver nodes that are members of the cluster.</param>
+    /// <param name="journal">The journal entries that were added since the last message.</param>
     public static PageChange Between(
-        PageState? before, PageState now, PageNode node, IReadOnlyList<PageMember> members, IReadOnlyList<JournalEntry> journal)
+        PageState? previous, PageState current, PageNode node, IReadOnlyList<PageMember> members, IReadOnlyList<JournalEntry> journal)
     {
-        var (from, after) = (before?.Snapshot ?? PlacementSnapshot.Empty, now.Snapshot);
-        var workers = SnapshotChanges.Between(from.Workers, after.Workers);
-        var collections = SnapshotChanges.Between(from.Collections, after.Collections);
-        var shards = SnapshotChanges.Between(from.Shards, after.Shards);
+        var (oldSnapshot, newSnapshot) = (previous?.Snapshot ?? PlacementSnapshot.Empty, current.Snapshot);
+        var workers = SnapshotChanges.Between(oldSnapshot.Workers, newSnapshot.Workers);
+        var collections = SnapshotChanges.Between(oldSnapshot.Collections, newSnapshot.Collections);
+        var shards = SnapshotChanges.Between(oldSnapshot.Shards, newSnapshot.Shards);
         return new PageChange
         {
-            Whole = before is null,
-            Revision = after.Revision,
-            Clock = after.ClockUnixMs,
-            Cluster = after.Identity?.Number ?? 0,
-            Uid = after.Identity?.Uid ?? "",
-            FeatureLevel = after.FeatureLevel,
-            Health = now.Health,
+            Whole = previous is null,
+            Revision = newSnapshot.Revision,
+            Clock = newSnapshot.ClockUnixMs,
+            Cluster = newSnapshot.Identity?.Number ?? 0,
+            Uid = newSnapshot.Identity?.Uid ?? "",
+            FeatureLevel = newSnapshot.FeatureLevel,
+            Health = current.Health,
             Node = node,
             Members = members,
             Workers = workers.Changed.ConvertAll(PageWorker.Of),
             WorkersGone = workers.Removed,
             Collections = collections.Changed.ConvertAll(PageCollection.Of),
             CollectionsGone = collections.Removed,
-            Shards = [.. shards.Changed.UnionBy(now.FindShardsWithChangedHealth(before ?? now), shard => shard.Id).Select(shard => PageShard.Of(now, shard))],
+            Shards = [.. shards.Changed.UnionBy(current.FindShardsWithChangedHealth(previous ?? current), shard => shard.Id).Select(shard => PageShard.Of(current, shard))],
             ShardsGone = shards.Removed,
             Journal = journal,
         };

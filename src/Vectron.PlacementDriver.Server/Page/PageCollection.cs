@@ -4,9 +4,9 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A collection, as the page shows it.</summary>
 /// <param name="Name">The collection's name.</param>
-/// <param name="Dimension">Components of each vector.</param>
+/// <param name="Dimension">The number of components in each vector.</param>
 /// <param name="Distance">The distance metric, in lower case.</param>
-/// <param name="Factor">Replicas that each shard should have.</param>
+/// <param name="Factor">The replication factor: the number of replicas that each shard should have.</param>
 /// <param name="Created">The creation time, in Unix milliseconds by the cluster clock.</param>
 internal sealed record PageCollection(string Name, int Dimension, string Distance, int Factor, long Created)
 {

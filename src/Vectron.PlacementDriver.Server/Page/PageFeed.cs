@@ -19,14 +19,14 @@ internal sealed class PageFeed(
     Journal journal,
     ChartHistory charts,
     MemberMonitor members,
-    HealthReports health,
+    HealthReportCache healthReports,
     TimeProvider time,
     IHostApplicationLifetime lifetime)
 {
     /// <summary>Maximum number of browsers served at a time.</summary>
-    public const int MaxReaders = 64;
+    public const int MaxBrowsers = 64;
 
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinEventInterval = TimeSpan.FromSeconds(1);
 
     // Comparing large states takes time. The pause until the next event is at least this multiple of the time that the
     // comparison took.
@@ -34,16 +34,16 @@ internal sealed class PageFeed(
 
     private readonly Lock sync = new();
     private PageState? sharedState;
-    private int readers;
+    private int browserCount;
 
-    /// <summary>Serves one browser until it leaves or the node stops.</summary>
+    /// <summary>Serves one browser until it disconnects or the node stops.</summary>
     public async Task ServeAsync(HttpContext context)
     {
-        if (Interlocked.Increment(ref readers) > MaxReaders)
+        if (Interlocked.Increment(ref browserCount) > MaxBrowsers)
         {
-            Interlocked.Decrement(ref readers);
+            Interlocked.Decrement(ref browserCount);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync($"{MaxReaders} browsers are already connected to this node: use another node\n");
+            await context.Response.WriteAsync($"{MaxBrowsers} browsers are already connected to this node: use another node\n");
             return;
         }
 
@@ -58,7 +58,7 @@ internal sealed class PageFeed(
         }
         finally
         {
-            Interlocked.Decrement(ref readers);
+            Interlocked.Decrement(ref browserCount);
         }
     }
 
@@ -67,38 +67,38 @@ internal sealed class PageFeed(
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers.CacheControl = "no-store";
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
-        await using var output = Compress(context);
+        await using var output = CreateOutputStream(context);
         PageState? lastSentState = null;
         var journalSequence = 0L;
         var chartSequence = 0L;
         while (true)
         {
-            // Exclude this from the measured time, because waiting for other nodes uses no processor time here.
+            // This call is not included in the measured time, because waiting for other nodes uses no CPU on this node.
             var nodes = await DescribeMembersAsync(replication.Current, cancellationToken);
-            var startedAt = time.GetTimestamp();
-            var state = CurrentState();
-            var newEntries = journal.After(journalSequence);
+            var startTimestamp = time.GetTimestamp();
+            var state = GetCurrentState();
+            var newEntries = journal.GetEntriesAfter(journalSequence);
             journalSequence = newEntries.Count > 0 ? newEntries[^1].Sequence : journalSequence;
-            var samples = charts.After(chartSequence);
+            var samples = charts.GetSamplesAfter(chartSequence);
             chartSequence = samples.Count > 0 ? samples[^1].Sequence : chartSequence;
             var change = PageChange.Between(lastSentState, state, DescribeNode(), nodes, newEntries) with { Samples = samples };
-            await WriteAsync(output, change, cancellationToken);
+            await WriteEventAsync(output, change, cancellationToken);
             lastSentState = state;
-            var spent = time.GetElapsedTime(startedAt);
-            await Task.Delay(Period > spent * PauseFactor ? Period : spent * PauseFactor, time, cancellationToken);
+            var elapsed = time.GetElapsedTime(startTimestamp);
+            await Task.Delay(MinEventInterval > elapsed * PauseFactor ? MinEventInterval : elapsed * PauseFactor, time, cancellationToken);
         }
     }
 
-    private PageState CurrentState()
+    private PageState GetCurrentState()
     {
         lock (sync)
         {
-            var evaluated = health.Recent(replication.Current);
+            var evaluated = healthReports.GetRecent(replication.Current);
             return sharedState = sharedState is not null && sharedState.Source == evaluated ? sharedState : new PageState(evaluated);
         }
     }
 
-    private static Stream Compress(HttpContext context)
+    private static Stream CreateOutputStream(HttpContext context)
     {
         if (!context.Request.Headers.AcceptEncoding.ToString().Contains("gzip", StringComparison.OrdinalIgnoreCase))
         {
@@ -109,7 +109,7 @@ internal sealed class PageFeed(
         return new GZipStream(context.Response.Body, CompressionLevel.Fastest, leaveOpen: true);
     }
 
-    private static async Task WriteAsync(Stream output, PageChange change, CancellationToken cancellationToken)
+    private static async Task WriteEventAsync(Stream output, PageChange change, CancellationToken cancellationToken)
     {
         await output.WriteAsync("data: "u8.ToArray(), cancellationToken);
         await JsonSerializer.SerializeAsync(output, change, PageJson.Default.PageChange, cancellationToken);
@@ -127,7 +127,7 @@ internal sealed class PageFeed(
 
     private async ValueTask<PageMember[]> DescribeMembersAsync(PlacementSnapshot state, CancellationToken cancellationToken) =>
     [
-        .. (await members.GetAsync(cancellationToken))
+        .. (await members.GetReportsAsync(cancellationToken))
             .Select(report => PageMember.Of(report, state.Peers.GetValueOrDefault(report.NodeId)?.GrpcAddress ?? "")),
     ];
 }

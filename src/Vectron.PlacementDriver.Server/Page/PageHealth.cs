@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Server.Health;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>The health of the cluster, as the page shows it.</summary>
-/// <param name="Findings">The worst findings.</param>
-/// <param name="Omitted">The number of further findings.</param>
+/// <param name="Findings">The most severe findings.</param>
+/// <param name="Omitted">The number of findings that were left out of the list.</param>
 /// <param name="Workers">The number of workers, by status.</param>
 /// <param name="Shards">The number of shards, by status.</param>
-/// <param name="Retiring">Shards of deleted collections.</param>
-/// <param name="Leaderless">Shards without a serving leader.</param>
-/// <param name="Replicas">Replicas of the shards that serve requests.</param>
+/// <param name="Retiring">The number of shards that belong to deleted collections.</param>
+/// <param name="Leaderless">The number of shards without a serving leader.</param>
+/// <param name="Replicas">The total number of replicas of all shards that serve requests.</param>
 internal sealed record PageHealth(
     IReadOnlyList<PageFinding> Findings,
     int Omitted,
@@ -28,7 +28,7 @@ internal sealed record PageHealth(
         Math.Max(0, state.Report.Findings.Length - MaxFindings),
         Enum.GetValues<WorkerHealth>().ToDictionary(HealthNames.Of, state.Report.CountOf),
         Enum.GetValues<ShardHealth>().ToDictionary(HealthNames.Of, state.Report.CountOf),
-        state.Summary.RetiringShards,
-        state.Report.LeaderlessShards,
-        state.Summary.Replicas);
+        state.Summary.RetiringShardCount,
+        state.Report.LeaderlessShardCount,
+        state.Summary.ReplicaCount);
 }

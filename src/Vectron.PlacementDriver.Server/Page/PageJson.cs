@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>The generated JSON serializers of the page.</summary>
+/// <summary>The source-generated JSON serializers for the web page's data.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,

@@ -6,15 +6,15 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A node of the cluster, as the page shows it.</summary>
 /// <param name="Id">The node's id.</param>
-/// <param name="GrpcAddress">The address for clients; empty until the node has announced it.</param>
-/// <param name="RaftAddress">The address for the other nodes.</param>
-/// <param name="Version">The version of the node's program.</param>
-/// <param name="MaxFeatureLevel">The highest feature level that the node supports; 0 when it does not answer.</param>
-/// <param name="Problem">Why the node's status is unknown; empty if the node answers.</param>
-/// <param name="Role">leader, follower, candidate or stopped; empty when the node does not answer.</param>
+/// <param name="GrpcAddress">The address that clients connect to; empty until the node has announced it.</param>
+/// <param name="RaftAddress">The address that the other nodes connect to.</param>
+/// <param name="Version">The node's software version.</param>
+/// <param name="MaxFeatureLevel">The highest feature level that the node supports; 0 if it does not respond.</param>
+/// <param name="Problem">Why the node's status is unknown; empty if the node responds.</param>
+/// <param name="Role">The Raft role (leader, follower, candidate or stopped); empty if unknown.</param>
 /// <param name="Term">The node's Raft term.</param>
-/// <param name="LastIndex">The last entry in the node's log.</param>
-/// <param name="AppliedIndex">The last log entry applied to the node's state.</param>
+/// <param name="LastIndex">The index of the last entry in the node's log.</param>
+/// <param name="AppliedIndex">The index of the last log entry applied to the node's state.</param>
 /// <param name="WaitingFor">Why the node cannot serve; empty if the node is serving.</param>
 /// <param name="DiskFree">Free bytes on the disk of the node's data directory.</param>
 /// <param name="DiskTotal">The size of that disk, in bytes.</param>

@@ -8,16 +8,16 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>A move in progress, as the page shows it.</summary>
 /// <param name="Kind">The kind of move.</param>
 /// <param name="Phase">The move's current phase.</param>
-/// <param name="From">The worker whose replica leaves; 0 if the move only adds a replica.</param>
+/// <param name="From">The worker that loses a replica; 0 if the move only adds a replica.</param>
 /// <param name="To">The worker that gets a replica; 0 if the move only removes a replica.</param>
 /// <param name="Began">When the move began, in Unix milliseconds by the cluster clock.</param>
 /// <param name="Since">When the current phase began, by the same clock.</param>
-/// <param name="Attempts">How often the current phase has timed out.</param>
+/// <param name="Attempts">How many times the current phase has timed out.</param>
 /// <param name="Behind">
-/// How many log entries the target was behind at its last heartbeat; 0 if unknown.
+/// The number of log entries by which the target worker lagged at its last heartbeat; 0 if unknown.
 /// </param>
-/// <param name="Waits">What the move waits for, in words.</param>
-/// <param name="Reason">Why the move was started, in words.</param>
+/// <param name="Waits">A description of what the move is waiting for.</param>
+/// <param name="Reason">A description of why the move was started.</param>
 internal sealed record PageMove(
     string Kind, string Phase, ulong From, ulong To, long Began, long Since, int Attempts, ulong Behind, string Waits, string Reason)
 {
@@ -30,13 +30,13 @@ internal sealed record PageMove(
         move.StartedUnixMs,
         move.PhaseSinceUnixMs,
         move.Attempts,
-        LagOf(move),
-        MoveProgress.WaitsFor(state, shard),
+        GetTargetLag(move),
+        MoveProgress.DescribeWait(state, shard),
         move.Reason);
 
-    private static ulong LagOf(ShardMove move)
+    private static ulong GetTargetLag(ShardMove move)
     {
-        var appliedIndex = move.Phase == MovePhase.CatchingUp ? move.EvidenceOf(move.TargetId).AppliedIndex : 0;
+        var appliedIndex = move.Phase == MovePhase.CatchingUp ? move.GetEvidence(move.TargetId).AppliedIndex : 0;
         return appliedIndex > 0 && appliedIndex < move.CatchUpGoal ? move.CatchUpGoal - appliedIndex : 0;
     }
 }

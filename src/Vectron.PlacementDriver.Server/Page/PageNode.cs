@@ -2,14 +2,14 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>The node that serves the page, as the page shows it.</summary>
 /// <param name="Id">The node's id.</param>
-/// <param name="Role">leader, follower, candidate or stopped.</param>
+/// <param name="Role">The node's Raft role: leader, follower, candidate or stopped.</param>
 /// <param name="Term">The node's Raft term.</param>
-/// <param name="Leader">The leader that the node knows; 0 for none.</param>
-/// <param name="LastIndex">The last entry in the node's log.</param>
-/// <param name="CommitIndex">The last entry known to be committed.</param>
-/// <param name="AppliedIndex">The last log entry applied to the node's state.</param>
+/// <param name="Leader">The id of the current leader; 0 if the node knows of no leader.</param>
+/// <param name="LastIndex">The index of the last entry in the node's log.</param>
+/// <param name="CommitIndex">The index of the last entry known to be committed.</param>
+/// <param name="AppliedIndex">The index of the last log entry applied to the node's state.</param>
 /// <param name="WaitingFor">Why the node cannot serve; empty if the node is serving.</param>
-/// <param name="Version">The version of the node's program.</param>
+/// <param name="Version">The node's software version.</param>
 internal sealed record PageNode(
     ulong Id,
     string Role,

@@ -3,40 +3,40 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>Registers and maps the web page, which is read-only.</summary>
 internal static class PageSetup
 {
-    private const string Root = "/ui/";
+    private const string RootPath = "/ui/";
 
-    private static readonly string[] FileMethods = [HttpMethods.Get, HttpMethods.Head];
+    private static readonly string[] StaticFileMethods = [HttpMethods.Get, HttpMethods.Head];
 
-    /// <summary>Registers the page.</summary>
+    /// <summary>Registers the services that the page needs.</summary>
     public static IServiceCollection AddPage(this IServiceCollection services) => services
         .AddSingleton<PageAssets>()
         .AddSingleton<Journal>()
         .AddSingleton<ChartHistory>()
         .AddSingleton<MemberMonitor>()
         .AddSingleton<PageFeed>()
-        .AddSingleton<PageAnswers>()
+        .AddSingleton<PageApi>()
         .AddHostedService(provider => provider.GetRequiredService<ChartHistory>())
-        .AddHostedService<JournalKeeper>();
+        .AddHostedService<JournalUpdater>();
 
-    /// <summary>Maps the page, its feed and the requests that it makes.</summary>
+    /// <summary>Maps the page's static files, its update feed and its API endpoints.</summary>
     public static IEndpointRouteBuilder MapPage(this IEndpointRouteBuilder endpoints)
     {
         var assets = endpoints.ServiceProvider.GetRequiredService<PageAssets>();
         var feed = endpoints.ServiceProvider.GetRequiredService<PageFeed>();
-        var answers = endpoints.ServiceProvider.GetRequiredService<PageAnswers>();
-        endpoints.MapMethods("/", FileMethods, Redirect);
-        endpoints.MapMethods(Root + "{**file}", FileMethods, context => context.Request.Path.Value?.Length < Root.Length
-            ? Redirect(context) // The page's relative links need the trailing slash.
-            : assets.ServeAsync(context, context.GetRouteValue("file") as string is { Length: > 0 } file ? file : PageAssets.Index));
-        endpoints.MapGet(Root + "api/feed", feed.ServeAsync);
-        endpoints.MapGet(Root + "api/shards/{id}", answers.ExplainAsync);
-        endpoints.MapGet(Root + "api/progress", answers.ProgressAsync);
+        var answers = endpoints.ServiceProvider.GetRequiredService<PageApi>();
+        endpoints.MapMethods("/", StaticFileMethods, RedirectToRoot);
+        endpoints.MapMethods(RootPath + "{**file}", StaticFileMethods, context => context.Request.Path.Value?.Length < RootPath.Length
+            ? RedirectToRoot(context) // The page's relative links need the trailing slash.
+            : assets.ServeAsync(context, context.GetRouteValue("file") as string is { Length: > 0 } file ? file : PageAssets.IndexFileName));
+        endpoints.MapGet(RootPath + "api/feed", feed.ServeAsync);
+        endpoints.MapGet(RootPath + "api/shards/{id}", answers.ServeExplanationAsync);
+        endpoints.MapGet(RootPath + "api/progress", answers.ServeProgressAsync);
         return endpoints;
     }
 
-    private static Task Redirect(HttpContext context)
+    private static Task RedirectToRoot(HttpContext context)
     {
-        context.Response.Redirect(Root);
+        context.Response.Redirect(RootPath);
         return Task.CompletedTask;
     }
 }

@@ -6,14 +6,14 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A shard, as the page shows it. The property names are short to keep the JSON small.</summary>
 /// <param name="Id">The shard's id.</param>
-/// <param name="C">The shard's collection.</param>
+/// <param name="C">The name of the shard's collection.</param>
 /// <param name="S">
 /// The first hash of the key range, as 16 hex digits, because a JavaScript number cannot hold 64 bits.
 /// </param>
 /// <param name="E">The last hash of the key range, in the same format.</param>
 /// <param name="Ep">The shard's epoch.</param>
 /// <param name="L">The worker believed to be the shard's leader; 0 if there has been no leader yet.</param>
-/// <param name="R">The shard's replicas, in order of placement.</param>
+/// <param name="R">The ids of the workers that hold the shard's replicas, in order of placement.</param>
 /// <param name="Gone">Whether the shard's collection was deleted.</param>
 /// <param name="H">The name of the shard's health status.</param>
 /// <param name="Led">Whether the shard has a leader that is serving.</param>
@@ -25,15 +25,15 @@ internal sealed record PageShard(
     public static PageShard Of(PageState state, Shard shard) => new(
         shard.Id,
         shard.Collection,
-        Hex(shard.Range.Start),
-        Hex(shard.Range.End),
+        ToHex(shard.Range.Start),
+        ToHex(shard.Range.End),
         shard.Epoch,
         shard.LeaderId,
         shard.Replicas,
         shard.Retiring,
-        state.HealthOf(shard.Id).Status,
-        state.HealthOf(shard.Id).HasLeader,
+        state.GetShardHealth(shard.Id).Status,
+        state.GetShardHealth(shard.Id).HasLeader,
         PageMove.Of(state.Snapshot, shard));
 
-    private static string Hex(ulong hash) => hash.ToString("x16", CultureInfo.InvariantCulture);
+    private static string ToHex(ulong hash) => hash.ToString("x16", CultureInfo.InvariantCulture);
 }

@@ -6,13 +6,13 @@ using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>A state with the health of each shard, shared by all browsers.</summary>
+/// <summary>A cluster state with the health of each shard. All connected browsers share one instance.</summary>
 internal sealed class PageState
 {
     private static readonly (string Status, bool HasLeader) FullHealth = (HealthNames.Of(ShardHealth.Full), true);
 
     // Holds only the unhealthy shards, because most shards are healthy.
-    private readonly Dictionary<ulong, (string Status, bool HasLeader)> unsound = [];
+    private readonly Dictionary<ulong, (string Status, bool HasLeader)> unhealthyShards = [];
 
     public PageState(EvaluatedState source)
     {
@@ -21,10 +21,10 @@ internal sealed class PageState
         foreach (var shard in Snapshot.Shards.Values)
         {
             var tally = ShardTally.Of(Snapshot, shard);
-            var health = (HealthDescription.StatusOf(tally), tally.HasLeader);
+            var health = (HealthDescription.GetStatusName(tally), tally.HasLeader);
             if (health != FullHealth)
             {
-                unsound[shard.Id] = health;
+                unhealthyShards[shard.Id] = health;
             }
         }
     }
@@ -38,15 +38,15 @@ internal sealed class PageState
     /// <summary>The health of the cluster.</summary>
     public PageHealth Health { get; }
 
-    /// <summary>The health of a shard.</summary>
-    public (string Status, bool HasLeader) HealthOf(ulong shardId) => unsound.GetValueOrDefault(shardId, FullHealth);
+    /// <summary>Returns the health of a shard.</summary>
+    public (string Status, bool HasLeader) GetShardHealth(ulong shardId) => unhealthyShards.GetValueOrDefault(shardId, FullHealth);
 
     /// <summary>
-    /// Finds the shards whose health differs from an earlier state. A shard's health can change even if only its
-    /// workers changed.
+    /// Finds the shards whose health has changed since an earlier state. A change to a worker can affect a shard's
+    /// health even if the shard itself is unchanged.
     /// </summary>
-    public IEnumerable<Shard> FindShardsWithChangedHealth(PageState before) => ReferenceEquals(before, this) ? [] : unsound.Keys.Union(before.unsound.Keys)
-        .Where(id => HealthOf(id) != before.HealthOf(id))
+    public IEnumerable<Shard> FindShardsWithChangedHealth(PageState previous) => ReferenceEquals(previous, this) ? [] : unhealthyShards.Keys.Union(previous.unhealthyShards.Keys)
+        .Where(id => GetShardHealth(id) != previous.GetShardHealth(id))
         .Select(Snapshot.FindShard)
         .OfType<Shard>();
 }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A worker, as the page shows it.</summary>
 /// <param name="Id">The worker's id.</param>
-/// <param name="Grpc">The worker's address for gateways.</param>
+/// <param name="Grpc">The address that gateways connect to.</param>
 /// <param name="Raft">The worker's Raft address, which identifies the worker.</param>
 /// <param name="Health">The name of the worker's health status.</param>
 /// <param name="Draining">Whether the worker's replicas are being moved away.</param>
@@ -15,17 +15,17 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Zone">The worker's zone.</param>
 /// <param name="Rack">The worker's rack.</param>
 /// <param name="Beat">The time of the last heartbeat, in Unix milliseconds by the cluster clock.</param>
-/// <param name="Cpu">Percent in use.</param>
-/// <param name="Memory">Percent in use.</param>
-/// <param name="Disk">Percent in use.</param>
+/// <param name="Cpu">CPU usage, in percent.</param>
+/// <param name="Memory">Memory usage, in percent.</param>
+/// <param name="Disk">Disk usage, in percent.</param>
 /// <param name="Qps">Queries per second.</param>
-/// <param name="Vectors">Vectors held.</param>
-/// <param name="Replicas">Number of replicas that the worker must host.</param>
-/// <param name="Strange">A shard that the worker runs but was never assigned; 0 for none.</param>
+/// <param name="Vectors">The number of vectors that the worker stores.</param>
+/// <param name="Replicas">The number of replicas assigned to the worker.</param>
+/// <param name="Strange">The id of a shard that the worker runs but that was never assigned to it; 0 for none.</param>
 /// <param name="Later">
 /// Whether the worker reports a state newer than the driver's. Such a worker gets empty assignment lists.
 /// </param>
-/// <param name="Hung">Number of shards that the worker does not serve although it sends heartbeats.</param>
+/// <param name="Hung">The number of shards that the worker does not serve although it sends heartbeats.</param>
 internal sealed record PageWorker(
     ulong Id,
     string Grpc,
@@ -48,7 +48,7 @@ internal sealed record PageWorker(
     bool Later,
     int Hung)
 {
-    private const double Thousandths = 1000;
+    private const double MilliUnitsPerUnit = 1000;
 
     /// <summary>Describes a worker.</summary>
     public static PageWorker Of(Worker worker) => new(
@@ -63,10 +63,10 @@ internal sealed record PageWorker(
         worker.Location.Zone,
         worker.Location.Rack,
         worker.LastHeartbeatUnixMs,
-        worker.Load.CpuMilliPercent / Thousandths,
-        worker.Load.MemoryMilliPercent / Thousandths,
-        worker.Load.DiskMilliPercent / Thousandths,
-        worker.Load.MilliQueriesPerSecond / Thousandths,
+        worker.Load.CpuMilliPercent / MilliUnitsPerUnit,
+        worker.Load.MemoryMilliPercent / MilliUnitsPerUnit,
+        worker.Load.DiskMilliPercent / MilliUnitsPerUnit,
+        worker.Load.MilliQueriesPerSecond / MilliUnitsPerUnit,
         worker.Load.VectorCount,
         worker.Shards.Count,
         worker.StrangeShardId,

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>Escapes control characters in every text for the page.</summary>
+/// <summary>Escapes control characters in every string that is sent to the web page.</summary>
 internal sealed class VisibleTextConverter : JsonConverter<string>
 {
     /// <inheritdoc/>

@@ -14,14 +14,14 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<GetLeaderResponse> GetLeader(GetLeaderRequest request, ServerCallContext context)
     {
-        // A successful read proves that there is a leader now, and this node then knows which node is the leader.
+        // Read first: a successful read proves that the cluster has a leader and that this node knows the leader's id.
         var snapshot = await calls.ReadAsync(context);
-        var leader = replication.Status.LeaderNodeId;
-        return snapshot.Peers.TryGetValue(leader, out var peer)
+        var leaderId = replication.Status.LeaderNodeId;
+        return snapshot.Peers.TryGetValue(leaderId, out var peer)
             ? new GetLeaderResponse { LeaderAddress = peer.GrpcAddress }
-            : throw RpcStatus.Unavailable(leader == 0
+            : throw RpcStatus.Unavailable(leaderId == 0
                 ? "no leader is known at the moment"
-                : $"node {leader} is the leader, but has not published its address yet");
+                : $"node {leaderId} is the leader, but has not published its address yet");
     }
 
     /// <inheritdoc/>
@@ -30,7 +30,7 @@ internal sealed partial class PlacementService
         var snapshot = await calls.ReadAsync(context);
         if (snapshot.Freeze is { } freeze)
         {
-            throw RpcStatus.Rejected(freeze.Refuse(CodedMessage.OfText("nothing can be rebalanced")));
+            throw RpcStatus.Rejected(freeze.Reject(CodedMessage.FromText("nothing can be rebalanced")));
         }
 
         if (!snapshot.MaySchedule(SchedulingKind.Rebalance))
@@ -39,7 +39,8 @@ internal sealed partial class PlacementService
                 RejectionReason.FailedPrecondition, "rebalancing is paused: resume it first"));
         }
 
-        // Rebalancing counts as started even if the state machine refuses some moves: they were valid when planned.
+        // Rebalancing counts as started even if the state machine refuses some moves, because those moves were valid
+        // when they were planned.
         var moves = MovePlanner.PlanRebalance(snapshot);
         if (!moves.IsEmpty)
         {
@@ -49,7 +50,7 @@ internal sealed partial class PlacementService
         return new RebalanceResponse
         {
             Started = !moves.IsEmpty,
-            Message = moves.IsEmpty ? BalanceSentences.Of(snapshot) : SpareSentences.After(snapshot, moves) ?? "",
+            Message = moves.IsEmpty ? BalanceExplainer.Explain(snapshot) : SpareWorkerWarnings.DescribeAfterMoves(snapshot, moves) ?? "",
         };
     }
 }

@@ -37,10 +37,10 @@ internal sealed partial class PlacementService
     public override async Task<GetCollectionStatusResponse> GetCollectionStatus(
         GetCollectionStatusRequest request, ServerCallContext context)
     {
-        var name = CollectionRequests.NameOf(request.Name);
+        var name = CollectionRequests.RequireValidName(request.Name);
         var snapshot = await calls.ReadAsync(context);
         return snapshot.Collections.TryGetValue(name, out var collection)
             ? CollectionDescription.Of(snapshot, collection)
-            : throw CollectionRequests.Unknown(name);
+            : throw CollectionRequests.CreateNotFoundError(name);
     }
 }

@@ -38,7 +38,7 @@ internal sealed partial class PlacementService
     public override async Task<GetRerankerResponse> GetReranker(GetRerankerRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return rerankers.Next(snapshot) is { } reranker
+        return rerankerPicker.PickNext(snapshot) is { } reranker
             ? new GetRerankerResponse
             {
                 RerankerId = reranker.Id.ToString(CultureInfo.InvariantCulture),

@@ -12,11 +12,11 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<GetWorkerResponse> GetWorker(GetWorkerRequest request, ServerCallContext context)
     {
-        var name = CollectionRequests.NameOf(request.Collection);
+        var name = CollectionRequests.RequireValidName(request.Collection);
         var snapshot = await calls.ReadAsync(context);
         if (!snapshot.Collections.TryGetValue(name, out var collection))
         {
-            throw CollectionRequests.Unknown(name);
+            throw CollectionRequests.CreateNotFoundError(name);
         }
 
         var (shard, worker) = ShardRouter.Find(snapshot, collection, request.VectorId);
@@ -29,11 +29,11 @@ internal sealed partial class PlacementService
     public override async Task<ListWorkersForCollectionResponse> ListWorkersForCollection(
         ListWorkersForCollectionRequest request, ServerCallContext context)
     {
-        var name = CollectionRequests.NameOf(request.Collection);
+        var name = CollectionRequests.RequireValidName(request.Collection);
         var snapshot = await calls.ReadAsync(context);
         if (!snapshot.Collections.TryGetValue(name, out var collection))
         {
-            throw CollectionRequests.Unknown(name);
+            throw CollectionRequests.CreateNotFoundError(name);
         }
 
         var workers = ShardRouter.FindWorkers(snapshot, collection);

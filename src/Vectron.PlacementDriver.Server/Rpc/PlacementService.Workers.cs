@@ -15,7 +15,7 @@ internal sealed partial class PlacementService
     public override async Task<RegisterWorkerResponse> RegisterWorker(
         RegisterWorkerRequest request, ServerCallContext context)
     {
-        var command = addresses.Check(replication.Current, WorkerRequests.ToCommand(request));
+        var command = addressChecker.CheckAndNormalize(replication.Current, WorkerRequests.ToCommand(request));
         var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new RegisterWorkerResponse
         {
@@ -31,7 +31,7 @@ internal sealed partial class PlacementService
         var (outcome, snapshot) = await calls.ProposeAsync(command, request, context);
         if (outcome.Reason == RejectionReason.NotFound)
         {
-            return Refuse(outcome.Message, snapshot);
+            return RefuseHeartbeat(outcome.Message, snapshot);
         }
 
         if (!outcome.IsAccepted)
@@ -41,11 +41,12 @@ internal sealed partial class PlacementService
 
         if (!snapshot.Workers.TryGetValue(command.WorkerId, out var worker))
         {
-            return Refuse(WorkerRule.NotFound(command.WorkerId), snapshot);
+            return RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
-        // A frozen state may be outdated, so an unknown shard may really belong to the worker. This also applies to the
-        // first worker that reports a newer state. That worker gets an empty list.
+        // A worker that runs an unassigned shard is refused, unless the driver's state may be outdated and the shard
+        // may really belong to the worker. The state may be outdated if the cluster is frozen, or if the worker reports
+        // a newer state. In both cases the worker gets an empty assignment list instead.
         if (worker.ShowsLaterState == true && snapshot.Freeze is null)
         {
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
@@ -53,7 +54,7 @@ internal sealed partial class PlacementService
         else if (worker.StrangeShardId != 0 && snapshot.Freeze is null)
         {
             Log.StrangeShard(logger, worker.Id, worker.RaftAddress, worker.StrangeShardId);
-            return Refuse(
+            return RefuseHeartbeat(
                 $"worker '{worker.Id}' runs shard {worker.StrangeShardId}, which was never assigned to it: its data directory belongs to another worker or cluster",
                 snapshot);
         }
@@ -61,13 +62,13 @@ internal sealed partial class PlacementService
         return new HeartbeatResponse
         {
             Ok = true,
-            Message = assignments.ListOf(snapshot, worker),
+            Message = assignmentCache.GetAssignmentsJson(snapshot, worker),
             AssignmentsEpoch = snapshot.AssignmentsEpoch,
         };
     }
 
-    // With ok=false, workers only log the message, so the message carries the reason instead of an assignment list.
-    private static HeartbeatResponse Refuse(string reason, PlacementSnapshot snapshot) =>
+    // When Ok is false, a worker only logs Message, so that field can carry the reason instead of an assignment list.
+    private static HeartbeatResponse RefuseHeartbeat(string reason, PlacementSnapshot snapshot) =>
         new() { Message = reason, AssignmentsEpoch = snapshot.AssignmentsEpoch };
 
     /// <inheritdoc/>
@@ -80,8 +81,8 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<DrainWorkerResponse> DrainWorker(DrainWorkerRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new DrainWorker(check.WorkerId(request.WorkerId)));
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new DrainWorker(validator.ParseWorkerId(request.WorkerId)));
         await calls.ExecuteCommandAsync(command, request, context);
         return new DrainWorkerResponse { Success = true };
     }
@@ -89,8 +90,8 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<RemoveWorkerResponse> RemoveWorker(RemoveWorkerRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new RemoveWorker(check.WorkerId(request.WorkerId)));
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new RemoveWorker(validator.ParseWorkerId(request.WorkerId)));
         await calls.ExecuteCommandAsync(command, request, context);
         return new RemoveWorkerResponse { Success = true };
     }

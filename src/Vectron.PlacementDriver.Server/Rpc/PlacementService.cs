@@ -7,9 +7,9 @@ using Contract = Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// The service that workers, gateways and operators call. Each method validates and maps the request, reads or proposes
-/// through the replication layer, and maps the result. The class is split into one file per subject.
+/// The service that workers, gateways and operators call. Each method validates the request, reads the state or
+/// proposes a command through the replication layer, and builds the response. The class has one file per topic.
 /// </summary>
 internal sealed partial class PlacementService(
-    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignments, RerankerRoundRobin rerankers, WorkerAddresses addresses, TimeProvider time, ILogger<PlacementService> logger)
+    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignmentCache, RerankerRoundRobin rerankerPicker, WorkerAddressChecker addressChecker, TimeProvider time, ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

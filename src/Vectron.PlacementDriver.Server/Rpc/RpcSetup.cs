@@ -56,7 +56,7 @@ internal static class RpcSetup
         return services
             .AddSingleton<WatchFeed>()
             .AddSingleton<AdmissionLimiters>()
-            .AddSingleton<LoadShedding>()
+            .AddSingleton<LoadSheddingMiddleware>()
             .AddSingleton<RpcInterceptor>()
             .AddSingleton<PlacementService>()
             .AddSingleton<WorkerService>()
@@ -66,9 +66,9 @@ internal static class RpcSetup
             .AddSingleton<AssignmentCache>()
             .AddSingleton<RerankerRoundRobin>()
             .AddSingleton<OperatorNotices>()
-            .AddSingleton<AddressSpellings>()
-            .AddSingleton<WorkerAddresses>()
-            // AddGrpcReflection would also list the services of other listeners.
+            .AddSingleton<RaftAddressIndex>()
+            .AddSingleton<WorkerAddressChecker>()
+            // Register reflection manually, because AddGrpcReflection would also list the services of other listeners.
             .AddSingleton(new ReflectionServiceImpl(ServiceDescriptors))
             .AddSingleton(new ReflectionV1ServiceImpl(ServiceDescriptors));
     }

@@ -5,11 +5,11 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>Gives a new cluster its identity and its settings.</summary>
+/// <summary>On the leader: initializes a new cluster with its identity and initial settings.</summary>
 internal sealed class ClusterInitialization(IReplicationHost replication, PlacementDriverOptions options) : IScheduledTask
 {
     /// <inheritdoc/>
-    public Command? Next() => replication.Status.Role == RaftRole.Leader && replication.Current.Identity is null
-        ? new InitializeCluster(new ClusterIdentity(options.ClusterId, Guid.NewGuid().ToString("N")), options.Seed)
+    public Command? GetNextCommand() => replication.Status.Role == RaftRole.Leader && replication.Current.Identity is null
+        ? new InitializeCluster(new ClusterIdentity(options.ClusterId, Guid.NewGuid().ToString("N")), options.InitialClusterSettings)
         : null;
 }

@@ -8,43 +8,43 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
 /// On the leader: raises the cluster's feature level once every member supports the next level. A member that does not
-/// answer blocks the upgrade, because that member may return with its old version.
+/// respond blocks the upgrade, because that member may come back online with its old version.
 /// </summary>
 internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDriverOptions options, TimeProvider time) : IScheduledTask
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan QueryInterval = TimeSpan.FromSeconds(5);
 
-    private Task<ImmutableArray<MemberReport>>? survey;
-    private long lastSurveyAt;
+    private Task<ImmutableArray<MemberReport>>? memberQuery;
+    private long lastQueryTimestamp;
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
         var state = replication.Current;
         if (state.Identity is null || state.FeatureLevel >= options.MaxFeatureLevel || replication.Role != RaftRole.Leader)
         {
-            survey = null;
+            memberQuery = null;
             return null;
         }
 
-        if (survey is null && (lastSurveyAt == 0 || time.GetElapsedTime(lastSurveyAt) >= Period))
+        if (memberQuery is null && (lastQueryTimestamp == 0 || time.GetElapsedTime(lastQueryTimestamp) >= QueryInterval))
         {
-            lastSurveyAt = time.GetTimestamp();
-            survey = replication.DescribeMembersAsync(CancellationToken.None);
+            lastQueryTimestamp = time.GetTimestamp();
+            memberQuery = replication.DescribeMembersAsync(CancellationToken.None);
         }
 
-        if (survey is not { IsCompleted: true } completedSurvey)
+        if (memberQuery is not { IsCompleted: true } completedQuery)
         {
             return null;
         }
 
-        // Use each survey only once: a member may be downgraded at any moment.
-        survey = null;
-        return completedSurvey.IsCompletedSuccessfully && HighestCommonLevel(completedSurvey.GetAwaiter().GetResult()) is var level && level > state.FeatureLevel
+        // Use each query result only once, because a member may be downgraded at any moment.
+        memberQuery = null;
+        return completedQuery.IsCompletedSuccessfully && GetHighestCommonLevel(completedQuery.GetAwaiter().GetResult()) is var level && level > state.FeatureLevel
             ? new RaiseFeatureLevel(level)
             : null;
     }
 
-    private static int HighestCommonLevel(ImmutableArray<MemberReport> members) =>
+    private static int GetHighestCommonLevel(ImmutableArray<MemberReport> members) =>
         members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();
 }

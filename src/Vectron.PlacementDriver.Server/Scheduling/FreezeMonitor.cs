@@ -4,18 +4,18 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>Logs an error on every node, once a minute, while the cluster is frozen.</summary>
-internal sealed partial class FreezeMonitor(IReplicationHost replication, TimeProvider time, ILoggerFactory loggers) : IScheduledTask
+internal sealed partial class FreezeMonitor(IReplicationHost replication, TimeProvider time, ILoggerFactory loggerFactory) : IScheduledTask
 {
-    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     // Keeps the category name from earlier releases, because operators filter by it.
-    private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.FreezeWatch");
+    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.FreezeWatch");
 
-    private bool hasLogged;
-    private long lastLoggedAt;
+    private bool hasLoggedFreeze;
+    private long lastLogTimestamp;
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
         // Wait until the node has replayed its log: a freeze in the log may have ended long ago.
         if (replication.Status is not { WaitingFor: "", AppliedIndex: var applied, CommitIndex: var committed } || applied < committed)
@@ -25,16 +25,16 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
 
         if (replication.Current.Freeze is { } freeze)
         {
-            if (!hasLogged || time.GetElapsedTime(lastLoggedAt) >= Period)
+            if (!hasLoggedFreeze || time.GetElapsedTime(lastLogTimestamp) >= LogInterval)
             {
                 Log.Frozen(logger, freeze.Reason);
-                (hasLogged, lastLoggedAt) = (true, time.GetTimestamp());
+                (hasLoggedFreeze, lastLogTimestamp) = (true, time.GetTimestamp());
             }
         }
-        else if (hasLogged)
+        else if (hasLoggedFreeze)
         {
             Log.FrozenNoMore(logger);
-            hasLogged = false;
+            hasLoggedFreeze = false;
         }
 
         return null;

@@ -5,28 +5,28 @@ using Vectron.PlacementDriver.Replication.Heartbeats;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: writes the times of heartbeats that needed no log entry of their own. One entry covers many workers,
-/// and is written well before any of those workers could count as silent.
+/// On the leader: writes the timestamps of buffered heartbeats to the log. A heartbeat is buffered if it needs no log
+/// entry of its own. One entry covers many workers, and is written well before any of them could be considered silent.
 /// </summary>
 internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     private const int ChecksPerInterval = 10;
 
-    private long lastCheck;
+    private long lastCheckTimestamp;
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
         var state = replication.Current;
         if (replication.Role != RaftRole.Leader
-            || time.GetElapsedTime(lastCheck).TotalMilliseconds < (double)HeartbeatBuffer.IntervalMs(state) / ChecksPerInterval)
+            || time.GetElapsedTime(lastCheckTimestamp).TotalMilliseconds < (double)HeartbeatBuffer.GetWriteIntervalMs(state) / ChecksPerInterval)
         {
             return null;
         }
 
-        // If the entry is full, more workers may be due, so skip the wait before the next check.
-        var due = replication.Beats.FindDue(state, replication.NowUnixMs);
-        lastCheck = due is not null && HeartbeatBuffer.IsFull(due) ? 0 : time.GetTimestamp();
-        return due;
+        // If the entry is full, more heartbeats may be waiting to be written, so run the next check without delay.
+        var dueHeartbeats = replication.BufferedHeartbeats.BuildDueCommand(state, replication.NowUnixMs);
+        lastCheckTimestamp = dueHeartbeats is not null && HeartbeatBuffer.IsFull(dueHeartbeats) ? 0 : time.GetTimestamp();
+        return dueHeartbeats;
     }
 }

@@ -10,31 +10,32 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
 /// On the leader: finds replicas that do not serve although their workers send heartbeats. A shard's leader is hung if
-/// it stops sending the member list that is due every 15 s. A follower is hung if it makes no progress while other
-/// replicas do.
+/// it stops sending its membership report, which is due every 15 s. A follower is hung if it makes no progress while
+/// other replicas do.
 /// </summary>
-/// <remarks>Observations are kept in memory. A command is proposed only when the result changes.</remarks>
+/// <remarks>Observations are kept in memory. A command is proposed only when a worker's hung replicas change.</remarks>
 internal sealed class HungReplicaMonitor : IScheduledTask
 {
     // Allows for two missed reports. The first report may be late if the leader is new or is changing its group's
     // members.
-    private const long OverdueMs = 30_000;
-    private const long StallMs = 60_000;
+    private const long ReportOverdueMs = 30_000;
+    private const long LeaderStallMs = 60_000;
 
     // A replica's applied index may be recorded a minute late if nothing else about its worker changes.
-    private const long IndexStallMs = 150_000;
+    private const long FollowerStallMs = 150_000;
 
-    // Each worker is checked twice a minute, which keeps the cost low even with a million shards.
-    private const ulong Slices = 30;
+    // The workers are divided into groups, and one group is checked per second. Each worker is therefore checked twice
+    // a minute, which keeps the cost low even with a million shards.
+    private const ulong WorkerGroupCount = 30;
 
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly IReplicationHost replication;
     private readonly ObservationPeriod observationPeriod;
-    private readonly ReportTimes reports = new();
-    private readonly Dictionary<(ulong Worker, ulong Shard), (long Mark, long SinceUnixMs)> suspects = [];
-    private long startUnixMs;
-    private ulong slice;
+    private readonly MembershipReportTimes reportTimes = new();
+    private readonly Dictionary<(ulong Worker, ulong Shard), (long ProgressMarker, long SinceUnixMs)> suspects = [];
+    private long observationStartUnixMs;
+    private ulong currentWorkerGroup;
 
     public HungReplicaMonitor(IReplicationHost replication, TimeProvider time)
     {
@@ -44,41 +45,41 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     }
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
-        if (!observationPeriod.TryCheck(Period))
+        if (!observationPeriod.TryCheck(CheckInterval))
         {
             return null;
         }
 
-        if (startUnixMs != observationPeriod.SinceUnixMs)
+        if (observationStartUnixMs != observationPeriod.SinceUnixMs)
         {
-            startUnixMs = observationPeriod.SinceUnixMs;
-            reports.Restart(startUnixMs);
+            observationStartUnixMs = observationPeriod.SinceUnixMs;
+            reportTimes.Restart(observationStartUnixMs);
             suspects.Clear();
         }
 
         var state = replication.Current;
-        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null || observationPeriod.NowUnixMs - startUnixMs < StallMs)
+        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null || observationPeriod.NowUnixMs - observationStartUnixMs < LeaderStallMs)
         {
             return null;
         }
 
-        slice = (slice + 1) % Slices;
-        if (slice == 0)
+        currentWorkerGroup = (currentWorkerGroup + 1) % WorkerGroupCount;
+        if (currentWorkerGroup == 0)
         {
-            ForgetReplicasThatLeft(state);
+            ForgetUnassignedReplicas(state);
         }
 
         var findings = ImmutableArray.CreateBuilder<HungReplicas>();
         foreach (var worker in state.Workers.Values)
         {
-            if (worker.Id % Slices == slice && worker is { Healthy: true, IsSearchOnly: false })
+            if (worker.Id % WorkerGroupCount == currentWorkerGroup && worker is { Healthy: true, IsSearchOnly: false })
             {
-                var hung = ImmutableArray.CreateRange(worker.Shards.Where(id => IsHung(state, worker, id)));
-                if (!hung.AsSpan().SequenceEqual([.. worker.HungShards ?? []]))
+                var hungShardIds = ImmutableArray.CreateRange(worker.Shards.Where(id => IsHung(state, worker, id)));
+                if (!hungShardIds.AsSpan().SequenceEqual([.. worker.HungShards ?? []]))
                 {
-                    findings.Add(new HungReplicas(worker.Id, hung));
+                    findings.Add(new HungReplicas(worker.Id, hungShardIds));
                 }
             }
         }
@@ -92,7 +93,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         {
             foreach (var report in memberships)
             {
-                reports.Record(heartbeat.WorkerId, report.ShardId, replication.NowUnixMs);
+                reportTimes.Record(heartbeat.WorkerId, report.ShardId, replication.NowUnixMs);
             }
         }
     }
@@ -105,42 +106,42 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         }
 
         var isAlreadyHung = worker.HungShards?.Contains(shardId) == true;
-        var stallMs = StallMs;
-        long? progressMark;
+        var stallMs = LeaderStallMs;
+        long? progressMarker;
         if (shard.LeaderId != worker.Id)
         {
-            progressMark = (long?)ReplicaLag.Find(state, shard, worker);
-            stallMs = IndexStallMs;
+            progressMarker = (long?)ReplicaLag.FindLaggingIndex(state, shard, worker);
+            stallMs = FollowerStallMs;
         }
         else
         {
-            // Some worker programs never report members, so check only workers that have sent such a report.
-            var last = Math.Max(reports.Find(shardId), worker.RegisteredUnixMs);
-            progressMark = observationPeriod.NowUnixMs - last >= OverdueMs && (isAlreadyHung || reports.IsReporter(worker.Id)) ? last : null;
+            // Some worker implementations never send membership reports, so check only workers that have sent one.
+            var lastReportUnixMs = Math.Max(reportTimes.GetLastReportUnixMs(shardId), worker.RegisteredUnixMs);
+            progressMarker = observationPeriod.NowUnixMs - lastReportUnixMs >= ReportOverdueMs && (isAlreadyHung || reportTimes.HasReported(worker.Id)) ? lastReportUnixMs : null;
         }
 
         // A replica stays marked as hung until it makes progress, even if an earlier driver leader marked it.
-        return IsStalled((worker.Id, shardId), progressMark, stallMs) || (isAlreadyHung && progressMark is not null);
+        return IsStalled((worker.Id, shardId), progressMarker, stallMs) || (isAlreadyHung && progressMarker is not null);
     }
 
-    private bool IsStalled((ulong Worker, ulong Shard) key, long? progressMark, long stallMs)
+    private bool IsStalled((ulong Worker, ulong Shard) key, long? progressMarker, long stallMs)
     {
-        if (progressMark is not { } last)
+        if (progressMarker is not { } currentMarker)
         {
             suspects.Remove(key);
             return false;
         }
 
-        if (!suspects.TryGetValue(key, out var suspect) || suspect.Mark != last)
+        if (!suspects.TryGetValue(key, out var suspect) || suspect.ProgressMarker != currentMarker)
         {
-            suspects[key] = (last, observationPeriod.NowUnixMs);
+            suspects[key] = (currentMarker, observationPeriod.NowUnixMs);
             return false;
         }
 
         return observationPeriod.NowUnixMs - suspect.SinceUnixMs >= stallMs;
     }
 
-    private void ForgetReplicasThatLeft(PlacementSnapshot state)
+    private void ForgetUnassignedReplicas(PlacementSnapshot state)
     {
         foreach (var (worker, shard) in suspects.Keys.Where(key => state.Workers.GetValueOrDefault(key.Worker)?.Shards.Contains(key.Shard) != true).ToArray())
         {

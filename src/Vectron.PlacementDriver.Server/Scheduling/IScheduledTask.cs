@@ -5,6 +5,6 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// <summary>A periodic task of this node that may propose a command.</summary>
 internal interface IScheduledTask
 {
-    /// <summary>The command to propose now; null for none.</summary>
-    Command? Next();
+    /// <summary>Runs the task once and returns the command to propose; null if there is none.</summary>
+    Command? GetNextCommand();
 }

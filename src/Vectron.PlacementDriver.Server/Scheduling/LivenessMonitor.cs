@@ -9,24 +9,24 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     // Each check scans all workers. A delay of one second does not matter for a timeout of half a minute.
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private const int CommandKinds = 4;
+    private const int CommandKindCount = 4;
 
     private readonly ObservationPeriod observationPeriod = new(replication, time);
-    private int turn;
+    private int currentKind;
 
     /// <inheritdoc/>
-    public Command? Next() => observationPeriod.TryCheck(Period) ? FindSilent(replication.Current, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs) : null;
+    public Command? GetNextCommand() => observationPeriod.TryCheck(CheckInterval) ? FindNextCommand(replication.Current, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs) : null;
 
     // Each check yields at most one command. The kinds of command take turns, so that a flapping worker cannot delay
     // the detection of a worker that is down.
-    private Command? FindSilent(PlacementSnapshot snapshot, long now, long since)
+    private Command? FindNextCommand(PlacementSnapshot snapshot, long nowUnixMs, long observedSinceUnixMs)
     {
-        for (var i = 0; i < CommandKinds; i++)
+        for (var i = 0; i < CommandKindCount; i++)
         {
-            turn = (turn + 1) % CommandKinds;
-            if (Find(turn, snapshot, now, since) is { } command)
+            currentKind = (currentKind + 1) % CommandKindCount;
+            if (FindCommandOfKind(currentKind, snapshot, nowUnixMs, observedSinceUnixMs) is { } command)
             {
                 return command;
             }
@@ -35,22 +35,22 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
         return null;
     }
 
-    private Command? Find(int kind, PlacementSnapshot snapshot, long now, long since)
+    private Command? FindCommandOfKind(int kind, PlacementSnapshot snapshot, long nowUnixMs, long observedSinceUnixMs)
     {
         switch (kind)
         {
             case 0:
-                var silent = replication.Beats.FilterStillSilent(snapshot, LivenessCheck.FindSilent(snapshot, now, since));
+                var silent = replication.BufferedHeartbeats.FilterStillSilent(snapshot, LivenessCheck.FindSilent(snapshot, nowUnixMs, observedSinceUnixMs));
                 return silent.IsEmpty ? null : new MarkWorkersUnhealthy(silent);
             case 1:
-                var down = replication.Beats.FilterStillSilent(snapshot, LivenessCheck.FindDown(snapshot, now, since));
+                var down = replication.BufferedHeartbeats.FilterStillSilent(snapshot, LivenessCheck.FindDown(snapshot, nowUnixMs, observedSinceUnixMs));
                 return down.IsEmpty ? null : new MarkWorkersDown(down);
             case 2:
-                var forgettable = LivenessCheck.FindForgettable(snapshot, now, since);
+                var forgettable = LivenessCheck.FindForgettable(snapshot, nowUnixMs, observedSinceUnixMs);
                 return forgettable.IsEmpty ? null : new ForgetWorkers(forgettable);
             default:
-                var rerankers = RerankerLivenessCheck.FindSilent(snapshot, now, since);
-                return rerankers.IsEmpty ? null : new MarkRerankersSilent(rerankers);
+                var silentRerankers = RerankerLivenessCheck.FindSilent(snapshot, nowUnixMs, observedSinceUnixMs);
+                return silentRerankers.IsEmpty ? null : new MarkRerankersSilent(silentRerankers);
         }
     }
 }

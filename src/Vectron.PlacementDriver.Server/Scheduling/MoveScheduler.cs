@@ -18,19 +18,19 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </remarks>
 internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     // Loads change slowly, and computing them scans every replica.
-    private static readonly TimeSpan LoadPeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LoadRefreshInterval = TimeSpan.FromSeconds(10);
 
     private long term;
-    private long leaderSince;
-    private long lastCheck;
-    private long plannedRevision = -1;
-    private long loadsComputedAt;
+    private long leaderSinceTimestamp;
+    private long lastCheckTimestamp;
+    private long lastPlannedRevision = -1;
+    private long loadsComputedTimestamp;
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
         var status = replication.Status;
         if (status.Role != RaftRole.Leader)
@@ -41,44 +41,44 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
 
         if (term != status.Term)
         {
-            (term, leaderSince, lastCheck) = (status.Term, time.GetTimestamp(), time.GetTimestamp());
+            (term, leaderSinceTimestamp, lastCheckTimestamp) = (status.Term, time.GetTimestamp(), time.GetTimestamp());
             return null;
         }
 
         var snapshot = replication.Current;
         if (snapshot.Freeze is not null
-            || time.GetElapsedTime(leaderSince) < TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs)
-            || time.GetElapsedTime(lastCheck) < Period)
+            || time.GetElapsedTime(leaderSinceTimestamp) < TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs)
+            || time.GetElapsedTime(lastCheckTimestamp) < CheckInterval)
         {
             return null;
         }
 
-        lastCheck = time.GetTimestamp();
+        lastCheckTimestamp = time.GetTimestamp();
         var now = replication.NowUnixMs;
-        var due = MoveTimeouts.FindDue(snapshot, now);
-        if (!due.IsEmpty)
+        var overdueMoves = MoveTimeouts.FindShardsToReview(snapshot, now);
+        if (!overdueMoves.IsEmpty)
         {
-            return new ReviewMoves(due);
+            return new ReviewMoves(overdueMoves);
         }
 
-        var stuck = ReshapeReview.FindDue(snapshot, now);
-        if (!stuck.IsEmpty)
+        var overdueReshapes = ReshapeReview.FindReshapesToAbort(snapshot, now);
+        if (!overdueReshapes.IsEmpty)
         {
-            return new ReviewReshapes(stuck);
+            return new ReviewReshapes(overdueReshapes);
         }
 
         var replaceableShards = ShardBootstrap.FindReplaceableShards(snapshot);
-        return replaceableShards.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(replaceableShards);
+        return replaceableShards.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceLeaderlessShards(replaceableShards);
     }
 
     private Command? Plan(PlacementSnapshot snapshot)
     {
-        if (plannedRevision == snapshot.Revision)
+        if (lastPlannedRevision == snapshot.Revision)
         {
             return null;
         }
 
-        plannedRevision = snapshot.Revision;
+        lastPlannedRevision = snapshot.Revision;
         var loads = ComputeLoadsIfDue(snapshot);
         var moves = MovePlanner.Plan(snapshot, loads ?? LoadMap.None);
         if (!moves.IsEmpty)
@@ -97,20 +97,20 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return new StartReshapes(reshapes);
         }
 
-        var leaders = LeaderPlanner.Plan(snapshot, loads);
-        return leaders.IsEmpty ? null : new PreferLeaders(leaders);
+        var preferredLeaders = LeaderPlanner.Plan(snapshot, loads);
+        return preferredLeaders.IsEmpty ? null : new PreferLeaders(preferredLeaders);
     }
 
-    // Returns null if the loads are not due yet. Leader balancing is then skipped too, because balancing by count alone
-    // would undo the balance by load.
+    // Returns null if it is too early to recompute the loads. The caller then skips leader balancing, because balancing
+    // by leader count alone would undo the earlier load-based balancing.
     private LoadMap? ComputeLoadsIfDue(PlacementSnapshot snapshot)
     {
-        if (time.GetElapsedTime(loadsComputedAt) < LoadPeriod)
+        if (time.GetElapsedTime(loadsComputedTimestamp) < LoadRefreshInterval)
         {
             return null;
         }
 
-        loadsComputedAt = time.GetTimestamp();
+        loadsComputedTimestamp = time.GetTimestamp();
         return LoadMap.Of(snapshot);
     }
 }

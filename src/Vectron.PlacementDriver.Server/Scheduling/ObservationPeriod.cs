@@ -9,21 +9,21 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </summary>
 internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvider time)
 {
-    private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan MaxDrift = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxCheckGap = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxClockDrift = TimeSpan.FromSeconds(1);
 
     private long term;
-    private long lastCheck;
+    private long lastCheckTimestamp;
 
-    /// <summary>The cluster's time at the last check, Unix milliseconds.</summary>
+    /// <summary>The cluster's time at the last check, in Unix milliseconds.</summary>
     public long NowUnixMs { get; private set; }
 
     /// <summary>When the current period began, in Unix milliseconds.</summary>
     public long SinceUnixMs { get; private set; }
 
-    /// <summary>Checks for a pause or a clock jump, at most once per <paramref name="period"/>.</summary>
+    /// <summary>Checks for a pause or a clock jump, at most once per <paramref name="interval"/>.</summary>
     /// <returns>False if this node is not the leader, or if the next check is not due yet.</returns>
-    public bool TryCheck(TimeSpan period)
+    public bool TryCheck(TimeSpan interval)
     {
         var status = replication.Status;
         if (status.Role != RaftRole.Leader)
@@ -32,19 +32,19 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
             return false;
         }
 
-        var elapsed = time.GetElapsedTime(lastCheck);
-        if (term == status.Term && elapsed < period)
+        var elapsed = time.GetElapsedTime(lastCheckTimestamp);
+        if (term == status.Term && elapsed < interval)
         {
             return false;
         }
 
         var now = replication.NowUnixMs;
-        if (term != status.Term || elapsed > MaxGap || (TimeSpan.FromMilliseconds(now - NowUnixMs) - elapsed).Duration() > MaxDrift)
+        if (term != status.Term || elapsed > MaxCheckGap || (TimeSpan.FromMilliseconds(now - NowUnixMs) - elapsed).Duration() > MaxClockDrift)
         {
             SinceUnixMs = now;
         }
 
-        (term, lastCheck, NowUnixMs) = (status.Term, time.GetTimestamp(), now);
+        (term, lastCheckTimestamp, NowUnixMs) = (status.Term, time.GetTimestamp(), now);
         return true;
     }
 }

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Registers this node's addresses in the log whenever they differ from the registered addresses. Runs on leaders and
-/// followers.
+/// Publishes this node's addresses through the Raft log whenever the cluster state holds different ones. Runs on
+/// leaders and followers.
 /// </summary>
 internal sealed class PeerAnnouncement(IReplicationHost replication, PlacementDriverOptions options, NodeIncarnation incarnation)
     : IScheduledTask
@@ -21,7 +21,7 @@ internal sealed class PeerAnnouncement(IReplicationHost replication, PlacementDr
         ProgramVersion.Text);
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
         var state = replication.Current;
         return state.Identity is null || replication.Status.LeaderNodeId == 0 || state.Peers.GetValueOrDefault(self.NodeId) == self

@@ -12,9 +12,9 @@ internal sealed partial class SchedulerLoop(
     IEnumerable<IScheduledTask> tasks, IReplicationHost replication, TimeProvider time, ILogger<SchedulerLoop> logger)
     : BackgroundService
 {
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    // A longer pause would make ObservationPeriod restart, as if the node had missed heartbeats.
+    // A longer backoff would restart the task's ObservationPeriod, as if the node had missed heartbeats.
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
@@ -37,7 +37,7 @@ internal sealed partial class SchedulerLoop(
             while (true)
             {
                 await RunTasksAsync(stoppingToken);
-                await Task.Delay(Period, time, stoppingToken);
+                await Task.Delay(PollInterval, time, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -48,14 +48,14 @@ internal sealed partial class SchedulerLoop(
 
     private async Task RunAsync(TaskState task, CancellationToken stoppingToken)
     {
-        if (task.Backoff > TimeSpan.Zero && time.GetElapsedTime(task.FailedAt) < task.Backoff)
+        if (task.Backoff > TimeSpan.Zero && time.GetElapsedTime(task.FailureTimestamp) < task.Backoff)
         {
             return;
         }
 
         try
         {
-            if (task.ScheduledTask.Next() is { } command)
+            if (task.ScheduledTask.GetNextCommand() is { } command)
             {
                 await ProposeAsync(command, stoppingToken);
             }
@@ -74,8 +74,8 @@ internal sealed partial class SchedulerLoop(
             Log.Failed(logger, exception, task.ScheduledTask.GetType().Name);
         }
 
-        task.FailedAt = time.GetTimestamp();
-        task.Backoff = TimeSpan.FromTicks(Math.Clamp(task.Backoff.Ticks * 2, Period.Ticks * 2, MaxBackoff.Ticks));
+        task.FailureTimestamp = time.GetTimestamp();
+        task.Backoff = TimeSpan.FromTicks(Math.Clamp(task.Backoff.Ticks * 2, PollInterval.Ticks * 2, MaxBackoff.Ticks));
     }
 
     private async Task ProposeAsync(Command command, CancellationToken stoppingToken)
@@ -87,7 +87,7 @@ internal sealed partial class SchedulerLoop(
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
         }
-        else if (command is not RecordSteadyBeats)
+        else if (command is not RecordSteadyHeartbeats)
         {
             // Batches of heartbeats are too frequent to log.
             Log.CarriedOut(logger, command.GetType().Name);
@@ -101,7 +101,7 @@ internal sealed partial class SchedulerLoop(
 
         public TimeSpan Backoff { get; set; }
 
-        public long FailedAt { get; set; }
+        public long FailureTimestamp { get; set; }
     }
 
     private static partial class Log

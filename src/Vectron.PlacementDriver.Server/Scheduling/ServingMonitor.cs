@@ -4,40 +4,40 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Logs why this node cannot serve. The first message comes once the outage has lasted longer than an election takes,
-/// and is then repeated periodically.
+/// Logs why this node cannot serve requests. The message is first logged when the outage has lasted longer than a
+/// normal election, and is then repeated periodically.
 /// </summary>
-internal sealed partial class ServingMonitor(IReplicationHost replication, TimeProvider time, ILoggerFactory loggers) : IScheduledTask
+internal sealed partial class ServingMonitor(IReplicationHost replication, TimeProvider time, ILoggerFactory loggerFactory) : IScheduledTask
 {
-    private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan FirstLogDelay = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(10);
 
     // Keeps the category name from earlier releases, because operators filter by it.
-    private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.ServingWatch");
+    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.ServingWatch");
 
-    private long? outageStartedAt;
-    private long? lastLoggedAt;
+    private long? outageStartTimestamp;
+    private long? lastLogTimestamp;
 
     /// <inheritdoc/>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
         var reason = replication.Status.WaitingFor;
         if (reason.Length == 0)
         {
-            if (lastLoggedAt is not null)
+            if (lastLogTimestamp is not null)
             {
-                Log.Serves(logger, (long)time.GetElapsedTime(outageStartedAt!.Value).TotalSeconds);
+                Log.Serves(logger, (long)time.GetElapsedTime(outageStartTimestamp!.Value).TotalSeconds);
             }
 
-            (outageStartedAt, lastLoggedAt) = (null, null);
+            (outageStartTimestamp, lastLogTimestamp) = (null, null);
             return null;
         }
 
-        outageStartedAt ??= time.GetTimestamp();
-        if (time.GetElapsedTime(outageStartedAt.Value) >= ReportAfter && (lastLoggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) >= Period))
+        outageStartTimestamp ??= time.GetTimestamp();
+        if (time.GetElapsedTime(outageStartTimestamp.Value) >= FirstLogDelay && (lastLogTimestamp is not { } logTimestamp || time.GetElapsedTime(logTimestamp) >= LogInterval))
         {
-            lastLoggedAt = time.GetTimestamp();
-            Log.CannotServe(logger, (long)time.GetElapsedTime(outageStartedAt.Value).TotalSeconds, reason);
+            lastLogTimestamp = time.GetTimestamp();
+            Log.CannotServe(logger, (long)time.GetElapsedTime(outageStartTimestamp.Value).TotalSeconds, reason);
         }
 
         return null;

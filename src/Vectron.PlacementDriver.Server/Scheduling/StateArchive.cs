@@ -11,31 +11,31 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
 {
     private const int MaxStates = 200;
 
-    // Bounds the memory: in the worst case, each state has its own copy of every worker and shard.
-    private const int MaxObjects = 1_000_000;
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    // Limits memory use: in the worst case, each state has its own copy of every worker and shard.
+    private const int MaxWorkersAndShards = 1_000_000;
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock sync = new();
     private readonly Queue<PlacementSnapshot> states = [];
     private PlacementSnapshot? lastArchived;
-    private long lastCheck;
+    private long lastCheckTimestamp;
 
     /// <summary>Archives the current state if placement has changed since the last archived state.</summary>
-    public Command? Next()
+    public Command? GetNextCommand()
     {
-        if (lastArchived is not null && time.GetElapsedTime(lastCheck) < Period)
+        if (lastArchived is not null && time.GetElapsedTime(lastCheckTimestamp) < CheckInterval)
         {
             return null;
         }
 
-        lastCheck = time.GetTimestamp();
+        lastCheckTimestamp = time.GetTimestamp();
         ArchiveIfChanged(replication.Current);
         return null;
     }
 
     /// <summary>Finds the newest archived state at or before a revision.</summary>
     /// <param name="current">The current state.</param>
-    /// <param name="revision">At least 1.</param>
+    /// <param name="revision">The requested revision; at least 1.</param>
     /// <returns>Null when the revision is older than all archived states, or newer than the current state.</returns>
     public PlacementSnapshot? Find(PlacementSnapshot current, long revision)
     {
@@ -50,8 +50,8 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         }
     }
 
-    /// <summary>The oldest revision that can be asked for.</summary>
-    public long Oldest(PlacementSnapshot current)
+    /// <summary>Returns the oldest revision that is still available.</summary>
+    public long GetOldestRevision(PlacementSnapshot current)
     {
         lock (sync)
         {
@@ -73,7 +73,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         lock (sync)
         {
             states.Enqueue(state);
-            var capacity = Math.Clamp(MaxObjects / Math.Max(1, state.Workers.Count + state.Shards.Count), 4, MaxStates);
+            var capacity = Math.Clamp(MaxWorkersAndShards / Math.Max(1, state.Workers.Count + state.Shards.Count), 4, MaxStates);
             while (states.Count > capacity)
             {
                 states.Dequeue();

@@ -6,12 +6,13 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Admits a call when the policy and the caller's rate limit allow it. Runs between routing and the endpoints of each listener.
+/// Middleware that admits a call if the access policy and the caller's rate limit allow it. Runs between routing and
+/// the endpoints of each listener.
 /// </summary>
 internal sealed class AccessControl(
-    Callers callers, RateLimits rates, RefusalLog refusals, AuditLog audit, SecurityMetrics metrics)
+    CallerAuthenticator callers, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog, SecurityMetrics metrics)
 {
-    // No work follows the next handler, so this method skips async and the cost of its state machine.
+    // Nothing runs after the next handler, so this method is not async. That avoids the cost of an async state machine.
     /// <summary>Calls the next handler, or refuses the call.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
@@ -27,68 +28,68 @@ internal sealed class AccessControl(
         }
 
         var rule = AccessPolicy.Of(endpoint);
-        if (!rates.TryAcquire(result.Identity, context.Connection.RemoteIpAddress, rule is { IsOpen: true }))
+        if (!rateLimits.TryAcquire(result.Identity, context.Connection.RemoteIpAddress, rule is { AllowsAnonymous: true }))
         {
             var status = new Status(
                 StatusCode.ResourceExhausted,
                 $"{(object?)result.Identity ?? "an anonymous caller"} calls more often than this node allows: reduce the call rate");
-            metrics.Refused(status.StatusCode);
+            metrics.RecordRefusal(status.StatusCode);
             return RefusalResponse.WriteAsync(context, status);
         }
 
         if (FindRefusal(context, endpoint, rule, result) is { } refusal)
         {
-            metrics.Refused(refusal.StatusCode);
-            LogRefusal(context, NameOf(context, endpoint), rule, result.Identity, refusal);
+            metrics.RecordRefusal(refusal.StatusCode);
+            LogRefusal(context, GetMethodName(context, endpoint), rule, result.Identity, refusal);
             return RefusalResponse.WriteAsync(context, refusal);
         }
 
         return next(context);
     }
 
-    // Only authenticated callers go to the audit log, so that anonymous callers cannot flood that log.
+    // Only refusals of authenticated callers are audited, so that anonymous callers cannot flood the audit log.
     private void LogRefusal(HttpContext context, string methodName, AccessRule? rule, Identity? caller, Status refusal)
     {
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
-        if (rule is { Audited: true } && caller is not null)
+        if (rule is { IsAudited: true } && caller is not null)
         {
-            audit.Refused(caller, address, methodName, refusal);
+            auditLog.Refused(caller, address, methodName, refusal);
         }
         else
         {
-            refusals.Call(new IPEndPoint(address, context.Connection.RemotePort), methodName, refusal.Detail);
+            refusalLog.CallRefused(new IPEndPoint(address, context.Connection.RemotePort), methodName, refusal.Detail);
         }
     }
 
     private static Status? FindRefusal(HttpContext context, Endpoint endpoint, AccessRule? rule, AuthenticationResult result)
     {
-        if (rule is { IsOpen: true })
+        if (rule is { AllowsAnonymous: true })
         {
             return null;
         }
 
         if (result.Identity is not { } identity)
         {
-            return new Status(StatusCode.Unauthenticated, result.Reason);
+            return new Status(StatusCode.Unauthenticated, result.FailureReason);
         }
 
         if (rule is not null)
         {
-            return rule.Admits(identity.Role)
+            return rule.Allows(identity.Role)
                 ? null
                 : new Status(
                     StatusCode.PermissionDenied,
-                    $"{identity} may not call {NameOf(context, endpoint)}: that needs the role {Identity.NameOf(rule.Roles)}");
+                    $"{identity} may not call {GetMethodName(context, endpoint)}: that needs the role {Identity.FormatRoles(rule.Roles)}");
         }
 
-        // Let the framework's placeholder endpoints through: they only answer that the method is not implemented.
+        // Let the framework's placeholder endpoints through: they only respond that the method is not implemented.
         return IsPlaceholder(context, endpoint)
             ? null
             : new Status(StatusCode.PermissionDenied, $"{context.Request.Path} has no access policy, so all calls to it are denied");
     }
 
     // The registered name of the gRPC method, which may be spelled differently from the request path.
-    private static string NameOf(HttpContext context, Endpoint endpoint) =>
+    private static string GetMethodName(HttpContext context, Endpoint endpoint) =>
         endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method.FullName ?? context.Request.Path;
 
     private static bool IsPlaceholder(HttpContext context, Endpoint endpoint) =>

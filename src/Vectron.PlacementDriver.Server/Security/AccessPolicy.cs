@@ -8,101 +8,101 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal static class AccessPolicy
 {
-    private const Role Clients = Role.Worker | Role.Gateway | Role.Operator;
+    private const Role ClientRoles = Role.Worker | Role.Gateway | Role.Operator;
 
-    private static readonly FrozenDictionary<string, AccessRule> Calls = new[]
+    private static readonly FrozenDictionary<string, AccessRule> RulesByMethod = new[]
     {
-        Service(
+        CreateServiceRules(
             "vectron.placementdriver.v1.PlacementService",
             [
-                ("GetWorker", new(Clients)),
+                ("GetWorker", new(ClientRoles)),
                 ("RegisterWorker", new(Role.Worker)),
                 ("Heartbeat", new(Role.Worker)),
-                ("ListWorkers", new(Clients)),
-                ("Rebalance", new(Role.Operator, Audited: true)),
-                ("CreateCollection", new(Role.Gateway | Role.Operator, Audited: true)),
-                ("ListCollections", new(Clients)),
-                ("DeleteCollection", new(Role.Gateway | Role.Operator, Audited: true)),
-                ("GetCollectionStatus", new(Clients)),
-                ("GetLeader", new(Clients)),
+                ("ListWorkers", new(ClientRoles)),
+                ("Rebalance", new(Role.Operator, IsAudited: true)),
+                ("CreateCollection", new(Role.Gateway | Role.Operator, IsAudited: true)),
+                ("ListCollections", new(ClientRoles)),
+                ("DeleteCollection", new(Role.Gateway | Role.Operator, IsAudited: true)),
+                ("GetCollectionStatus", new(ClientRoles)),
+                ("GetLeader", new(ClientRoles)),
                 ("RegisterReranker", new(Role.Worker)),
                 ("RerankerHeartbeat", new(Role.Worker)),
-                ("ListRerankers", new(Clients)),
-                ("GetReranker", new(Clients)),
-                ("ListWorkersForCollection", new(Clients)),
-                ("DrainWorker", new(Role.Operator, Audited: true)),
-                ("RemoveWorker", new(Role.Operator, Audited: true)),
+                ("ListRerankers", new(ClientRoles)),
+                ("GetReranker", new(ClientRoles)),
+                ("ListWorkersForCollection", new(ClientRoles)),
+                ("DrainWorker", new(Role.Operator, IsAudited: true)),
+                ("RemoveWorker", new(Role.Operator, IsAudited: true)),
             ]),
-        Service(
+        CreateServiceRules(
             "vectron.placementdriver.admin.v1.MemberService",
             [
-                ("ReadmitMember", new(Role.Operator, Audited: true)),
-                ("AddMember", new(Role.Operator, Audited: true)),
-                ("RemoveMember", new(Role.Operator, Audited: true)),
-                ("TransferLeadership", new(Role.Operator, Audited: true)),
+                ("ReadmitMember", new(Role.Operator, IsAudited: true)),
+                ("AddMember", new(Role.Operator, IsAudited: true)),
+                ("RemoveMember", new(Role.Operator, IsAudited: true)),
+                ("TransferLeadership", new(Role.Operator, IsAudited: true)),
             ]),
         // Watch exposes only data that workers and gateways can also read through other calls.
-        Service("vectron.placementdriver.admin.v1.WatchService", [("Watch", new(Clients))]),
-        Service("vectron.placementdriver.admin.v1.ImportService", [("ImportCluster", new(Role.Operator, Audited: true))]),
-        Service(
+        CreateServiceRules("vectron.placementdriver.admin.v1.WatchService", [("Watch", new(ClientRoles))]),
+        CreateServiceRules("vectron.placementdriver.admin.v1.ImportService", [("ImportCluster", new(Role.Operator, IsAudited: true))]),
+        CreateServiceRules(
             "vectron.placementdriver.admin.v1.BackupService",
             [
-                ("TakeBackup", new(Role.Operator, Audited: true)),
-                ("BeginRestore", new(Role.Operator, Audited: true)),
+                ("TakeBackup", new(Role.Operator, IsAudited: true)),
+                ("BeginRestore", new(Role.Operator, IsAudited: true)),
                 ("AddRestorePart", new(Role.Operator)),
-                ("FinishRestore", new(Role.Operator, Audited: true)),
-                ("AbandonRestore", new(Role.Operator, Audited: true)),
+                ("FinishRestore", new(Role.Operator, IsAudited: true)),
+                ("AbandonRestore", new(Role.Operator, IsAudited: true)),
             ]),
-        Service(
+        CreateServiceRules(
             "vectron.placementdriver.admin.v1.ClusterService",
             [
                 ("GetClusterStatus", new(Role.Operator)),
                 ("GetSettings", new(Role.Operator)),
-                ("UpdateSettings", new(Role.Operator, Audited: true)),
+                ("UpdateSettings", new(Role.Operator, IsAudited: true)),
                 ("GetSettingsHistory", new(Role.Operator)),
             ]),
-        Service(
+        CreateServiceRules(
             "vectron.placementdriver.admin.v1.WorkerService",
             [
-                ("UndrainWorker", new(Role.Operator, Audited: true)),
-                ("SetMaintenance", new(Role.Operator, Audited: true)),
-                ("DeclareDiskLost", new(Role.Operator, Audited: true)),
+                ("UndrainWorker", new(Role.Operator, IsAudited: true)),
+                ("SetMaintenance", new(Role.Operator, IsAudited: true)),
+                ("DeclareDiskLost", new(Role.Operator, IsAudited: true)),
                 ("DescribeWorkers", new(Role.Operator)),
                 ("DescribeCopies", new(Role.Operator)),
-                ("MarkCopies", new(Role.Operator, Audited: true)),
-                ("ConfirmCopies", new(Role.Operator, Audited: true)),
+                ("MarkCopies", new(Role.Operator, IsAudited: true)),
+                ("ConfirmCopies", new(Role.Operator, IsAudited: true)),
             ]),
-        Service(
+        CreateServiceRules(
             "vectron.placementdriver.admin.v1.CollectionService",
             [
                 ("GetPlacement", new(Role.Operator)),
-                ("SetPlacement", new(Role.Operator, Audited: true)),
-                ("CreateCustomCollection", new(Role.Operator, Audited: true)),
-                ("SetDeleteProtection", new(Role.Operator, Audited: true)),
+                ("SetPlacement", new(Role.Operator, IsAudited: true)),
+                ("CreateCustomCollection", new(Role.Operator, IsAudited: true)),
+                ("SetDeleteProtection", new(Role.Operator, IsAudited: true)),
             ]),
-        Service(
+        CreateServiceRules(
             "vectron.placementdriver.admin.v1.OperationsService",
             [
                 ("ExplainShard", new(Role.Operator)),
                 ("PlanMoves", new(Role.Operator)),
-                ("ApplyPlan", new(Role.Operator, Audited: true)),
-                ("MoveReplica", new(Role.Operator, Audited: true)),
-                ("CancelMove", new(Role.Operator, Audited: true)),
+                ("ApplyPlan", new(Role.Operator, IsAudited: true)),
+                ("MoveReplica", new(Role.Operator, IsAudited: true)),
+                ("CancelMove", new(Role.Operator, IsAudited: true)),
                 ("CanStop", new(Role.Operator)),
                 ("GetProgress", new(Role.Operator)),
                 ("GetHistory", new(Role.Operator)),
-                ("PauseScheduling", new(Role.Operator, Audited: true)),
-                ("ResumeScheduling", new(Role.Operator, Audited: true)),
+                ("PauseScheduling", new(Role.Operator, IsAudited: true)),
+                ("ResumeScheduling", new(Role.Operator, IsAudited: true)),
                 ("GetScheduling", new(Role.Operator)),
-                ("DeclareRestore", new(Role.Operator, Audited: true)),
-                ("LeaveFreeze", new(Role.Operator, Audited: true)),
+                ("DeclareRestore", new(Role.Operator, IsAudited: true)),
+                ("LeaveFreeze", new(Role.Operator, IsAudited: true)),
             ]),
-        Service("vectron.placementdriver.admin.v1.DryRunService", [("DryRun", new(Role.Operator))]),
+        CreateServiceRules("vectron.placementdriver.admin.v1.DryRunService", [("DryRun", new(Role.Operator))]),
         // Health probes are anonymous. They only learn whether the node is serving.
-        Service("grpc.health.v1.Health", [("Check", new(Role.Anyone)), ("Watch", new(Role.Anyone))]),
-        Service("grpc.reflection.v1.ServerReflection", [("ServerReflectionInfo", new(Clients))]),
-        Service("grpc.reflection.v1alpha.ServerReflection", [("ServerReflectionInfo", new(Clients))]),
-        Service(
+        CreateServiceRules("grpc.health.v1.Health", [("Check", new(Role.Anyone)), ("Watch", new(Role.Anyone))]),
+        CreateServiceRules("grpc.reflection.v1.ServerReflection", [("ServerReflectionInfo", new(ClientRoles))]),
+        CreateServiceRules("grpc.reflection.v1alpha.ServerReflection", [("ServerReflectionInfo", new(ClientRoles))]),
+        CreateServiceRules(
             "vectron.placementdriver.peer.v1.PeerService",
             [
                 ("Hello", new(Role.Peer)),
@@ -122,12 +122,12 @@ internal static class AccessPolicy
             ]),
     }.SelectMany(rules => rules).ToFrozenDictionary(StringComparer.Ordinal);
 
-    // The paths on -http-addr.
-    private static readonly FrozenDictionary<string, AccessRule> Paths = new Dictionary<string, AccessRule>
+    // The rules for the HTTP listener (-http-addr).
+    private static readonly FrozenDictionary<string, AccessRule> RulesByPath = new Dictionary<string, AccessRule>
     {
         ["/healthz"] = new(Role.Anyone),
         ["/readyz"] = new(Role.Anyone),
-        ["/metrics"] = new(Clients),
+        ["/metrics"] = new(ClientRoles),
         ["/debug/state"] = new(Role.Operator),
         ["/"] = new(Role.Anyone),
         ["/ui/{**file}"] = new(Role.Operator),
@@ -139,13 +139,13 @@ internal static class AccessPolicy
     /// <summary>
     /// Finds the rule for a method such as <c>/package.Service/Method</c>. Null means that access is denied.
     /// </summary>
-    public static AccessRule? OfCall(string method) => Calls.GetValueOrDefault(method);
+    public static AccessRule? FindMethodRule(string method) => RulesByMethod.GetValueOrDefault(method);
 
     /// <summary>Finds the rule for an endpoint; null if the endpoint has no rule.</summary>
     public static AccessRule? Of(Endpoint endpoint) => endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } call
-        ? OfCall(call.Method.FullName)
-        : Paths.GetValueOrDefault((endpoint as RouteEndpoint)?.RoutePattern.RawText ?? "");
+        ? FindMethodRule(call.Method.FullName)
+        : RulesByPath.GetValueOrDefault((endpoint as RouteEndpoint)?.RoutePattern.RawText ?? "");
 
-    private static IEnumerable<KeyValuePair<string, AccessRule>> Service(string name, (string Method, AccessRule Rule)[] methods) =>
-        methods.Select(method => KeyValuePair.Create($"/{name}/{method.Method}", method.Rule));
+    private static IEnumerable<KeyValuePair<string, AccessRule>> CreateServiceRules(string serviceName, (string Method, AccessRule Rule)[] methods) =>
+        methods.Select(method => KeyValuePair.Create($"/{serviceName}/{method.Method}", method.Rule));
 }

@@ -8,27 +8,27 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// Logs the caller, request and outcome of every audited call. Entries use <see cref="Category"/> and are written
 /// regardless of the log level.
 /// </summary>
-internal sealed partial class AuditLog(ILoggerFactory loggers)
+internal sealed partial class AuditLog(ILoggerFactory loggerFactory)
 {
     /// <summary>The log category.</summary>
     public const string Category = "Vectron.PlacementDriver.Audit";
 
-    private const string Anonymous = "an anonymous caller";
+    private const string AnonymousCaller = "an anonymous caller";
     private const int MaxRequestLength = 1_024;
 
-    private readonly ILogger logger = loggers.CreateLogger(Category);
+    private readonly ILogger logger = loggerFactory.CreateLogger(Category);
 
     /// <summary>Logs a finished call.</summary>
     public void Ended(Identity? caller, ServerCallContext call, IMessage request, StatusCode outcome, string detail)
     {
-        var text = request.ToString()!;
+        var requestText = request.ToString()!;
         Log.Ended(
-            logger, caller?.ToString() ?? Anonymous, call.Peer, call.Method, text.Length <= MaxRequestLength ? text : text[..MaxRequestLength] + "…", outcome, detail);
+            logger, caller?.ToString() ?? AnonymousCaller, call.Peer, call.Method, requestText.Length <= MaxRequestLength ? requestText : requestText[..MaxRequestLength] + "…", outcome, detail);
     }
 
     /// <summary>Logs a call that was refused before its request was read.</summary>
-    public void Refused(Identity caller, IPAddress from, string method, Status status) => Log.Refused(
-        logger, caller.ToString(), from.ToString(), method, status.StatusCode, status.Detail);
+    public void Refused(Identity caller, IPAddress callerAddress, string method, Status status) => Log.Refused(
+        logger, caller.ToString(), callerAddress.ToString(), method, status.StatusCode, status.Detail);
 
     private static partial class Log
     {

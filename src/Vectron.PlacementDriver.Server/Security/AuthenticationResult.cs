@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed record AuthenticationResult
 {
     /// <summary>The result for a caller with neither a certificate nor a token.</summary>
-    public static readonly AuthenticationResult Anonymous = new() { Reason = "neither a client certificate nor a bearer token was presented" };
+    public static readonly AuthenticationResult Anonymous = new() { FailureReason = "neither a client certificate nor a bearer token was presented" };
 
     private AuthenticationResult()
     {
@@ -16,12 +16,12 @@ internal sealed record AuthenticationResult
     public Identity? Identity { get; private init; }
 
     /// <summary>Why authentication failed.</summary>
-    public string Reason { get; private init; } = "";
+    public string FailureReason { get; private init; } = "";
 
     /// <summary>Creates a successful result.</summary>
-    public static AuthenticationResult Proven(Identity identity) => new() { Identity = identity };
+    public static AuthenticationResult Success(Identity identity) => new() { Identity = identity };
 
     /// <summary>Creates a failed result.</summary>
-    /// <param name="reason">Describes what the caller presented. It must not contain a secret.</param>
-    public static AuthenticationResult Refused(string reason) => new() { Reason = reason };
+    /// <param name="reason">Why the caller's certificate or token was refused. Must not contain a secret.</param>
+    public static AuthenticationResult Failure(string reason) => new() { FailureReason = reason };
 }

@@ -12,23 +12,23 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal static class ClientTls
 {
-    /// <summary>A handler for connections to a node.</summary>
-    /// <param name="authorities">File with the trusted authorities; null for plain text.</param>
+    /// <summary>Creates an HTTP handler for connections to a node.</summary>
+    /// <param name="authoritiesFile">The file of trusted certificate authorities; null to connect without TLS.</param>
     /// <param name="clusterId">The cluster that the node must belong to.</param>
     /// <param name="certificate">The client certificate to present; null for none.</param>
-    /// <exception cref="CredentialException">The file cannot be used.</exception>
-    public static SocketsHttpHandler Handler(string? authorities, ulong clusterId, X509Certificate2? certificate)
+    /// <exception cref="CredentialException">The authorities file is unreadable or invalid.</exception>
+    public static SocketsHttpHandler CreateHandler(string? authoritiesFile, ulong clusterId, X509Certificate2? certificate)
     {
         var handler = new SocketsHttpHandler { UseProxy = false };
-        if (authorities is not null)
+        if (authoritiesFile is not null)
         {
-            var trust = TrustedAuthorities.Load(authorities);
+            var trustedAuthorities = TrustedAuthorities.Load(authoritiesFile);
             handler.SslOptions = new SslClientAuthenticationOptions
             {
                 EnabledSslProtocols = TlsListener.Protocols,
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
                 ClientCertificates = certificate is null ? null : [certificate],
-                RemoteCertificateValidationCallback = (_, presented, chain, _) => IsNode(presented, chain, trust, clusterId),
+                RemoteCertificateValidationCallback = (_, presented, chain, _) => ValidateNodeCertificate(presented, chain, trustedAuthorities, clusterId),
             };
         }
 
@@ -36,7 +36,7 @@ internal static class ClientTls
     }
 
     /// <summary>Prefixes an address with https if TLS is configured, and with http otherwise.</summary>
-    public static string Url(string? authorities, string address) => $"{(authorities is null ? "http" : "https")}://{address}";
+    public static string BuildUrl(string? authoritiesFile, string address) => $"{(authoritiesFile is null ? "http" : "https")}://{address}";
 
     /// <summary>Reads a token from a file and trims it; null if no file is given.</summary>
     /// <exception cref="CredentialException">The file cannot be read or is empty.</exception>
@@ -54,16 +54,16 @@ internal static class ClientTls
         }
     }
 
-    private static bool IsNode(X509Certificate? certificate, X509Chain? chain, TrustedAuthorities trust, ulong clusterId)
+    private static bool ValidateNodeCertificate(X509Certificate? certificate, X509Chain? chain, TrustedAuthorities trustedAuthorities, ulong clusterId)
     {
         var result = certificate is X509Certificate2 presented
-            ? CertificateValidator.Validate(presented, chain, trust, clusterId, CertificateValidator.Server)
-            : AuthenticationResult.Refused("it presents no certificate");
+            ? CertificateValidator.Validate(presented, chain, trustedAuthorities, clusterId, CertificateValidator.ServerAuthentication)
+            : AuthenticationResult.Failure("it presents no certificate");
         return result.Identity switch
         {
             { Role: Role.Peer } => true,
             { } other => throw new AuthenticationException($"the server is not a node of this cluster: its certificate is for {other}"),
-            null => throw new AuthenticationException($"the server is not a node of this cluster: {result.Reason}"),
+            null => throw new AuthenticationException($"the server is not a node of this cluster: {result.FailureReason}"),
         };
     }
 }

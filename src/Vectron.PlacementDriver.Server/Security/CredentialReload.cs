@@ -1,37 +1,39 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Checks once a second whether certificates or tokens have changed.</summary>
+/// <summary>
+/// Reloads changed certificates and tokens once a second, and warns when a certificate is about to expire.
+/// </summary>
 internal sealed partial class CredentialReload(Credentials credentials, TimeProvider time, ILogger<CredentialReload> logger)
     : BackgroundService
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(7);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ExpiryWarningThreshold = TimeSpan.FromDays(7);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        long? lastWarnedAt = null;
+        using var timer = new PeriodicTimer(PollInterval, time);
+        long? lastWarningTimestamp = null;
         var hasExpired = false;
         do
         {
             TryRefresh();
-            var timeLeft = credentials.Current.Tls.CertificateEnd - time.GetUtcNow();
-            if (timeLeft < WarningPeriod && (hasExpired != timeLeft < TimeSpan.Zero || lastWarnedAt is not { } last || time.GetElapsedTime(last) >= WarningInterval))
+            var timeLeft = credentials.Current.Tls.CertificateExpiry - time.GetUtcNow();
+            if (timeLeft < ExpiryWarningThreshold && (hasExpired != timeLeft < TimeSpan.Zero || lastWarningTimestamp is not { } last || time.GetElapsedTime(last) >= WarningInterval))
             {
-                (lastWarnedAt, hasExpired) = (time.GetTimestamp(), timeLeft < TimeSpan.Zero);
-                Warn(timeLeft);
+                (lastWarningTimestamp, hasExpired) = (time.GetTimestamp(), timeLeft < TimeSpan.Zero);
+                LogExpiry(timeLeft);
             }
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
-    private void Warn(TimeSpan timeLeft)
+    private void LogExpiry(TimeSpan timeLeft)
     {
         if (timeLeft < TimeSpan.Zero)
         {
-            Log.HasExpired(logger, credentials.Current.Tls.CertificateEnd);
+            Log.HasExpired(logger, credentials.Current.Tls.CertificateExpiry);
         }
         else
         {
@@ -63,10 +65,10 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
         [LoggerMessage(3401, LogLevel.Error, "The changed credentials cannot be used, so the previous ones stay in use: {Reason}")]
         public static partial void NotReloaded(ILogger logger, string reason);
 
-        [LoggerMessage(3402, LogLevel.Warning, "This node's certificate, or an authority above it, expires in {Hours:0} hours: replace its files")]
+        [LoggerMessage(3402, LogLevel.Warning, "This node's certificate, or a CA certificate in its chain, expires in {Hours:0} hours: replace the certificate files")]
         public static partial void Expires(ILogger logger, double hours);
 
-        [LoggerMessage(3403, LogLevel.Error, "This node's certificate, or an authority above it, has expired at {End:u}: clients and other nodes refuse new connections to it. Replace its files, without a restart")]
+        [LoggerMessage(3403, LogLevel.Error, "This node's certificate, or a CA certificate in its chain, has expired ({End:u}): clients and other nodes refuse to connect to this node. Replace the certificate files; no restart is needed")]
         public static partial void HasExpired(ILogger logger, DateTimeOffset end);
     }
 }

@@ -5,7 +5,7 @@ internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
 {
     private readonly TaskCompletionSource superseded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Certificate and authorities.</summary>
+    /// <summary>The node's certificate and the trusted certificate authorities.</summary>
     public TlsMaterial Tls { get; } = tls;
 
     /// <summary>Bearer tokens.</summary>
@@ -15,5 +15,5 @@ internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
     public Task Superseded => superseded.Task;
 
     /// <summary>Marks these credentials as replaced.</summary>
-    public void Supersede() => superseded.TrySetResult();
+    public void MarkSuperseded() => superseded.TrySetResult();
 }

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Holds the current certificate, authorities and tokens. When the files change and are valid, <see cref="Current"/> is
-/// replaced as a whole. If the files are invalid, the old credentials stay in use.
+/// Holds the current certificate, trusted certificate authorities and tokens. When the files change and are valid,
+/// <see cref="Current"/> is replaced as a whole. If the files are invalid, the old credentials stay in use.
 /// </summary>
 internal sealed class Credentials
 {
@@ -27,7 +27,7 @@ internal sealed class Credentials
         nodeId = options.NodeId;
         advertisedHost = options.GrpcAdvertised.Host;
         hasPeers = options.InitialMembers.Length > 1;
-        lastFingerprint = Fingerprint();
+        lastFingerprint = ComputeFingerprint();
         current = Load(previous: null);
     }
 
@@ -37,7 +37,7 @@ internal sealed class Credentials
     /// <summary>The cluster whose identities are accepted.</summary>
     public ulong ClusterId => clusterId;
 
-    /// <summary>Reads the files that the settings name; null when TLS is off.</summary>
+    /// <summary>Loads the files specified in the settings. Returns null if TLS is off.</summary>
     /// <exception cref="CredentialException">The files cannot be used.</exception>
     public static Credentials? Open(PlacementDriverOptions options) => options.Tls is { } files
         ? new Credentials(files, options)
@@ -50,7 +50,7 @@ internal sealed class Credentials
     /// </exception>
     public bool Refresh()
     {
-        var fingerprint = Fingerprint();
+        var fingerprint = ComputeFingerprint();
         if (fingerprint == lastFingerprint)
         {
             return false;
@@ -59,25 +59,25 @@ internal sealed class Credentials
         lastFingerprint = fingerprint;
         var previous = current;
         current = Load(previous.Tls);
-        previous.Supersede();
+        previous.MarkSuperseded();
         return true;
     }
 
     private CredentialSet Load(TlsMaterial? previous)
     {
         var tls = TlsMaterial.Load(files);
-        var result = CertificateValidator.Validate(tls.Certificate, presented: null, tls.Authorities, clusterId, CertificateValidator.Server);
+        var result = CertificateValidator.Validate(tls.Certificate, presentedChain: null, tls.Authorities, clusterId, CertificateValidator.ServerAuthentication);
         var expected = new Identity(Role.Peer, $"{nodeId}");
         if (result.Identity != expected)
         {
             throw new CredentialException(result.Identity is null
-                ? $"{files.Certificate} cannot be used: {result.Reason}"
-                : $"{files.Certificate} is for {result.Identity}, must be for {Identity.Scheme}{clusterId}/{expected}");
+                ? $"{files.Certificate} cannot be used: {result.FailureReason}"
+                : $"{files.Certificate} is for {result.Identity}, but must be for {Identity.Scheme}{clusterId}/{expected}");
         }
 
-        if (ValidateUsage(tls, previous) is { } fault)
+        if (ValidateUsage(tls, previous) is { } error)
         {
-            throw new CredentialException($"{files.Certificate} cannot be used: {fault}");
+            throw new CredentialException($"{files.Certificate} cannot be used: {error}");
         }
 
         return new CredentialSet(tls, tokenFile is null ? TokenList.Empty : TokenList.Parse(tokenFile, ReadTokens()));
@@ -87,22 +87,22 @@ internal sealed class Credentials
     // support every usage of the previous certificate, because nodes may have been added since startup.
     private string? ValidateUsage(TlsMaterial tls, TlsMaterial? previous)
     {
-        if (ValidateClientUsage(tls) is { } fault && (hasPeers || (previous is not null && ValidateClientUsage(previous) is null)))
+        if (ValidateClientUsage(tls) is { } error && (hasPeers || (previous is not null && ValidateClientUsage(previous) is null)))
         {
-            return $"{fault}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
+            return $"{error}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
         }
 
         if (previous is not null && CoversAdvertisedHost(previous) && !CoversAdvertisedHost(tls))
         {
-            return $"it does not name the host {advertisedHost}, although that host is advertised to clients and the current certificate names it";
+            return $"it does not cover the host {advertisedHost}, which is advertised to clients and is covered by the current certificate";
         }
 
-        return TrialHandshake.FindFault(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
+        return TrialHandshake.FindError(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
     }
 
     private string? ValidateClientUsage(TlsMaterial tls) =>
-        CertificateValidator.Validate(tls.Certificate, presented: null, tls.Authorities, clusterId, CertificateValidator.Client) is { Identity: null } refused
-            ? refused.Reason
+        CertificateValidator.Validate(tls.Certificate, presentedChain: null, tls.Authorities, clusterId, CertificateValidator.ClientAuthentication) is { Identity: null } refused
+            ? refused.FailureReason
             : null;
 
     private bool CoversAdvertisedHost(TlsMaterial tls) =>
@@ -120,8 +120,9 @@ internal sealed class Credentials
         }
     }
 
-    // Hashes the contents instead of comparing times, to notice a file that was replaced through a link or restored from a backup.
-    private string Fingerprint()
+    // Hashes the contents instead of comparing modification times. This also detects a file that was replaced through a
+    // symbolic link or restored from a backup.
+    private string ComputeFingerprint()
     {
         var text = new StringBuilder();
         foreach (var path in new[] { files.Certificate, files.Key, files.Authorities, tokenFile })

@@ -5,7 +5,7 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// A gRPC status in the form that headers carry (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
+/// A gRPC status, encoded for HTTP headers (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
 /// </summary>
 /// <param name="Code">The status code as a decimal number.</param>
 /// <param name="Message">The percent-encoded message.</param>
@@ -15,10 +15,10 @@ internal sealed record EncodedStatus(string Code, string Message)
     public static EncodedStatus Of(Status status) =>
         new(((int)status.StatusCode).ToString(CultureInfo.InvariantCulture), Encode(status.Detail));
 
-    // Encodes only what the protocol requires, so that the sentence stays readable in clients that show the raw header.
+    // Encodes only what the protocol requires, so that the message stays readable in clients that show the raw header.
     private static string Encode(string text)
     {
-        if (text.All(IsPlain))
+        if (text.All(IsUnescaped))
         {
             return text;
         }
@@ -26,7 +26,7 @@ internal sealed record EncodedStatus(string Code, string Message)
         var encoded = new StringBuilder(text.Length + 16);
         foreach (var value in Encoding.UTF8.GetBytes(text))
         {
-            if (IsPlain((char)value))
+            if (IsUnescaped((char)value))
             {
                 encoded.Append((char)value);
             }
@@ -39,5 +39,5 @@ internal sealed record EncodedStatus(string Code, string Message)
         return encoded.ToString();
     }
 
-    private static bool IsPlain(char character) => character is >= ' ' and <= '~' and not '%';
+    private static bool IsUnescaped(char character) => character is >= ' ' and <= '~' and not '%';
 }

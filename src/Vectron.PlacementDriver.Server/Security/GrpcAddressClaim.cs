@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Prevents a worker from registering another worker's gRPC address and receiving its requests. A worker's credentials
-/// prove only its Raft address. So if two workers claim a gRPC address, the worker whose Raft address has the same host
-/// wins. If both or neither have that host, the current owner keeps the address as long as it sends heartbeats. After
-/// that the address is free, because networks reassign addresses.
+/// Prevents a worker from registering another worker's gRPC address and receiving that worker's requests. A worker's
+/// credentials prove only its Raft address. So if two workers claim a gRPC address, the winner is the worker whose Raft
+/// address is on the same host as the gRPC address. If that is true of both or neither, the current owner keeps the
+/// address as long as it sends heartbeats. After that the address is free, because networks reassign addresses.
 /// </summary>
 internal static class GrpcAddressClaim
 {
@@ -37,11 +37,11 @@ internal static class GrpcAddressClaim
         return null;
     }
 
-    // A worker that has just registered has not sent a heartbeat yet.
+    // A joining worker counts as alive: it has just registered, and has not sent a heartbeat yet.
     private static bool IsAlive(Worker worker) => !worker.IsDown && (worker.Healthy || worker.State == WorkerState.Joining);
 
     private static bool HasSameHost(string raftAddress, string address) =>
-        HostOf(raftAddress).Equals(HostOf(address), StringComparison.OrdinalIgnoreCase);
+        GetHost(raftAddress).Equals(GetHost(address), StringComparison.OrdinalIgnoreCase);
 
-    private static ReadOnlySpan<char> HostOf(string address) => address.AsSpan(0, Math.Max(0, address.LastIndexOf(':')));
+    private static ReadOnlySpan<char> GetHost(string address) => address.AsSpan(0, Math.Max(0, address.LastIndexOf(':')));
 }

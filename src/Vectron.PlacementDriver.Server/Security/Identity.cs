@@ -4,17 +4,17 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>The role and name of a caller in this cluster.</summary>
-/// <param name="Role">Exactly one of worker, gateway, operator and peer.</param>
+/// <param name="Role">A single role: worker, gateway, operator or peer.</param>
 /// <param name="Name">
-/// The raft address of a worker, the gRPC address of a reranker, or the node id of a peer. For other roles, any name
+/// The Raft address of a worker, the gRPC address of a reranker, or the node id of a peer. For other roles, any name
 /// for the audit log.
 /// </param>
 internal sealed record Identity(Role Role, string Name)
 {
-    /// <summary>The form of the name in a certificate, for messages.</summary>
-    public const string Form = "vectron://CLUSTER_ID/ROLE/NAME with a role of worker, gateway, operator or peer";
+    /// <summary>Describes the format of the identity URI in a certificate, for error messages.</summary>
+    public const string FormatDescription = "vectron://CLUSTER_ID/ROLE/NAME with a role of worker, gateway, operator or peer";
 
-    /// <summary>The URI scheme of the name in a certificate.</summary>
+    /// <summary>The scheme of the identity URI in a certificate.</summary>
     public const string Scheme = "vectron://";
 
     // The length of the longest host:port.
@@ -22,13 +22,13 @@ internal sealed record Identity(Role Role, string Name)
 
     private static readonly Role[] Roles = [Role.Worker, Role.Gateway, Role.Operator, Role.Peer];
 
-    /// <summary>Parses <see cref="Form"/>.</summary>
-    /// <param name="uri">A URI of the certificate.</param>
-    /// <param name="cluster">The cluster's number.</param>
+    /// <summary>Parses an identity URI in the format <see cref="FormatDescription"/>.</summary>
+    /// <param name="uri">A URI from the certificate's subject alternative names.</param>
+    /// <param name="clusterId">The cluster id in the URI.</param>
     /// <param name="identity">The identity in the URI.</param>
-    public static bool TryParse(string uri, out ulong cluster, [NotNullWhen(true)] out Identity? identity)
+    public static bool TryParse(string uri, out ulong clusterId, [NotNullWhen(true)] out Identity? identity)
     {
-        cluster = 0;
+        clusterId = 0;
         identity = null;
         if (!uri.StartsWith(Scheme, StringComparison.Ordinal))
         {
@@ -37,14 +37,14 @@ internal sealed record Identity(Role Role, string Name)
 
         var parts = uri[Scheme.Length..].Split('/');
         return parts.Length == 3
-            && ulong.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out cluster)
+            && ulong.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out clusterId)
             && TryParse(parts[1], parts[2], out identity);
     }
 
     /// <summary>Parses a role and a name.</summary>
     public static bool TryParse(string role, string name, [NotNullWhen(true)] out Identity? identity)
     {
-        var parsedRole = Array.Find(Roles, known => NameOf(known) == role);
+        var parsedRole = Array.Find(Roles, known => FormatRoles(known) == role);
         var isValidName = name.Length is > 0 and <= MaxNameLength
             && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' or ':' or '[' or ']' or '@');
         identity = parsedRole != Role.None && isValidName ? new Identity(parsedRole, name) : null;
@@ -52,8 +52,8 @@ internal sealed record Identity(Role Role, string Name)
     }
 
     /// <summary>Formats one or several roles in lower case.</summary>
-    public static string NameOf(Role roles) => roles.ToString().ToLowerInvariant();
+    public static string FormatRoles(Role roles) => roles.ToString().ToLowerInvariant();
 
     /// <inheritdoc/>
-    public override string ToString() => $"{NameOf(Role)}/{Name}";
+    public override string ToString() => $"{FormatRoles(Role)}/{Name}";
 }

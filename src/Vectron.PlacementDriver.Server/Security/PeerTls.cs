@@ -8,15 +8,15 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>
 /// Mutual TLS for this node's connections to other nodes. Both sides must prove that they belong to this cluster.
 /// </summary>
-internal sealed class PeerTls(Credentials credentials, RefusalLog refusals)
+internal sealed class PeerTls(Credentials credentials, RefusalLog refusalLog)
 {
     /// <summary>When the current certificate or one of its issuers expires, whichever is first.</summary>
-    public DateTimeOffset CertificateEnd => credentials.Current.Tls.CertificateEnd;
+    public DateTimeOffset CertificateExpiry => credentials.Current.Tls.CertificateExpiry;
 
     /// <summary>Configures a handler to accept only the certificate of one node.</summary>
     /// <param name="handler">A handler that has not sent a request yet.</param>
     /// <param name="nodeId">The node to connect to.</param>
-    public void Secure(SocketsHttpHandler handler, ulong nodeId)
+    public void ConfigureHandler(SocketsHttpHandler handler, ulong nodeId)
     {
         handler.SslOptions = new SslClientAuthenticationOptions
         {
@@ -40,16 +40,16 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusals)
     private void VerifyNodeIdentity(SslStream? stream, ulong nodeId)
     {
         var result = stream?.RemoteCertificate is X509Certificate2 certificate
-            ? CertificateValidator.Validate(certificate, presented: null, credentials.Current.Tls.Authorities, credentials.ClusterId, CertificateValidator.Server)
-            : AuthenticationResult.Refused("it presents no certificate");
+            ? CertificateValidator.Validate(certificate, presentedChain: null, credentials.Current.Tls.Authorities, credentials.ClusterId, CertificateValidator.ServerAuthentication)
+            : AuthenticationResult.Failure("it presents no certificate");
         var expected = new Identity(Role.Peer, nodeId.ToString(CultureInfo.InvariantCulture));
         if (result.Identity == expected)
         {
             return;
         }
 
-        var reason = result.Identity is { } other ? $"its certificate is for {other}, not for {expected}" : result.Reason;
-        refusals.Node(nodeId, reason);
+        var reason = result.Identity is { } other ? $"its certificate is for {other}, not for {expected}" : result.FailureReason;
+        refusalLog.NodeRefused(nodeId, reason);
         throw new AuthenticationException($"node {nodeId} was refused: {reason}");
     }
 }

@@ -13,10 +13,10 @@ internal static class PlainTextRefusal
 {
     private const int Http2PrefaceLength = 24;
     private const int FrameHeaderLength = 9;
-    private const byte HeadersFrame = 1;
-    private const byte SettingsFrame = 4;
-    private const byte GoAwayFrame = 7;
-    private const int InadequateSecurity = 0xc;
+    private const byte HeadersFrameType = 1;
+    private const byte SettingsFrameType = 4;
+    private const byte GoAwayFrameType = 7;
+    private const int InadequateSecurityErrorCode = 0xc;
 
     // The first bytes of every HTTP/2 connection.
     private static readonly byte[] Http2Preface = "PRI"u8.ToArray();
@@ -25,36 +25,36 @@ internal static class PlainTextRefusal
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\nthis address speaks TLS: use https\n"u8.ToArray();
 
     // An empty SETTINGS frame. A server must send this frame first (RFC 9113, section 3.4).
-    private static readonly byte[] Http2Settings = [0, 0, 0, SettingsFrame, 0, 0, 0, 0, 0];
-    private static readonly byte[] Http2GoAway = GoAway("this address speaks TLS"u8);
+    private static readonly byte[] Http2Settings = [0, 0, 0, SettingsFrameType, 0, 0, 0, 0, 0];
+    private static readonly byte[] Http2GoAway = CreateGoAwayFrame("this address speaks TLS"u8);
 
     /// <summary>Passes a connection to the next handler, unless the client starts with plain text.</summary>
     /// <param name="connection">A connection whose TLS handshake has not begun.</param>
-    /// <param name="limit">How long the client may take to send something, and to read the answer.</param>
-    /// <param name="onRefused">Called when the client speaks plain text.</param>
+    /// <param name="timeLimit">How long the client may take to send its first bytes and read the response.</param>
+    /// <param name="onRefused">Called when the client sends plain text.</param>
     /// <param name="next">The next handler, which starts the TLS handshake.</param>
-    public static async Task ServeAsync(ConnectionContext connection, TimeSpan limit, Action onRefused, ConnectionDelegate next)
+    public static async Task InvokeAsync(ConnectionContext connection, TimeSpan timeLimit, Action onRefused, ConnectionDelegate next)
     {
-        bool isPlain;
-        using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
+        bool isPlainText;
+        using (var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
         {
-            timeout.CancelAfter(limit);
+            timeoutSource.CancelAfter(timeLimit);
             try
             {
-                isPlain = await BeginsWithPlainTextAsync(connection.Transport.Input, timeout.Token);
-                if (isPlain)
+                isPlainText = await BeginsWithPlainTextAsync(connection.Transport.Input, timeoutSource.Token);
+                if (isPlainText)
                 {
                     onRefused();
-                    await AnswerAsync(connection, timeout.Token);
+                    await WriteErrorResponseAsync(connection, timeoutSource.Token);
                 }
             }
             catch (Exception e) when (e is OperationCanceledException or IOException)
             {
-                return; // The client has left, or took too long.
+                return; // The client disconnected or took too long.
             }
         }
 
-        if (!isPlain)
+        if (!isPlainText)
         {
             await next(connection);
         }
@@ -64,12 +64,12 @@ internal static class PlainTextRefusal
     private static async ValueTask<bool> BeginsWithPlainTextAsync(PipeReader input, CancellationToken cancellationToken)
     {
         var read = await input.ReadAsync(cancellationToken);
-        var isPlain = !read.Buffer.IsEmpty && char.IsAsciiLetterUpper((char)read.Buffer.FirstSpan[0]);
+        var isPlainText = !read.Buffer.IsEmpty && char.IsAsciiLetterUpper((char)read.Buffer.FirstSpan[0]);
         input.AdvanceTo(read.Buffer.Start);
-        return isPlain;
+        return isPlainText;
     }
 
-    private static async Task AnswerAsync(ConnectionContext connection, CancellationToken cancellationToken)
+    private static async Task WriteErrorResponseAsync(ConnectionContext connection, CancellationToken cancellationToken)
     {
         var (input, output) = (connection.Transport.Input, connection.Transport.Output);
         var read = await input.ReadAtLeastAsync(Http2Preface.Length, cancellationToken);
@@ -88,7 +88,7 @@ internal static class PlainTextRefusal
 
         await output.CompleteAsync();
 
-        // Closing a connection with unread input would discard the answer.
+        // Closing a connection with unread input would discard the response.
         while (!(read = await input.ReadAsync(cancellationToken)).IsCompleted)
         {
             input.AdvanceTo(read.Buffer.End);
@@ -104,28 +104,28 @@ internal static class PlainTextRefusal
             var buffer = (await input.ReadAtLeastAsync(bytesToSkip + FrameHeaderLength, cancellationToken)).Buffer;
             if (buffer.Length < bytesToSkip + FrameHeaderLength)
             {
-                throw new IOException("the client has left");
+                throw new IOException("the client disconnected");
             }
 
             var header = buffer.Slice(bytesToSkip, FrameHeaderLength).ToArray();
             input.AdvanceTo(buffer.GetPosition(bytesToSkip + FrameHeaderLength));
-            if (header[3] == HeadersFrame)
+            if (header[3] == HeadersFrameType)
             {
                 return;
             }
 
-            // The first three bytes are the length of what follows the header.
+            // The first three bytes of the header are the length of the frame's payload.
             bytesToSkip = BinaryPrimitives.ReadInt32BigEndian(header) >>> 8;
         }
     }
 
     // RFC 9113, section 6.8.
-    private static byte[] GoAway(ReadOnlySpan<byte> reason)
+    private static byte[] CreateGoAwayFrame(ReadOnlySpan<byte> reason)
     {
         var frame = new byte[FrameHeaderLength + 8 + reason.Length];
         frame[2] = (byte)(8 + reason.Length);
-        frame[3] = GoAwayFrame;
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(FrameHeaderLength + 4), InadequateSecurity);
+        frame[3] = GoAwayFrameType;
+        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(FrameHeaderLength + 4), InadequateSecurityErrorCode);
         reason.CopyTo(frame.AsSpan(FrameHeaderLength + 8));
         return frame;
     }

@@ -19,31 +19,31 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
 
     private readonly Lock sync = new();
     private readonly Dictionary<string, Source> sources = new(StringComparer.Ordinal);
-    private ITimer? windowEnd;
+    private ITimer? windowTimer;
 
-    /// <summary>A connection to the raft address was refused.</summary>
-    public void Peer(EndPoint? from, string reason)
+    /// <summary>Logs that a connection to the Raft listener was refused.</summary>
+    public void PeerRefused(EndPoint? from, string reason)
     {
-        var address = Address(from);
+        var address = FormatAddress(from);
         if (ShouldLog(address, reason))
         {
             Log.PeerRefused(logger, address, reason);
         }
     }
 
-    /// <summary>This node rejected the certificate of the server at another node's address.</summary>
-    public void Node(ulong nodeId, string reason)
+    /// <summary>Logs that this node rejected the certificate of the server at another node's address.</summary>
+    public void NodeRefused(ulong nodeId, string reason)
     {
-        if (ShouldLog($"node {nodeId}", reason, countsAsSource: false))
+        if (ShouldLog($"node {nodeId}", reason, isSubjectToSourceLimit: false))
         {
             Log.NodeRefused(logger, nodeId, reason);
         }
     }
 
-    /// <summary>A call was refused.</summary>
-    public void Call(EndPoint? from, string method, string reason)
+    /// <summary>Logs that a call was refused.</summary>
+    public void CallRefused(EndPoint? from, string method, string reason)
     {
-        var address = Address(from);
+        var address = FormatAddress(from);
         var name = method.Length <= MaxMethodLength ? method : method[..MaxMethodLength] + "…";
         if (ShouldLog(address, $"{name} {reason}"))
         {
@@ -51,10 +51,10 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>A connection sent far more frames than allowed, and was closed.</summary>
+    /// <summary>Logs that a connection was closed because it sent far more HTTP/2 frames than allowed.</summary>
     public void Flood(EndPoint? from)
     {
-        var address = Address(from);
+        var address = FormatAddress(from);
         if (ShouldLog($"{address} floods", ""))
         {
             Log.Flood(logger, address);
@@ -62,106 +62,107 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     }
 
     /// <summary>
-    /// A connection is delayed, because earlier connections from the same address ended without completing a call.
+    /// Logs that a connection is being delayed ("tarpitted"), because earlier connections from the same address ended
+    /// without completing a call.
     /// </summary>
     public void Tarpit(EndPoint? from)
     {
-        var address = Address(from);
+        var address = FormatAddress(from);
         if (ShouldLog($"{address} waits", ""))
         {
             Log.Tarpit(logger, address);
         }
     }
 
-    /// <summary>A client used TLS on a plain-text listener.</summary>
+    /// <summary>Logs that a client attempted a TLS handshake on a plain-text listener.</summary>
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
-        var address = Address(from);
+        var address = FormatAddress(from);
         if (ShouldLog($"{address} {kind} handshake", ""))
         {
-            Log.Handshake(logger, address, FlagOf(kind));
+            Log.Handshake(logger, address, GetFlagName(kind));
         }
     }
 
-    /// <summary>A client used plain text on a TLS listener.</summary>
+    /// <summary>Logs that a client used plain text on a TLS listener.</summary>
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
-        var address = Address(from);
+        var address = FormatAddress(from);
         if (ShouldLog($"{address} {kind} plain text", ""))
         {
-            Log.PlainText(logger, address, FlagOf(kind));
+            Log.PlainText(logger, address, GetFlagName(kind));
         }
     }
 
-    /// <summary>A connection was closed because the connection limit is reached.</summary>
+    /// <summary>Logs that a connection was closed because too many connections are open.</summary>
     public void TooMany(int limit)
     {
-        if (ShouldLog("too many connections", "", countsAsSource: false))
+        if (ShouldLog("too many connections", "", isSubjectToSourceLimit: false))
         {
             Log.TooMany(logger, limit);
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => windowEnd?.Dispose();
+    public void Dispose() => windowTimer?.Dispose();
 
-    private static string FlagOf(ListenerKind kind) =>
+    private static string GetFlagName(ListenerKind kind) =>
         kind switch { ListenerKind.Clients => "grpc-addr", ListenerKind.Peers => "raft-addr", _ => "http-addr" };
 
-    // Without the port, which changes with every attempt.
-    private static string Address(EndPoint? from) => (from as IPEndPoint)?.Address.ToString() ?? "an unknown address";
+    // Omits the port, which changes with every attempt.
+    private static string FormatAddress(EndPoint? from) => (from as IPEndPoint)?.Address.ToString() ?? "an unknown address";
 
-    private bool ShouldLog(string from, string what, bool countsAsSource = true)
+    private bool ShouldLog(string from, string entryKey, bool isSubjectToSourceLimit = true)
     {
         lock (sync)
         {
-            windowEnd ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var key = sources.ContainsKey(from) || !countsAsSource || sources.Count < MaxSources ? from : OtherAddresses;
+            windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
+            var key = sources.ContainsKey(from) || !isSubjectToSourceLimit || sources.Count < MaxSources ? from : OtherAddresses;
             if (!sources.TryGetValue(key, out var source))
             {
                 sources[key] = source = new Source();
             }
 
-            return source.ShouldLog(key == OtherAddresses ? $"{from} {what}" : what);
+            return source.ShouldLog(key == OtherAddresses ? $"{from} {entryKey}" : entryKey);
         }
     }
 
     private void EndWindow()
     {
-        KeyValuePair<string, Source>[] ended;
+        KeyValuePair<string, Source>[] endedSources;
         lock (sync)
         {
-            ended = [.. sources];
+            endedSources = [.. sources];
             sources.Clear();
-            windowEnd?.Dispose();
-            windowEnd = null;
+            windowTimer?.Dispose();
+            windowTimer = null;
         }
 
-        foreach (var (from, source) in ended.Where(entry => entry.Value.LeftOut > 0))
+        foreach (var (from, source) in endedSources.Where(entry => entry.Value.SuppressedCount > 0))
         {
-            Log.LeftOut(logger, source.LeftOut, from);
+            Log.LeftOut(logger, source.SuppressedCount, from);
         }
     }
 
     private sealed class Source
     {
-        private readonly HashSet<string> logged = new(StringComparer.Ordinal);
+        private readonly HashSet<string> loggedKeys = new(StringComparer.Ordinal);
 
-        public long LeftOut { get; private set; }
+        public long SuppressedCount { get; private set; }
 
-        public bool ShouldLog(string what)
+        public bool ShouldLog(string entryKey)
         {
-            if (logged.Contains(what))
+            if (loggedKeys.Contains(entryKey))
             {
                 return false;
             }
 
-            if (logged.Count < MaxLinesPerSource)
+            if (loggedKeys.Count < MaxLinesPerSource)
             {
-                return logged.Add(what);
+                return loggedKeys.Add(entryKey);
             }
 
-            LeftOut++;
+            SuppressedCount++;
             return false;
         }
     }
@@ -171,10 +172,10 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         [LoggerMessage(3415, LogLevel.Warning, "{Address} uses TLS on -{Flag}, where this node serves plain text: start this node with -tls-cert, -tls-key and -tls-ca, or connect in plain text")]
         public static partial void Handshake(ILogger logger, string address, string flag);
 
-        [LoggerMessage(3418, LogLevel.Warning, "{Address} uses plain text on -{Flag}, where this node speaks TLS: turn TLS on in the client, or off on every node")]
+        [LoggerMessage(3418, LogLevel.Warning, "{Address} uses plain text on -{Flag}, where this node requires TLS: enable TLS in the client, or disable it on every node")]
         public static partial void PlainText(ILogger logger, string address, string flag);
 
-        [LoggerMessage(3416, LogLevel.Warning, "{Limit} connections are open, the maximum, so new ones are closed at once: look for clients that do not reuse connections, or raise -max-connections and the limit of open files")]
+        [LoggerMessage(3416, LogLevel.Warning, "{Limit} connections are open, which is the limit, so new ones are closed immediately: look for clients that do not reuse connections, or raise -max-connections and the open file limit")]
         public static partial void TooMany(ILogger logger, int limit);
 
         [LoggerMessage(3410, LogLevel.Warning, "A connection to -raft-addr from {Address} was refused: {Reason}")]
@@ -192,7 +193,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         [LoggerMessage(3414, LogLevel.Warning, "Connections from {Address} keep ending early without an answered call, so new ones are delayed")]
         public static partial void Tarpit(ILogger logger, string address);
 
-        [LoggerMessage(3417, LogLevel.Warning, "{Count} more refusals of {Source} within a minute were left out of this log")]
+        [LoggerMessage(3417, LogLevel.Warning, "{Count} more refusals of {Source} in the last minute were not logged")]
         public static partial void LeftOut(ILogger logger, long count, string source);
     }
 }

@@ -3,14 +3,14 @@ using Vectron.PlacementDriver.Server.Hosting;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Answers a refused call in the protocol of its listener.</summary>
+/// <summary>Writes the response to a refused call, using gRPC or plain HTTP depending on the listener.</summary>
 internal static class RefusalResponse
 {
-    /// <summary>Writes the whole answer.</summary>
+    /// <summary>Writes the complete response.</summary>
     public static Task WriteAsync(HttpContext context, Status status) =>
         context.Features.Get<ListenerFeature>()?.ListenerKind == ListenerKind.Http ? WriteHttpAsync(context.Response, status) : WriteGrpc(context.Response, status);
 
-    /// <summary>Writes the whole answer of a gRPC call as a Trailers-Only response.</summary>
+    /// <summary>Writes a gRPC Trailers-Only response, which has a status and no body.</summary>
     public static void Write(HttpResponse response, EncodedStatus status)
     {
         response.StatusCode = StatusCodes.Status200OK;

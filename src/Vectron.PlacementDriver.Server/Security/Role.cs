@@ -12,7 +12,7 @@ internal enum Role
     /// <summary>A worker or a reranker. It may act only for itself.</summary>
     Worker = 1,
 
-    /// <summary>A gateway: reads, and creates and deletes collections for its users.</summary>
+    /// <summary>A gateway. It may read the state, and create and delete collections for its users.</summary>
     Gateway = 2,
 
     /// <summary>A person or tool that runs the cluster.</summary>

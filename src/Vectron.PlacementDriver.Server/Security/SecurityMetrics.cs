@@ -7,18 +7,18 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>Metrics at <c>/metrics</c>: refused calls, and when the node's certificate expires.</summary>
 internal sealed class SecurityMetrics
 {
-    private readonly Counter<long> refused;
+    private readonly Counter<long> refusedCalls;
 
     public SecurityMetrics(IMeterFactory meters, Credentials credentials)
     {
         var meter = meters.Create(ServerMetrics.MeterName + ".Security");
-        refused = meter.CreateCounter<long>("vectron_pd_calls_refused", description: "Calls refused by access control, by status.");
+        refusedCalls = meter.CreateCounter<long>("vectron_pd_calls_refused", description: "Calls refused by access control, by status.");
         meter.CreateObservableGauge(
             "vectron_pd_certificate_not_after_seconds",
-            () => credentials.Current.Tls.CertificateEnd.ToUnixTimeSeconds(),
+            () => credentials.Current.Tls.CertificateExpiry.ToUnixTimeSeconds(),
             description: "When this node's certificate expires, or an authority above it if that is sooner, as Unix time.");
     }
 
     /// <summary>Counts a refused call.</summary>
-    public void Refused(StatusCode status) => refused.Add(1, new KeyValuePair<string, object?>("status", status.ToString()));
+    public void RecordRefusal(StatusCode status) => refusedCalls.Add(1, new KeyValuePair<string, object?>("status", status.ToString()));
 }

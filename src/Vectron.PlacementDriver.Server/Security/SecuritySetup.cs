@@ -6,29 +6,29 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal static class SecuritySetup
 {
-    /// <summary>Registers the audit log and, with credentials, everything that checks callers.</summary>
+    /// <summary>Registers the audit log and, if credentials are configured, the access control services.</summary>
     public static IServiceCollection AddSecurity(this IServiceCollection services, Credentials? credentials)
     {
-        services.AddSingleton<AuditLog>().AddSingleton<AuditedCalls>().AddSingleton<RefusalLog>();
-        services.AddGrpc(grpc => grpc.Interceptors.Add<AuditedCalls>());
+        services.AddSingleton<AuditLog>().AddSingleton<AuditInterceptor>().AddSingleton<RefusalLog>();
+        services.AddGrpc(grpc => grpc.Interceptors.Add<AuditInterceptor>());
         if (credentials is null)
         {
             return services;
         }
 
-        services.AddGrpc(grpc => grpc.Interceptors.Add<OwnWorkerOnly>());
+        services.AddGrpc(grpc => grpc.Interceptors.Add<WorkerIdentityInterceptor>());
         return services
             .AddSingleton(credentials)
-            .AddSingleton<Callers>()
-            .AddSingleton<RateLimits>()
+            .AddSingleton<CallerAuthenticator>()
+            .AddSingleton<CallerRateLimiter>()
             .AddSingleton<AccessControl>()
             .AddSingleton<SecurityMetrics>()
-            .AddSingleton<OwnWorkerOnly>()
+            .AddSingleton<WorkerIdentityInterceptor>()
             .AddSingleton<PeerTls>()
             .AddHostedService<CredentialReload>();
     }
 
-    /// <summary>Puts access control before a listener's endpoints. Does nothing without credentials.</summary>
+    /// <summary>Adds access control to a listener's pipeline. Does nothing if no credentials are configured.</summary>
     public static IApplicationBuilder UseAccessControl(this IApplicationBuilder branch)
     {
         if (branch.ApplicationServices.GetService<AccessControl>() is { } access)

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// fails unless the client is a node of this cluster. The other listeners accept any handshake, so that a client can
 /// still send a token or get a readable error.
 /// </summary>
-internal sealed class TlsListener(Credentials credentials, ListenerKind kind, RefusalLog refusals, TimeProvider time)
+internal sealed class TlsListener(Credentials credentials, ListenerKind kind, RefusalLog refusalLog, TimeProvider time)
 {
     /// <summary>TLS 1.2 and 1.3.</summary>
     public const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
@@ -23,28 +23,28 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>Enables TLS on a listener.</summary>
-    public void Secure(ListenOptions listener)
+    public void Configure(ListenOptions listener)
     {
-        listener.Use(next => connection => PlainTextRefusal.ServeAsync(connection, HandshakeTimeout, () => refusals.PlainText(connection.RemoteEndPoint, kind), next));
+        listener.Use(next => connection => PlainTextRefusal.InvokeAsync(connection, HandshakeTimeout, () => refusalLog.PlainText(connection.RemoteEndPoint, kind), next));
         listener.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = HandshakeTimeout,
-            OnConnection = context => ValueTask.FromResult(ForConnection(context.Connection)),
+            OnConnection = context => ValueTask.FromResult(CreateAuthenticationOptions(context.Connection)),
         });
         listener.Use(next => connection =>
         {
             _ = AbortWhenSupersededAsync(connection);
             if (connection.Features.Get<CallerFeature>() is { AuthenticationResult.Identity: not null } caller)
             {
-                _ = new ConnectionEnd(time).WatchAsync(connection, caller.NotAfter, abortsStreams: kind != ListenerKind.Peers);
+                _ = new ConnectionExpiryMonitor(time).MonitorAsync(connection, caller.NotAfter, shouldAbortStreams: kind != ListenerKind.Peers);
             }
 
             return next(connection);
         });
     }
 
-    // After the credentials change, a connection closes gracefully at its next call (see Callers). An idle connection
-    // or an endless watch makes no further call, so it is aborted after a grace period.
+    // After the credentials change, a connection closes gracefully at its next call (see CallerAuthenticator). An
+    // idle connection or a long-running watch makes no further call, so it is aborted after a grace period.
     private async Task AbortWhenSupersededAsync(ConnectionContext connection)
     {
         try
@@ -52,7 +52,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             var handshakeCredentials = connection.Features.Get<CallerFeature>()!.Credentials;
             await handshakeCredentials.Superseded.WaitAsync(connection.ConnectionClosed);
             await Task.Delay(GracePeriod, time, connection.ConnectionClosed);
-            connection.Abort(new ConnectionAbortedException("the credentials that it was accepted with were replaced"));
+            connection.Abort(new ConnectionAbortedException("the node's credentials have been replaced since the handshake"));
         }
         catch (OperationCanceledException)
         {
@@ -60,29 +60,29 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         }
     }
 
-    private SslServerAuthenticationOptions ForConnection(ConnectionContext connection)
+    private SslServerAuthenticationOptions CreateAuthenticationOptions(ConnectionContext connection)
     {
         var credentialSet = credentials.Current;
         return new SslServerAuthenticationOptions
         {
             ServerCertificateContext = credentialSet.Tls.ServerContext,
             EnabledSslProtocols = Protocols,
-            // Requests a certificate. The callback decides whether the certificate is mandatory.
+            // This only requests a certificate. The callback decides whether the certificate is mandatory.
             ClientCertificateRequired = true,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             // A resumed session would carry an identity that was checked against old credentials.
             AllowTlsResume = false,
             AllowRenegotiation = false,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-                Admit(connection, certificate as X509Certificate2, chain, credentialSet),
+                AuthenticateClient(connection, certificate as X509Certificate2, chain, credentialSet),
         };
     }
 
-    private bool Admit(ConnectionContext connection, X509Certificate2? certificate, X509Chain? chain, CredentialSet credentialSet)
+    private bool AuthenticateClient(ConnectionContext connection, X509Certificate2? certificate, X509Chain? chain, CredentialSet credentialSet)
     {
         var result = certificate is null
             ? AuthenticationResult.Anonymous
-            : CertificateValidator.Validate(certificate, chain, credentialSet.Tls.Authorities, credentials.ClusterId, CertificateValidator.Client);
+            : CertificateValidator.Validate(certificate, chain, credentialSet.Tls.Authorities, credentials.ClusterId, CertificateValidator.ClientAuthentication);
         var notAfter = certificate is null ? DateTimeOffset.MaxValue : new DateTimeOffset(certificate.NotAfter);
         connection.Features.Set(new CallerFeature(result, credentialSet, notAfter));
         if (kind != ListenerKind.Peers)
@@ -96,9 +96,9 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             return true;
         }
 
-        refusals.Peer(
+        refusalLog.PeerRefused(
             connection.RemoteEndPoint,
-            result.Identity is { } other ? $"{other} is not a node of this cluster" : result.Reason);
+            result.Identity is { } other ? $"{other} is not a node of this cluster" : result.FailureReason);
         return false;
     }
 }

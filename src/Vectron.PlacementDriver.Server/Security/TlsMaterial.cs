@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>A certificate with its key, and the trusted authorities, as read from the files.</summary>
+/// <summary>A certificate, its private key and the trusted certificate authorities, loaded from PEM files.</summary>
 internal sealed class TlsMaterial
 {
     private TlsMaterial(X509Certificate2 certificate, X509Certificate2Collection chain, TrustedAuthorities authorities)
@@ -13,14 +13,14 @@ internal sealed class TlsMaterial
         // Build the chain offline, so that a URL in a certificate cannot trigger a download.
         ServerContext = SslStreamCertificateContext.Create(certificate, chain, offline: true);
         Authorities = authorities;
-        CertificateEnd = FindChainExpiry(certificate, [.. chain, .. authorities.Intermediates, .. authorities.Roots]);
+        CertificateExpiry = FindChainExpiry(certificate, [.. chain, .. authorities.Intermediates, .. authorities.Roots]);
     }
 
     /// <summary>The node's certificate, with its private key.</summary>
     public X509Certificate2 Certificate { get; }
 
     /// <summary>When the certificate or one of its issuers expires, whichever is first.</summary>
-    public DateTimeOffset CertificateEnd { get; }
+    public DateTimeOffset CertificateExpiry { get; }
 
     /// <summary>The certificate chain that the node presents to clients.</summary>
     public SslStreamCertificateContext ServerContext { get; }
@@ -35,7 +35,7 @@ internal sealed class TlsMaterial
     public static TlsMaterial Load(TlsFiles files)
     {
         var chain = TrustedAuthorities.ReadCertificates(files.Certificate);
-        var certificate = ReadPair(files.Certificate, files.Key);
+        var certificate = ReadCertificateWithKey(files.Certificate, files.Key);
         chain.RemoveAt(0);
         return new TlsMaterial(certificate, chain, TrustedAuthorities.Load(files.Authorities));
     }
@@ -62,19 +62,19 @@ internal sealed class TlsMaterial
     /// <exception cref="CredentialException">
     /// A file cannot be read, or the key does not match the certificate.
     /// </exception>
-    public static X509Certificate2 ReadPair(string certificate, string key)
+    public static X509Certificate2 ReadCertificateWithKey(string certificatePath, string keyPath)
     {
         try
         {
-            return X509Certificate2.CreateFromPemFile(certificate, key);
+            return X509Certificate2.CreateFromPemFile(certificatePath, keyPath);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CredentialException($"{certificate} or {key} cannot be read: {exception.Message}", exception);
+            throw new CredentialException($"{certificatePath} or {keyPath} cannot be read: {exception.Message}", exception);
         }
         catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {
-            throw new CredentialException($"{key} does not hold the unencrypted private key of {certificate}: {exception.Message}", exception);
+            throw new CredentialException($"{keyPath} does not hold the unencrypted private key of {certificatePath}: {exception.Message}", exception);
         }
     }
 }

@@ -12,38 +12,38 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal static class TrialHandshake
 {
-    /// <summary>Why the handshake fails; null when it succeeds.</summary>
-    public static string? FindFault(TlsMaterial tls) => TryAsync(tls).GetAwaiter().GetResult();
+    /// <summary>Runs the handshake. Returns the error message, or null if the handshake succeeds.</summary>
+    public static string? FindError(TlsMaterial tls) => RunHandshakeAsync(tls).GetAwaiter().GetResult();
 
     // The pipes run their readers inline, so the whole handshake runs on the caller's thread.
-    private static async Task<string?> TryAsync(TlsMaterial tls)
+    private static async Task<string?> RunHandshakeAsync(TlsMaterial tls)
     {
-        var inline = new PipeOptions(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false);
-        var (toServer, toClient) = (new Pipe(inline), new Pipe(inline));
-        using var server = new SslStream(new PipeEnd(toServer.Reader, toClient.Writer));
-        using var client = new SslStream(new PipeEnd(toClient.Reader, toServer.Writer));
+        var inlineOptions = new PipeOptions(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false);
+        var (toServer, toClient) = (new Pipe(inlineOptions), new Pipe(inlineOptions));
+        using var server = new SslStream(new DuplexPipeStream(toServer.Reader, toClient.Writer));
+        using var client = new SslStream(new DuplexPipeStream(toClient.Reader, toServer.Writer));
         var errors = await Task.WhenAll(
-            RunAsync(toClient, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+            RunSideAsync(toClient, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
             {
                 ServerCertificateContext = tls.ServerContext,
                 EnabledSslProtocols = TlsListener.Protocols,
                 ClientCertificateRequired = true,
                 AllowTlsResume = false,
-                CertificateChainPolicy = OfflinePolicy(),
+                CertificateChainPolicy = CreateOfflinePolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
             })),
-            RunAsync(toServer, () => client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+            RunSideAsync(toServer, () => client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
             {
                 EnabledSslProtocols = TlsListener.Protocols,
                 ClientCertificateContext = tls.ServerContext,
                 AllowTlsResume = false,
-                CertificateChainPolicy = OfflinePolicy(),
+                CertificateChainPolicy = CreateOfflinePolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
             }))).ConfigureAwait(false);
         return errors[0] ?? errors[1];
     }
 
-    private static X509ChainPolicy OfflinePolicy() => new()
+    private static X509ChainPolicy CreateOfflinePolicy() => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,
         RevocationMode = X509RevocationMode.NoCheck,
@@ -51,7 +51,7 @@ internal static class TrialHandshake
     };
 
     // A side that fails closes its pipe, so that the other side does not wait forever.
-    private static async Task<string?> RunAsync(Pipe output, Func<Task> handshake)
+    private static async Task<string?> RunSideAsync(Pipe output, Func<Task> handshake)
     {
         try
         {
@@ -65,7 +65,7 @@ internal static class TrialHandshake
         }
     }
 
-    private sealed class PipeEnd(PipeReader reader, PipeWriter writer) : Stream
+    private sealed class DuplexPipeStream(PipeReader reader, PipeWriter writer) : Stream
     {
         private readonly Stream input = reader.AsStream();
         private readonly Stream output = writer.AsStream();

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>The authorities whose signatures are trusted.</summary>
+/// <summary>The trusted certificate authorities (CAs).</summary>
 internal sealed class TrustedAuthorities
 {
     private TrustedAuthorities(X509Certificate2Collection roots, X509Certificate2Collection intermediates)
@@ -29,21 +29,21 @@ internal sealed class TrustedAuthorities
             : throw new CredentialException($"{path} holds no self-signed certificate: a root authority is required");
     }
 
-    /// <summary>The certificates of a PEM file, at least one.</summary>
+    /// <summary>Reads the certificates in a PEM file. The result is never empty.</summary>
     /// <exception cref="CredentialException">The file cannot be read or has no certificate.</exception>
     public static X509Certificate2Collection ReadCertificates(string path)
     {
-        var found = new X509Certificate2Collection();
+        var certificates = new X509Certificate2Collection();
         try
         {
-            found.ImportFromPem(File.ReadAllText(path));
+            certificates.ImportFromPem(File.ReadAllText(path));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
         {
             throw new CredentialException($"{path} cannot be read: {exception.Message}", exception);
         }
 
-        return found.Count > 0 ? found : throw new CredentialException($"{path} holds no certificate in PEM form");
+        return certificates.Count > 0 ? certificates : throw new CredentialException($"{path} holds no certificate in PEM form");
     }
 
     private static bool IsSelfIssued(X509Certificate2 certificate) =>

@@ -3,10 +3,14 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Server.Settings;
 
 /// <summary>
-/// A command line, parsed as Go's flag package does, so that scripts written for other Vectron programs work here: one dash or
-/// two; <c>-flag value</c> or <c>-flag=value</c>; <c>--</c> ends the flags; the last value wins when a flag is repeated;
-/// <c>-flag=</c> is an empty value and does not take the next argument; a value may begin with a dash or an @; a switch does not
-/// take the next argument.
+/// A parsed command line. The syntax matches Go's flag package, so that scripts for other Vectron programs work here.
+/// <list type="bullet">
+/// <item>A flag starts with one or two dashes, and is written as <c>-flag value</c> or <c>-flag=value</c>.</item>
+/// <item><c>--</c> ends the flags.</item>
+/// <item>If a flag is repeated, the last value wins.</item>
+/// <item><c>-flag=</c> sets an empty value. Neither this form nor a switch consumes the next argument.</item>
+/// <item>A value may begin with a dash or an @.</item>
+/// </list>
 /// </summary>
 /// <remarks>
 /// System.CommandLine is not used, because it consumes the next token after <c>-flag=</c> and after a switch, also
@@ -22,35 +26,35 @@ internal sealed record CommandLine
     {
     }
 
-    /// <summary>Values by flag.</summary>
+    /// <summary>The values, keyed by flag name.</summary>
     public ImmutableDictionary<string, string> Values { get; private init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The arguments after the flags, for commands that take operands.</summary>
     public ImmutableArray<string> Operands { get; private init; } = [];
 
     /// <summary>Whether <c>-help</c> was given.</summary>
-    public bool WantsHelp { get; private init; }
+    public bool IsHelpRequested { get; private init; }
 
     /// <summary>Whether <c>-version</c> was given.</summary>
-    public bool WantsVersion { get; private init; }
+    public bool IsVersionRequested { get; private init; }
 
-    /// <summary>What is wrong with the command line, in one line; null when it is valid.</summary>
+    /// <summary>A one-line error message; null if the command line is valid.</summary>
     public string? Error { get; private init; }
 
-    /// <summary>Reads the arguments.</summary>
+    /// <summary>Parses the arguments.</summary>
     /// <param name="args">The arguments.</param>
     /// <param name="takesOperands">
-    /// Whether the first argument that is not a flag ends the flags; <see cref="Operands"/> begin there.
+    /// Whether the command accepts <see cref="Operands"/>, which start at the first argument that is not a flag.
     /// </param>
     public static CommandLine Parse(IReadOnlyList<string> args, bool takesOperands = false)
     {
         var values = ImmutableDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        var help = false;
-        var version = false;
+        var isHelpRequested = false;
+        var isVersionRequested = false;
         var i = 0;
         for (; i < args.Count; i++)
         {
-            if (!TrySplit(args[i], out var flag, out var value))
+            if (!TryParseFlag(args[i], out var flag, out var value))
             {
                 // Two dashes alone end the flags.
                 i += args[i] == "--" ? 1 : 0;
@@ -59,13 +63,13 @@ internal sealed record CommandLine
                     break;
                 }
 
-                return new CommandLine { Error = $"unexpected argument {SettingErrors.Show(args[i])}: every setting is a flag" };
+                return new CommandLine { Error = $"unexpected argument {SettingErrors.Quote(args[i])}: every setting is a flag" };
             }
 
             if (flag is HelpFlag or ShortHelpFlag or VersionFlag)
             {
-                help |= flag != VersionFlag;
-                version |= flag == VersionFlag;
+                isHelpRequested |= flag != VersionFlag;
+                isVersionRequested |= flag == VersionFlag;
                 continue;
             }
 
@@ -95,20 +99,20 @@ internal sealed record CommandLine
         {
             Values = values.ToImmutable(),
             Operands = [.. args.Skip(i)],
-            WantsHelp = help,
-            WantsVersion = version,
+            IsHelpRequested = isHelpRequested,
+            IsVersionRequested = isVersionRequested,
         };
     }
 
-    private static bool TrySplit(string arg, out string flag, out string? value)
+    private static bool TryParseFlag(string arg, out string flag, out string? value)
     {
         flag = arg.StartsWith("--", StringComparison.Ordinal) ? arg[2..] : arg.StartsWith('-') ? arg[1..] : "";
         value = null;
-        var equals = flag.IndexOf('=', StringComparison.Ordinal);
-        if (equals >= 0)
+        var equalsIndex = flag.IndexOf('=', StringComparison.Ordinal);
+        if (equalsIndex >= 0)
         {
-            value = flag[(equals + 1)..];
-            flag = flag[..equals];
+            value = flag[(equalsIndex + 1)..];
+            flag = flag[..equalsIndex];
         }
 
         return flag.Length > 0 && flag[0] != '-';

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Server.Offline;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>What <c>-help</c> prints.</summary>
+/// <summary>The text that <c>-help</c> prints.</summary>
 internal static class HelpText
 {
-    /// <summary>Every setting with its three names and its default.</summary>
+    /// <summary>Renders the help, including each setting's flag, variable, appsettings key and default.</summary>
     public static string Render()
     {
         var text = new StringBuilder();
@@ -29,9 +29,9 @@ internal static class HelpText
             """);
         foreach (var setting in NodeSettings.All)
         {
-            var fallback = setting.Default.Length == 0 || setting.IsSwitch ? "" : $" (default {setting.Default})";
-            var goVariableLine = setting.GoVariable is null ? "" : $"      If none of these is given: {setting.GoVariable}\n";
-            text.Append($"  -{setting.Flag}\n      {setting.Description}{fallback}\n      {setting.Variable}, {setting.Key}\n{goVariableLine}");
+            var defaultSuffix = setting.Default.Length == 0 || setting.IsSwitch ? "" : $" (default {setting.Default})";
+            var goVariableLine = setting.GoVariableName is null ? "" : $"      If none of these is given: {setting.GoVariableName}\n";
+            text.Append($"  -{setting.Flag}\n      {setting.Description}{defaultSuffix}\n      {setting.Variable}, {setting.Key}\n{goVariableLine}");
         }
 
         text.Append("  -version\n      Print the version and exit.\n  -help\n      Print this and exit.\n\nExit codes:\n");
@@ -45,13 +45,13 @@ internal static class HelpText
 
     private static readonly (ServerExitCode Code, string Meaning)[] ExitCodes =
     [
-        (ServerExitCode.Ok, "stopped as asked"),
-        (ServerExitCode.Unexpected, "a bug; or healthcheck: not ready; or readmit: not done"),
+        (ServerExitCode.Ok, "stopped on request"),
+        (ServerExitCode.Unexpected, "an unexpected error, or the healthcheck or readmit command failed"),
         (ServerExitCode.WrongSettings, "a setting is wrong"),
         (ServerExitCode.DataDirectoryRefused, "the data directory is in use, damaged or not writable, or belongs to another node or the Go driver"),
         (ServerExitCode.AddressUnavailable, "an address to listen on is in use or does not belong to this machine"),
-        (ServerExitCode.ShutdownTimedOut, "work in flight did not end within -shutdown-timeout"),
-        (ServerExitCode.Broken, "the log or the state machine broke"),
+        (ServerExitCode.ShutdownTimedOut, "in-flight work did not finish within -shutdown-timeout"),
+        (ServerExitCode.Broken, "the log or the state machine failed"),
         (ServerExitCode.Interrupted, "a second signal forced an immediate stop"),
     ];
 }

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Vectron.PlacementDriver.Server.Settings;
 
 /// <summary>
-/// Finds variables and parts of appsettings.json that look like settings but have no effect. These cause only warnings,
-/// because the environment and the file may be shared with other programs.
+/// Finds environment variables and appsettings.json entries that look like settings but have no effect. These cause
+/// only warnings, because the environment and the file may be shared with other programs.
 /// </summary>
 internal static partial class IgnoredSettings
 {
@@ -12,15 +12,15 @@ internal static partial class IgnoredSettings
     private static readonly string[] OtherProgramsVariables = ["VECTRON_PD_ADDRESS", "VECTRON_PD_WORKER_CACHE_MS"];
 
     // Prefixes that suggest a variable was meant for this program. The second prefix follows the .NET convention.
-    private static readonly string[] Prefixes = [Spelling.Letters(NodeSettings.VariablePrefix), Spelling.Letters(NodeSettings.Section)];
+    private static readonly string[] Prefixes = [Spelling.Normalized(NodeSettings.VariablePrefix), Spelling.Normalized(NodeSettings.Section)];
 
-    /// <summary>A warning for each variable that seems to be meant for this program and is not a setting.</summary>
-    public static IEnumerable<string> InEnvironment(IReadOnlyDictionary<string, string> variables)
+    /// <summary>Returns a warning for each variable that seems meant for this program but is not a setting.</summary>
+    public static IEnumerable<string> FindInEnvironment(IReadOnlyDictionary<string, string> variables)
     {
-        var known = NodeSettings.All.SelectMany(setting => new[] { setting.Variable, setting.GoVariable }).Concat(OtherProgramsVariables).ToHashSet();
+        var known = NodeSettings.All.SelectMany(setting => new[] { setting.Variable, setting.GoVariableName }).Concat(OtherProgramsVariables).ToHashSet();
         foreach (var (name, value) in variables.OrderBy(variable => variable.Key, StringComparer.Ordinal))
         {
-            if (known.Contains(name) || IsServiceLink(name, value))
+            if (known.Contains(name) || IsKubernetesServiceVariable(name, value))
             {
                 continue;
             }
@@ -28,30 +28,33 @@ internal static partial class IgnoredSettings
             // The value is left out, because it may be a secret.
             if (FindIntendedSetting(name) is { } suggestion)
             {
-                yield return $"variable {SettingErrors.Show(name)} is not a setting and is ignored; did you mean {suggestion.Variable}?";
+                yield return $"variable {SettingErrors.Quote(name)} is not a setting and is ignored; did you mean {suggestion.Variable}?";
             }
             else if (name.StartsWith(NodeSettings.VariablePrefix, StringComparison.OrdinalIgnoreCase))
             {
-                yield return $"variable {SettingErrors.Show(name)} is not a setting and is ignored; -help lists every setting";
+                yield return $"variable {SettingErrors.Quote(name)} is not a setting and is ignored; -help lists every setting";
             }
         }
     }
 
-    /// <summary>A warning for each key outside the settings section, and for each setting that holds a list or an object.</summary>
-    public static IEnumerable<string> InFile(IConfiguration file)
+    /// <summary>
+    /// Returns a warning for each key outside the settings section, and for each setting that holds a list or an
+    /// object.
+    /// </summary>
+    public static IEnumerable<string> FindInFile(IConfiguration file)
     {
-        foreach (var part in file.GetChildren().Where(part => part.Key != "$schema"))
+        foreach (var entry in file.GetChildren().Where(entry => entry.Key != "$schema"))
         {
-            var ignored = $"{SettingErrors.Show(part.Key)} in appsettings.json is ignored";
-            if (!part.Key.Equals(NodeSettings.Section, StringComparison.OrdinalIgnoreCase))
+            var warning = $"{SettingErrors.Quote(entry.Key)} in appsettings.json is ignored";
+            if (!entry.Key.Equals(NodeSettings.Section, StringComparison.OrdinalIgnoreCase))
             {
-                yield return Spelling.IsClose(part.Key, NodeSettings.Section) ? $"{ignored}; did you mean {NodeSettings.Section}?"
-                    : Spelling.FindSetting(part.Key) is { } suggestion ? $"{ignored}; did you mean {suggestion.Key} in the section {NodeSettings.Section}?"
-                    : $"{ignored}: only the section {NodeSettings.Section} is read";
+                yield return Spelling.IsClose(entry.Key, NodeSettings.Section) ? $"{warning}; did you mean {NodeSettings.Section}?"
+                    : Spelling.FindSetting(entry.Key) is { } suggestion ? $"{warning}; did you mean {suggestion.Key} in the section {NodeSettings.Section}?"
+                    : $"{warning}: only the section {NodeSettings.Section} is read";
             }
-            else if (!string.IsNullOrEmpty(part.Value))
+            else if (!string.IsNullOrEmpty(entry.Value))
             {
-                yield return $"{ignored}: it must be an object with a key for each setting";
+                yield return $"{warning}: it must be an object with a key for each setting";
             }
         }
 
@@ -63,16 +66,16 @@ internal static partial class IgnoredSettings
 
     private static Setting? FindIntendedSetting(string name)
     {
-        var letters = Spelling.Letters(name);
-        return Array.Find(Prefixes, prefix => letters.StartsWith(prefix, StringComparison.Ordinal)) is { } start
-            ? Spelling.FindSetting(letters[start.Length..])
+        var normalizedName = Spelling.Normalized(name);
+        return Array.Find(Prefixes, prefix => normalizedName.StartsWith(prefix, StringComparison.Ordinal)) is { } matchedPrefix
+            ? Spelling.FindSetting(normalizedName[matchedPrefix.Length..])
             : NodeSettings.All.FirstOrDefault(setting => Spelling.IsClose(name, setting.Variable));
     }
 
     // Kubernetes sets these variables for every service in the namespace, and the service may be called vectron-pd.
-    private static bool IsServiceLink(string name, string value) =>
-        ServiceLink().IsMatch(name) || (name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal));
+    private static bool IsKubernetesServiceVariable(string name, string value) =>
+        ServiceLinkRegex().IsMatch(name) || (name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal));
 
     [GeneratedRegex(@"_SERVICE_(HOST|PORT(_\w+)?)$|_PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$")]
-    private static partial Regex ServiceLink();
+    private static partial Regex ServiceLinkRegex();
 }

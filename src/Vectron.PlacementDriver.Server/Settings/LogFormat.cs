@@ -1,14 +1,14 @@
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>How log lines look.</summary>
+/// <summary>The format of log output.</summary>
 internal enum LogFormat
 {
     /// <summary>Text on a terminal, JSON otherwise.</summary>
     Auto,
 
-    /// <summary>For people.</summary>
+    /// <summary>Human-readable text.</summary>
     Text,
 
-    /// <summary>One compact JSON object a line.</summary>
+    /// <summary>One compact JSON object per line.</summary>
     Json,
 }

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>The least severe level that is logged.</summary>
 internal enum LogThreshold
 {
-    /// <summary>Everything, the framework's messages included.</summary>
+    /// <summary>Everything, including the framework's messages.</summary>
     Debug,
 
     /// <summary>Normal events.</summary>

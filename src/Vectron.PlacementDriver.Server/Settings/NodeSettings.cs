@@ -21,28 +21,28 @@ internal static class NodeSettings
 
     public static readonly Setting NodeId = new("node-id", "1", "This node's id in the cluster, at least 1.");
 
-    public static readonly Setting ClusterId = new("cluster-id", "1", "The cluster's number, equal on all its nodes.");
+    public static readonly Setting ClusterId = new("cluster-id", "1", "The cluster's id. Must be the same on all nodes.");
 
     public static readonly Setting InitialMembers = new(
-        "initial-members", "1:localhost:7001", "All nodes of a new cluster as id:host:port, separated by commas: one, three or five. The default is this node alone, on the port of -raft-addr.");
+        "initial-members", "1:localhost:7001", "The one, three or five nodes of a new cluster, as comma-separated id:host:port entries. The default is this node alone, on the port of -raft-addr.");
 
     public static readonly Setting DataDir = new(
         "data-dir", "pd-data", "Directory for the log and snapshots; the node uses node-<id> inside it.");
 
     public static readonly Setting HttpAddr = new(
-        "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); none turns it off. If the default is in use, the node serves without it.");
+        "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); the value none turns it off. If the default address is in use, the node runs without HTTP.");
 
     public static readonly Setting AdvertiseGrpcAddr = new(
-        "advertise-grpc-addr", "", "Address that clients are told to use (default: -grpc-addr).");
+        "advertise-grpc-addr", "", "Address to advertise to clients (default: -grpc-addr).");
 
     public static readonly Setting AdvertiseRaftAddr = new(
-        "advertise-raft-addr", "", "Address that other nodes are told to use (default: this node's entry in -initial-members).");
+        "advertise-raft-addr", "", "Address to advertise to other nodes (default: this node's entry in -initial-members).");
 
     public static readonly Setting Insecure = new(
         "insecure", "false", "Allow plain text on addresses that other machines can reach.", IsSwitch: true);
 
     public static readonly Setting TlsCert = new(
-        "tls-cert", "", "This node's certificate, PEM. With -tls-key and -tls-ca it turns TLS and access control on, on every listener.");
+        "tls-cert", "", "This node's certificate, PEM. Together with -tls-key and -tls-ca, it enables TLS and access control on every listener.");
 
     public static readonly Setting TlsKey = new("tls-key", "", "The certificate's private key, PEM, unencrypted.");
 
@@ -63,13 +63,13 @@ internal static class NodeSettings
     public static readonly Setting LogLevel = new("log-level", "info", "Least severe level to log: debug, info, warn or error.");
 
     public static readonly Setting LogFormat = new(
-        "log-format", "auto", "text, json (one object a line), or auto: text on a terminal, json otherwise.");
+        "log-format", "auto", "text, json (one object per line), or auto: text on a terminal, json otherwise.");
 
     public static readonly Setting OtlpEndpoint = new(
         "otlp-endpoint", "", "URL of an OpenTelemetry collector (OTLP over gRPC) to send metrics and traces to; nothing is sent without it.");
 
     public static readonly Setting TracePercent = new(
-        "trace-percent", "1", "Percentage of calls to trace, unless the caller has decided.");
+        "trace-percent", "1", "Percentage of calls to trace, if the caller has not made a sampling decision.");
 
     public static readonly Setting ElectionTimeoutMin = new(
         "election-timeout-min", "500ms", "Shortest time without a leader heartbeat before a node starts an election.");
@@ -81,7 +81,7 @@ internal static class NodeSettings
         "heartbeat-interval", "100ms", "Time between two leader heartbeats.");
 
     public static readonly Setting SnapshotInterval = new(
-        "snapshot-interval", "20000", "Log entries between two snapshots.");
+        "snapshot-interval", "20000", "Number of log entries between two snapshots.");
 
     public static readonly Setting MaxQueue = new(
         "max-queue", "10000", "Maximum number of waiting writes; more are refused as RESOURCE_EXHAUSTED.");
@@ -109,15 +109,15 @@ internal static class NodeSettings
     public static readonly Setting BackupKeep = new("backup-keep", "24", "Number of scheduled backups that this node keeps.");
 
     public static readonly Setting ShardsPerCollection = new(
-        "shards-per-collection", "16", "Shards of a new collection. Applies only to a new cluster.")
+        "shards-per-collection", "16", "Number of shards in a new collection. Applies only to a new cluster.")
     {
-        GoVariable = "VECTRON_DEFAULT_SHARDS",
+        GoVariableName = "VECTRON_DEFAULT_SHARDS",
     };
 
     public static readonly Setting ReplicationFactor = new(
-        "replication-factor", "3", "Replicas of each new shard, odd. Applies only to a new cluster.")
+        "replication-factor", "3", "Number of replicas of each new shard; must be odd. Applies only to a new cluster.")
     {
-        GoVariable = "VECTRON_REPLICATION_FACTOR",
+        GoVariableName = "VECTRON_REPLICATION_FACTOR",
     };
 
     public static readonly Setting UnhealthyAfter = new(

@@ -9,16 +9,16 @@ internal static class OptionsReader
     private const int MaxShardsPerCollection = 4_096;
     private const int MaxReplicationFactor = 7;
 
-    /// <summary>Reads and checks all settings.</summary>
-    /// <param name="values">The merged sources.</param>
+    /// <summary>Reads and validates all settings.</summary>
+    /// <param name="values">The values merged from all sources.</param>
     /// <param name="errors">Receives the errors; use the result only if there are no errors.</param>
     public static PlacementDriverOptions Read(SettingValues values, SettingErrors errors)
     {
         var reader = new SettingReader(values, errors);
-        var grpc = reader.Address(NodeSettings.GrpcAddr);
-        var raft = reader.Address(NodeSettings.RaftAddr);
-        var nodeId = reader.Id(NodeSettings.NodeId);
-        var members = reader.Members(NodeSettings.InitialMembers);
+        var grpc = reader.ReadAddress(NodeSettings.GrpcAddr);
+        var raft = reader.ReadAddress(NodeSettings.RaftAddr);
+        var nodeId = reader.ReadId(NodeSettings.NodeId);
+        var members = reader.ReadMembers(NodeSettings.InitialMembers);
         if (!values[NodeSettings.InitialMembers].IsExplicit && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit && raft.Port != 0)
         {
             // By default this node is the only member, on the port of -raft-addr.
@@ -29,54 +29,54 @@ internal static class OptionsReader
         {
             GrpcListen = grpc,
             RaftListen = raft,
-            HttpListen = reader.AddressOrNone(NodeSettings.HttpAddr),
-            HttpIsOptional = !values[NodeSettings.HttpAddr].IsExplicit,
-            GrpcAdvertised = reader.OptionalAddress(NodeSettings.AdvertiseGrpcAddr) ?? grpc,
-            RaftAdvertised = reader.OptionalAddress(NodeSettings.AdvertiseRaftAddr)
+            HttpListen = reader.ReadAddressOrNone(NodeSettings.HttpAddr),
+            IsHttpOptional = !values[NodeSettings.HttpAddr].IsExplicit,
+            GrpcAdvertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseGrpcAddr) ?? grpc,
+            RaftAdvertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseRaftAddr)
                 ?? members.FirstOrDefault(member => member.NodeId == nodeId)?.RaftAddress
                 ?? raft,
             NodeId = nodeId,
-            ClusterId = reader.Id(NodeSettings.ClusterId),
+            ClusterId = reader.ReadId(NodeSettings.ClusterId),
             InitialMembers = members,
-            DataDirectory = reader.Path(NodeSettings.DataDir),
-            Tls = reader.TlsFiles(NodeSettings.TlsCert, NodeSettings.TlsKey, NodeSettings.TlsCa),
-            AuthTokensFile = reader.OptionalPath(NodeSettings.AuthTokens),
-            MaxFeatureLevel = reader.Count(NodeSettings.MaxFeatureLevel, FeatureLevels.First, FeatureLevels.Newest),
-            LogThreshold = reader.OneOf<LogThreshold>(NodeSettings.LogLevel),
-            LogFormat = reader.OneOf<LogFormat>(NodeSettings.LogFormat),
-            OtlpEndpoint = reader.OptionalUrl(NodeSettings.OtlpEndpoint),
-            TracePercent = reader.Count(NodeSettings.TracePercent, 0, 100),
-            ElectionTimeoutMin = reader.Duration(NodeSettings.ElectionTimeoutMin, Milliseconds(50), Seconds(60)),
-            ElectionTimeoutMax = reader.Duration(NodeSettings.ElectionTimeoutMax, Milliseconds(51), Seconds(120)),
-            HeartbeatInterval = reader.Duration(NodeSettings.HeartbeatInterval, Milliseconds(10), Seconds(30)),
-            SnapshotInterval = reader.Count(NodeSettings.SnapshotInterval, 100, 10_000_000),
-            MaxQueue = reader.Count(NodeSettings.MaxQueue, 1, 1_000_000),
-            MaxConnections = reader.Count(NodeSettings.MaxConnections, 10, 1_000_000),
-            MaxStreams = reader.Count(NodeSettings.MaxStreams, 10, 100_000),
-            WorkerRateLimit = reader.Count(NodeSettings.WorkerRateLimit, 1, 10_000_000),
-            GatewayRateLimit = reader.Count(NodeSettings.GatewayRateLimit, 1, 10_000_000),
-            ShutdownTimeout = reader.Duration(NodeSettings.ShutdownTimeout, Milliseconds(100), Seconds(3_600)),
-            BackupDirectory = reader.OptionalPath(NodeSettings.BackupDir),
-            BackupInterval = reader.Duration(NodeSettings.BackupInterval, Seconds(1), Seconds(2_592_000)),
-            BackupKeep = reader.Count(NodeSettings.BackupKeep, 2, 10_000),
-            Seed = ReadSeed(reader),
+            DataDirectory = reader.ReadPath(NodeSettings.DataDir),
+            Tls = reader.ReadTlsFiles(NodeSettings.TlsCert, NodeSettings.TlsKey, NodeSettings.TlsCa),
+            AuthTokensFile = reader.ReadOptionalPath(NodeSettings.AuthTokens),
+            MaxFeatureLevel = reader.ReadInt(NodeSettings.MaxFeatureLevel, FeatureLevels.First, FeatureLevels.Newest),
+            LogThreshold = reader.ReadEnum<LogThreshold>(NodeSettings.LogLevel),
+            LogFormat = reader.ReadEnum<LogFormat>(NodeSettings.LogFormat),
+            OtlpEndpoint = reader.ReadOptionalUrl(NodeSettings.OtlpEndpoint),
+            TracePercent = reader.ReadInt(NodeSettings.TracePercent, 0, 100),
+            ElectionTimeoutMin = reader.ReadDuration(NodeSettings.ElectionTimeoutMin, Milliseconds(50), Seconds(60)),
+            ElectionTimeoutMax = reader.ReadDuration(NodeSettings.ElectionTimeoutMax, Milliseconds(51), Seconds(120)),
+            HeartbeatInterval = reader.ReadDuration(NodeSettings.HeartbeatInterval, Milliseconds(10), Seconds(30)),
+            SnapshotInterval = reader.ReadInt(NodeSettings.SnapshotInterval, 100, 10_000_000),
+            MaxQueue = reader.ReadInt(NodeSettings.MaxQueue, 1, 1_000_000),
+            MaxConnections = reader.ReadInt(NodeSettings.MaxConnections, 10, 1_000_000),
+            MaxStreams = reader.ReadInt(NodeSettings.MaxStreams, 10, 100_000),
+            WorkerRateLimit = reader.ReadInt(NodeSettings.WorkerRateLimit, 1, 10_000_000),
+            GatewayRateLimit = reader.ReadInt(NodeSettings.GatewayRateLimit, 1, 10_000_000),
+            ShutdownTimeout = reader.ReadDuration(NodeSettings.ShutdownTimeout, Milliseconds(100), Seconds(3_600)),
+            BackupDirectory = reader.ReadOptionalPath(NodeSettings.BackupDir),
+            BackupInterval = reader.ReadDuration(NodeSettings.BackupInterval, Seconds(1), Seconds(2_592_000)),
+            BackupKeep = reader.ReadInt(NodeSettings.BackupKeep, 2, 10_000),
+            InitialClusterSettings = ReadInitialClusterSettings(reader),
         };
-        new SettingsValidator(values, errors).Validate(options, reader.Switch(NodeSettings.Insecure));
+        new SettingsValidator(values, errors).Validate(options, reader.ReadBool(NodeSettings.Insecure));
         return options;
     }
 
-    private static ClusterSettings ReadSeed(SettingReader reader) => new()
+    private static ClusterSettings ReadInitialClusterSettings(SettingReader reader) => new()
     {
-        ShardsPerCollection = reader.GoCount(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection)
-            ?? reader.Count(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
-        ReplicationFactor = reader.GoCount(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, oddOnly: true)
-            ?? reader.Count(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor),
-        UnhealthyAfterMs = (long)reader.Duration(NodeSettings.UnhealthyAfter, Seconds(1), Seconds(3_600)).TotalMilliseconds,
-        DownAfterMs = (long)reader.Duration(NodeSettings.DownAfter, Seconds(1), Seconds(86_400)).TotalMilliseconds,
-        ForgottenAfterMs = (long)reader.Duration(NodeSettings.ForgottenAfter, Seconds(1), Seconds(2_592_000)).TotalMilliseconds,
-        MaxWorkers = reader.Count(NodeSettings.MaxWorkers, 1, 30_000),
-        MaxCollections = reader.Count(NodeSettings.MaxCollections, 1, 20_000),
-        MaxShards = reader.Count(NodeSettings.MaxShards, 1, 1_000_000),
+        ShardsPerCollection = reader.ReadIntFromGoVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection)
+            ?? reader.ReadInt(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
+        ReplicationFactor = reader.ReadIntFromGoVariable(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustBeOdd: true)
+            ?? reader.ReadInt(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor),
+        UnhealthyAfterMs = (long)reader.ReadDuration(NodeSettings.UnhealthyAfter, Seconds(1), Seconds(3_600)).TotalMilliseconds,
+        DownAfterMs = (long)reader.ReadDuration(NodeSettings.DownAfter, Seconds(1), Seconds(86_400)).TotalMilliseconds,
+        ForgottenAfterMs = (long)reader.ReadDuration(NodeSettings.ForgottenAfter, Seconds(1), Seconds(2_592_000)).TotalMilliseconds,
+        MaxWorkers = reader.ReadInt(NodeSettings.MaxWorkers, 1, 30_000),
+        MaxCollections = reader.ReadInt(NodeSettings.MaxCollections, 1, 20_000),
+        MaxShards = reader.ReadInt(NodeSettings.MaxShards, 1, 1_000_000),
     };
 
     private static TimeSpan Milliseconds(int count) => TimeSpan.FromMilliseconds(count);

@@ -22,18 +22,18 @@ internal sealed record PlacementDriverOptions
     /// Whether <see cref="HttpListen"/> is the default, on localhost. If the default address is in use, the node runs
     /// without HTTP.
     /// </summary>
-    public bool HttpIsOptional { get; init; }
+    public bool IsHttpOptional { get; init; }
 
-    /// <summary>The address that clients are told to dial.</summary>
+    /// <summary>The address that is advertised to clients.</summary>
     public required HostPort GrpcAdvertised { get; init; }
 
-    /// <summary>The address that the other nodes dial: this node's entry in <see cref="InitialMembers"/>.</summary>
+    /// <summary>The address that the other nodes call: this node's entry in <see cref="InitialMembers"/>.</summary>
     public required HostPort RaftAdvertised { get; init; }
 
     /// <summary>This node's id: at least 1, and one of <see cref="InitialMembers"/>.</summary>
     public required ulong NodeId { get; init; }
 
-    /// <summary>The cluster's number, at least 1.</summary>
+    /// <summary>The cluster's id, at least 1.</summary>
     public required ulong ClusterId { get; init; }
 
     /// <summary>The one, three or five initial members, including this node, in order of id.</summary>
@@ -47,7 +47,7 @@ internal sealed record PlacementDriverOptions
     /// </summary>
     public TlsFiles? Tls { get; init; }
 
-    /// <summary>File with the accepted bearer tokens; null for none. Only with <see cref="Tls"/>.</summary>
+    /// <summary>File with the accepted bearer tokens; null for none. Requires <see cref="Tls"/>.</summary>
     public string? AuthTokensFile { get; init; }
 
     /// <summary>The highest feature level that this node supports.</summary>
@@ -56,16 +56,16 @@ internal sealed record PlacementDriverOptions
     /// <summary>The least severe level that is logged.</summary>
     public LogThreshold LogThreshold { get; init; } = LogThreshold.Info;
 
-    /// <summary>How log lines look.</summary>
+    /// <summary>The format of log output.</summary>
     public LogFormat LogFormat { get; init; }
 
     /// <summary>The collector that metrics and traces are sent to; null for none.</summary>
     public Uri? OtlpEndpoint { get; init; }
 
-    /// <summary>Percentage of calls that are traced when the caller did not decide; 0 to 100.</summary>
+    /// <summary>The percentage of calls to trace (0 to 100) if the caller made no sampling decision.</summary>
     public int TracePercent { get; init; } = 1;
 
-    /// <summary>The shortest election timeout: how long the leader must be silent before a node stands for election.</summary>
+    /// <summary>The shortest election timeout: the time without a leader heartbeat before an election.</summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The longest election timeout.</summary>
@@ -105,7 +105,7 @@ internal sealed record PlacementDriverOptions
     public int BackupKeep { get; init; } = 24;
 
     /// <summary>The initial replicated settings of a new cluster.</summary>
-    public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
+    public ClusterSettings InitialClusterSettings { get; init; } = ClusterSettings.Default;
 
     /// <summary>The directory that only this node uses.</summary>
     public string NodeDirectory =>

@@ -11,18 +11,18 @@ internal sealed class SettingErrors
     /// <summary>Warnings about ignored values. Warnings do not prevent the node from starting.</summary>
     public List<string> Warnings { get; } = [];
 
-    /// <summary>Whether anything is wrong.</summary>
+    /// <summary>Whether there are any errors.</summary>
     public bool Any => lines.Count > 0;
 
-    /// <summary>How many settings are wrong.</summary>
+    /// <summary>The number of errors.</summary>
     public int Count => lines.Count;
 
-    /// <summary>Adds a wrong value.</summary>
-    /// <param name="value">What was given.</param>
+    /// <summary>Adds an error for an invalid value.</summary>
+    /// <param name="value">The invalid value.</param>
     /// <param name="rule">The rule that the value violates.</param>
-    public void Add(GivenSetting value, string rule) => lines.Add($"{value.Name} = {Show(value.Text)}: {rule}");
+    public void Add(RawSettingValue value, string rule) => lines.Add($"{value.Name} = {Quote(value.Text)}: {rule}");
 
-    /// <summary>Adds a key that is not a setting.</summary>
+    /// <summary>Adds an error for an appsettings key that is not a setting.</summary>
     public void AddUnknownKey(string key) => lines.Add(
         $"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{(Spelling.FindSetting(key) is { } suggestion ? $"; did you mean {suggestion.Key}?" : "")}");
 
@@ -30,7 +30,7 @@ internal sealed class SettingErrors
     /// Quotes a value and escapes its invisible characters. An editor or a shell may have left a line break, a quote or
     /// a byte-order mark in the value, and a terminal would interpret control characters.
     /// </summary>
-    public static string Show(string value)
+    public static string Quote(string value)
     {
         var text = new StringBuilder("\"");
         foreach (var rune in value.EnumerateRunes())
@@ -53,7 +53,7 @@ internal sealed class SettingErrors
     private static bool IsInvisible(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format
         or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 
-    /// <summary>One message that names every wrong setting, its value and what is allowed.</summary>
+    /// <summary>Returns one message that lists each invalid setting, its value and the rule that it violates.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();

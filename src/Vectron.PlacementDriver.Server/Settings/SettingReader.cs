@@ -8,15 +8,15 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>Parses setting values. An invalid value is reported as an error and replaced with a harmless placeholder.</summary>
 internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 {
-    private const string DurationForm = "a duration such as 500ms, 1.5s, 5m or 1h30m (a bare number means milliseconds)";
+    private const string DurationFormatDescription = "a duration such as 500ms, 1.5s, 5m or 1h30m (a bare number means milliseconds)";
 
     // Stands in for an address that could not be read, so that the remaining checks can run.
     private static readonly HostPort PlaceholderAddress = new("localhost", 0);
 
-    /// <summary>A positive whole number.</summary>
-    public ulong Id(Setting setting)
+    /// <summary>Reads a positive integer.</summary>
+    public ulong ReadId(Setting setting)
     {
-        if (ulong.TryParse(Text(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id > 0)
+        if (ulong.TryParse(GetText(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id > 0)
         {
             return id;
         }
@@ -25,13 +25,13 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         return 1;
     }
 
-    /// <summary>A whole number within bounds.</summary>
-    public int Count(Setting setting, int min, int max)
+    /// <summary>Reads an integer within the given range.</summary>
+    public int ReadInt(Setting setting, int min, int max)
     {
-        if (int.TryParse(Text(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-            && count >= min && count <= max)
+        if (int.TryParse(GetText(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            && number >= min && number <= max)
         {
-            return count;
+            return number;
         }
 
         errors.Add(values[setting], $"must be a whole number from {min} to {max}");
@@ -42,41 +42,41 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     /// Reads the Go driver's variable for a setting that was not given. Returns null if the variable is unset or
     /// invalid. An invalid value causes only a warning, because the Go driver starts with any value.
     /// </summary>
-    public int? GoCount(Setting setting, int min, int max, bool oddOnly = false)
+    public int? ReadIntFromGoVariable(Setting setting, int min, int max, bool mustBeOdd = false)
     {
         if (values.FindGoValue(setting) is not { } text)
         {
             return null;
         }
 
-        if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var count)
-            && count >= min && count <= max && !(oddOnly && count % 2 == 0))
+        if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            && number >= min && number <= max && !(mustBeOdd && number % 2 == 0))
         {
-            return count;
+            return number;
         }
 
         errors.Warnings.Add(
-            $"{setting.GoVariable} = {SettingErrors.Show(text)} is ignored: it must be {(oddOnly ? "an odd" : "a whole")} number " +
+            $"{setting.GoVariableName} = {SettingErrors.Quote(text)} is ignored: it must be {(mustBeOdd ? "an odd" : "a whole")} number " +
             $"from {min} to {max}; a new cluster uses {setting.Default}");
         return null;
     }
 
-    /// <summary>A duration within bounds.</summary>
-    public TimeSpan Duration(Setting setting, TimeSpan min, TimeSpan max)
+    /// <summary>Reads a duration within the given range.</summary>
+    public TimeSpan ReadDuration(Setting setting, TimeSpan min, TimeSpan max)
     {
-        if (GoDuration.TryParse(Text(setting), out var duration) && duration >= min && duration <= max)
+        if (GoDuration.TryParse(GetText(setting), out var duration) && duration >= min && duration <= max)
         {
             return duration;
         }
 
-        errors.Add(values[setting], $"must be {DurationForm} from {Text(min)} to {Text(max)}");
+        errors.Add(values[setting], $"must be {DurationFormatDescription} from {GetText(min)} to {GetText(max)}");
         return min;
     }
 
-    /// <summary>A Boolean, parsed like Go's strconv.ParseBool.</summary>
-    public bool Switch(Setting setting)
+    /// <summary>Reads a Boolean, accepting the same values as Go's strconv.ParseBool.</summary>
+    public bool ReadBool(Setting setting)
     {
-        switch (Text(setting))
+        switch (GetText(setting))
         {
             case "1" or "t" or "T" or "true" or "TRUE" or "True":
                 return true;
@@ -88,13 +88,13 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         }
     }
 
-    /// <summary>One of an enumeration's names, in lower case.</summary>
-    public T OneOf<T>(Setting setting)
+    /// <summary>Reads an enum value by name, ignoring case.</summary>
+    public T ReadEnum<T>(Setting setting)
         where T : struct, Enum
     {
         var names = Enum.GetNames<T>();
         var index = Array.FindIndex(
-            names, name => string.Equals(name, Text(setting), StringComparison.OrdinalIgnoreCase));
+            names, name => string.Equals(name, GetText(setting), StringComparison.OrdinalIgnoreCase));
         if (index >= 0)
         {
             return Enum.Parse<T>(names[index]);
@@ -104,33 +104,33 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         return default;
     }
 
-    /// <summary>An address.</summary>
-    public HostPort Address(Setting setting)
+    /// <summary>Reads an address.</summary>
+    public HostPort ReadAddress(Setting setting)
     {
-        if (HostPort.TryParse(Text(setting), out var address))
+        if (HostPort.TryParse(GetText(setting), out var address))
         {
             return address;
         }
 
-        errors.Add(values[setting], $"must be {HostPort.Form}");
+        errors.Add(values[setting], $"must be {HostPort.FormatDescription}");
         return PlaceholderAddress;
     }
 
-    /// <summary>An address, or null for <c>none</c>.</summary>
-    public HostPort? AddressOrNone(Setting setting) => Text(setting) == "none" ? null : Address(setting);
+    /// <summary>Reads an address; returns null for the value <c>none</c>.</summary>
+    public HostPort? ReadAddressOrNone(Setting setting) => GetText(setting) == "none" ? null : ReadAddress(setting);
 
-    /// <summary>An address, or null when nothing was given.</summary>
-    public HostPort? OptionalAddress(Setting setting) => Text(setting).Length == 0 ? null : Address(setting);
+    /// <summary>Reads an address; returns null if the value is empty.</summary>
+    public HostPort? ReadOptionalAddress(Setting setting) => GetText(setting).Length == 0 ? null : ReadAddress(setting);
 
-    /// <summary>An http or https URL, or null when nothing was given.</summary>
-    public Uri? OptionalUrl(Setting setting)
+    /// <summary>Reads an http or https URL; returns null if the value is empty.</summary>
+    public Uri? ReadOptionalUrl(Setting setting)
     {
-        if (Text(setting).Length == 0)
+        if (GetText(setting).Length == 0)
         {
             return null;
         }
 
-        if (Uri.TryCreate(Text(setting), UriKind.Absolute, out var url) && url.Scheme is "http" or "https" && url.Host.Length > 0)
+        if (Uri.TryCreate(GetText(setting), UriKind.Absolute, out var url) && url.Scheme is "http" or "https" && url.Host.Length > 0)
         {
             return url;
         }
@@ -139,8 +139,8 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         return null;
     }
 
-    /// <summary>A path.</summary>
-    public string Path(Setting setting)
+    /// <summary>Reads a path.</summary>
+    public string ReadPath(Setting setting)
     {
         var path = values[setting].Text;
         if (string.IsNullOrWhiteSpace(path))
@@ -155,29 +155,29 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         return path;
     }
 
-    /// <summary>A path, or null when nothing was given.</summary>
-    public string? OptionalPath(Setting setting) => values[setting].Text.Length == 0 ? null : Path(setting);
+    /// <summary>Reads a path; returns null if the value is empty.</summary>
+    public string? ReadOptionalPath(Setting setting) => values[setting].Text.Length == 0 ? null : ReadPath(setting);
 
-    /// <summary>The TLS files, or null if no file is given. Giving only some of the files is an error.</summary>
-    public TlsFiles? TlsFiles(Setting certificate, Setting key, Setting authorities)
+    /// <summary>Reads the TLS file paths; returns null if none is set. Setting only some is an error.</summary>
+    public TlsFiles? ReadTlsFiles(Setting certificate, Setting key, Setting authorities)
     {
-        Setting[] all = [certificate, key, authorities];
-        var missing = Array.FindAll(all, setting => OptionalPath(setting) is null);
+        Setting[] tlsSettings = [certificate, key, authorities];
+        var missing = Array.FindAll(tlsSettings, setting => ReadOptionalPath(setting) is null);
         if (missing.Length is 0 or 3)
         {
-            return missing.Length == 0 ? new TlsFiles(Path(certificate), Path(key), Path(authorities)) : null;
+            return missing.Length == 0 ? new TlsFiles(ReadPath(certificate), ReadPath(key), ReadPath(authorities)) : null;
         }
 
         foreach (var setting in missing)
         {
-            errors.Add(values[setting], $"must be given too: TLS needs {string.Join(", ", all.Select(one => "-" + one.Flag))}");
+            errors.Add(values[setting], $"must also be set: TLS needs {string.Join(", ", tlsSettings.Select(tlsSetting => "-" + tlsSetting.Flag))}");
         }
 
         return null;
     }
 
-    /// <summary>The members that could be parsed, in order of id.</summary>
-    public ImmutableArray<Member> Members(Setting setting)
+    /// <summary>Reads a member list, and returns the valid entries ordered by id.</summary>
+    public ImmutableArray<Member> ReadMembers(Setting setting)
     {
         var members = new List<Member>();
         foreach (var text in values[setting].Text.Split(',', StringSplitOptions.TrimEntries))
@@ -188,17 +188,18 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             }
             else
             {
-                errors.Add(values[setting], $"{SettingErrors.Show(text)} must be {Member.Form}");
+                errors.Add(values[setting], $"{SettingErrors.Quote(text)} must be {Member.FormatDescription}");
             }
         }
 
         return [.. members.OrderBy(member => member.NodeId)];
     }
 
-    // Trims values from files and the environment, where editors leave spaces and Windows line endings. Flags are taken literally.
-    private string Text(Setting setting) => values[setting] is { Source: SettingSource.CommandLine } flag ? flag.Text : values[setting].Text.Trim();
+    // Trims values from files and the environment, where editors leave spaces and Windows line endings. Flag values are
+    // not trimmed.
+    private string GetText(Setting setting) => values[setting] is { Source: SettingSource.CommandLine } flag ? flag.Text : values[setting].Text.Trim();
 
-    private static string Text(TimeSpan duration) => duration.TotalSeconds >= 1
+    private static string GetText(TimeSpan duration) => duration.TotalSeconds >= 1
         ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalSeconds}s")
         : string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds}ms");
 }

@@ -6,20 +6,20 @@ namespace Vectron.PlacementDriver.Server.Settings;
 internal sealed class SettingsValidator(SettingValues values, SettingErrors errors)
 {
     /// <summary>Reports every contradiction.</summary>
-    public void Validate(PlacementDriverOptions options, bool insecure)
+    public void Validate(PlacementDriverOptions options, bool isInsecure)
     {
         foreach (var key in values.UnknownKeys)
         {
             errors.AddUnknownKey(key);
         }
 
-        CheckListeners(options, insecure);
+        CheckListeners(options, isInsecure);
         CheckSecurity(options);
-        CheckAdvertised(options);
+        CheckAdvertisedAddresses(options);
         CheckMembers(options);
         CheckReachability(options);
         CheckTimings(options);
-        CheckSeed(options);
+        CheckInitialClusterSettings(options);
         CheckBackups(options);
     }
 
@@ -31,39 +31,39 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         }
     }
 
-    private void CheckSeed(PlacementDriverOptions options)
+    private void CheckInitialClusterSettings(PlacementDriverOptions options)
     {
-        if (options.Seed.ReplicationFactor % 2 == 0)
+        if (options.InitialClusterSettings.ReplicationFactor % 2 == 0)
         {
-            Add(NodeSettings.ReplicationFactor, "must be odd: an even group needs a larger majority and survives no more failures");
+            AddError(NodeSettings.ReplicationFactor, "must be odd: an even group needs a larger majority and survives no more failures");
         }
 
         // These settings apply only to a new cluster. Skip the check for an existing node, so that it can always
         // restart with its old flags.
         if (!Directory.Exists(options.NodeDirectory))
         {
-            CheckOrder(NodeSettings.UnhealthyAfter, options.Seed.UnhealthyAfterMs, NodeSettings.DownAfter, options.Seed.DownAfterMs);
-            CheckOrder(NodeSettings.DownAfter, options.Seed.DownAfterMs, NodeSettings.ForgottenAfter, options.Seed.ForgottenAfterMs);
+            CheckTimeoutOrder(NodeSettings.UnhealthyAfter, options.InitialClusterSettings.UnhealthyAfterMs, NodeSettings.DownAfter, options.InitialClusterSettings.DownAfterMs);
+            CheckTimeoutOrder(NodeSettings.DownAfter, options.InitialClusterSettings.DownAfterMs, NodeSettings.ForgottenAfter, options.InitialClusterSettings.ForgottenAfterMs);
         }
     }
 
-    private void CheckOrder(Setting before, long beforeMs, Setting after, long afterMs)
+    private void CheckTimeoutOrder(Setting shorter, long shorterMs, Setting longer, long longerMs)
     {
         // Report only explicit values: a default that is shorter than the preceding timeout is harmless.
-        if (afterMs < beforeMs && values[after].IsExplicit)
+        if (longerMs < shorterMs && values[longer].IsExplicit)
         {
-            Add(after, $"must be at least -{before.Flag} = {SettingErrors.Show(values[before].Text)}");
+            AddError(longer, $"must be at least -{shorter.Flag} = {SettingErrors.Quote(values[shorter].Text)}");
         }
     }
 
-    private void CheckListeners(PlacementDriverOptions options, bool insecure)
+    private void CheckListeners(PlacementDriverOptions options, bool isInsecure)
     {
         var listeners = new List<(Setting Setting, HostPort Address)>
         {
             (NodeSettings.GrpcAddr, options.GrpcListen),
             (NodeSettings.RaftAddr, options.RaftListen),
         };
-        if (options is { HttpListen: { } http, HttpIsOptional: false })
+        if (options is { HttpListen: { } http, IsHttpOptional: false })
         {
             listeners.Add((NodeSettings.HttpAddr, http));
         }
@@ -71,14 +71,14 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         for (var i = 0; i < listeners.Count; i++)
         {
             var (setting, address) = listeners[i];
-            if (!address.IsLoopback && options.Tls is null && !insecure)
+            if (!address.IsLoopback && options.Tls is null && !isInsecure)
             {
-                Add(setting, "listens beyond this machine in plain text: give -tls-cert, -tls-key and -tls-ca, set -insecure if the network is trusted, or use localhost");
+                AddError(setting, "accepts plain text from other machines: set -tls-cert, -tls-key and -tls-ca, set -insecure if the network is trusted, or use localhost");
             }
 
             foreach (var (other, _) in listeners.Take(i).Where(earlier => address.Port != 0 && earlier.Address.Overlaps(address)))
             {
-                Add(setting, $"clashes with -{other.Flag} = \"{values[other].Text}\": each needs a port of its own");
+                AddError(setting, $"clashes with -{other.Flag} = \"{values[other].Text}\": each needs a port of its own");
             }
         }
     }
@@ -87,16 +87,16 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     {
         if (options.AuthTokensFile is not null && options.Tls is null)
         {
-            Add(NodeSettings.AuthTokens, "needs -tls-cert, -tls-key and -tls-ca: without TLS, tokens would be sent unencrypted");
+            AddError(NodeSettings.AuthTokens, "needs -tls-cert, -tls-key and -tls-ca: without TLS, tokens would be sent unencrypted");
         }
     }
 
-    private void CheckAdvertised(PlacementDriverOptions options)
+    private void CheckAdvertisedAddresses(PlacementDriverOptions options)
     {
         if (options.GrpcAdvertised.IsWildcard)
         {
             var given = values[NodeSettings.AdvertiseGrpcAddr];
-            Add(
+            AddError(
                 given.Text.Length > 0 ? NodeSettings.AdvertiseGrpcAddr : NodeSettings.GrpcAddr,
                 "is a wildcard, which clients cannot dial: set the address for clients with -advertise-grpc-addr");
         }
@@ -104,11 +104,11 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         var advertised = values[NodeSettings.AdvertiseRaftAddr];
         if (options.RaftAdvertised.IsWildcard && advertised.Text.Length > 0)
         {
-            Add(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which other nodes cannot dial");
+            AddError(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which other nodes cannot dial");
         }
         else if (FindOwnMember(options) is { } entry && entry.RaftAddress != options.RaftAdvertised && options.RaftAdvertised.Port != 0)
         {
-            Add(
+            AddError(
                 NodeSettings.AdvertiseRaftAddr,
                 $"must equal this node's entry in -initial-members ({entry.RaftAddress}), which the other nodes dial");
         }
@@ -119,29 +119,29 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         var members = options.InitialMembers;
         if (members.Length is not (0 or 1 or 3 or 5))
         {
-            Add(
+            AddError(
                 NodeSettings.InitialMembers,
-                $"has {members.Length} members; 1, 3 and 5 are supported: an even number survives no more failures than one member fewer");
+                $"has {members.Length} members; 1, 3 and 5 are supported: an even number tolerates no more failures than the odd number below it");
         }
 
         foreach (var duplicates in members.GroupBy(member => member.NodeId).Where(group => group.Count() > 1))
         {
-            Add(NodeSettings.InitialMembers, $"names id {duplicates.Key} {duplicates.Count()} times");
+            AddError(NodeSettings.InitialMembers, $"has {duplicates.Count()} entries with id {duplicates.Key}");
         }
 
         foreach (var duplicates in members.GroupBy(member => member.RaftAddress).Where(group => group.Count() > 1))
         {
-            Add(NodeSettings.InitialMembers, $"names address {duplicates.Key} {duplicates.Count()} times");
+            AddError(NodeSettings.InitialMembers, $"has {duplicates.Count()} entries with address {duplicates.Key}");
         }
 
         foreach (var wildcard in members.Where(member => member.RaftAddress.IsWildcard))
         {
-            Add(NodeSettings.InitialMembers, $"\"{wildcard}\" is a wildcard, which other nodes cannot dial");
+            AddError(NodeSettings.InitialMembers, $"\"{wildcard}\" is a wildcard, which other nodes cannot dial");
         }
 
         if (members.Length > 0 && FindOwnMember(options) is null)
         {
-            Add(NodeSettings.NodeId, $"is not in -initial-members, which has {Ids(members)}");
+            AddError(NodeSettings.NodeId, $"is not in -initial-members, which has {FormatIds(members)}");
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
         if (entry.RaftAddress.Port != options.RaftListen.Port && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
         {
-            Add(
+            AddError(
                 NodeSettings.RaftAddr,
                 $"listens on a different port than this node's entry in -initial-members ({entry.RaftAddress}); if a proxy or a port mapping is in between, set -advertise-raft-addr {entry.RaftAddress}");
         }
@@ -166,12 +166,12 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
         if (options.RaftListen.IsLoopback && !entry.RaftAddress.IsLoopback)
         {
-            Add(NodeSettings.RaftAddr, $"only this machine can reach it, but the other nodes dial {entry.RaftAddress}");
+            AddError(NodeSettings.RaftAddr, $"only this machine can reach it, but the other nodes dial {entry.RaftAddress}");
         }
 
         if (entry.RaftAddress.IsLoopback && options.InitialMembers.Any(member => !member.RaftAddress.IsLoopback))
         {
-            Add(NodeSettings.InitialMembers, $"\"{entry}\" is a loopback address, which nodes on other machines cannot reach");
+            AddError(NodeSettings.InitialMembers, $"\"{entry}\" is a loopback address, which nodes on other machines cannot reach");
         }
     }
 
@@ -179,14 +179,14 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     {
         if (options.ElectionTimeoutMin >= options.ElectionTimeoutMax)
         {
-            Add(
+            AddError(
                 NodeSettings.ElectionTimeoutMin,
                 $"must be less than -election-timeout-max = \"{values[NodeSettings.ElectionTimeoutMax].Text}\"");
         }
 
         if (options.HeartbeatInterval * 2 > options.ElectionTimeoutMin)
         {
-            Add(
+            AddError(
                 NodeSettings.HeartbeatInterval,
                 $"must be at most half of -election-timeout-min = \"{values[NodeSettings.ElectionTimeoutMin].Text}\"");
         }
@@ -195,7 +195,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     private static Member? FindOwnMember(PlacementDriverOptions options) =>
         options.InitialMembers.FirstOrDefault(member => member.NodeId == options.NodeId);
 
-    private static string Ids(ImmutableArray<Member> members) => string.Join(", ", members.Select(member => member.NodeId));
+    private static string FormatIds(ImmutableArray<Member> members) => string.Join(", ", members.Select(member => member.NodeId));
 
-    private void Add(Setting setting, string rule) => errors.Add(values[setting], rule);
+    private void AddError(Setting setting, string rule) => errors.Add(values[setting], rule);
 }

@@ -10,28 +10,28 @@ internal static class Spelling
     /// <summary>Finds the setting whose flag is closest to a name; null if none is close. The name must not include the variable prefix.</summary>
     public static Setting? FindSetting(string name)
     {
-        var given = Letters(name);
-        var candidates = NodeSettings.All.Select(setting => (Setting: setting, Letters: Letters(setting.Flag)))
-            .Where(known => IsClose(given, known.Letters) || SharePrefix(given, known.Letters));
-        return candidates.OrderBy(known => Distance(given, known.Letters)).Select(known => known.Setting).FirstOrDefault();
+        var given = Normalized(name);
+        var candidates = NodeSettings.All.Select(setting => (Setting: setting, Normalized: Normalized(setting.Flag)))
+            .Where(known => IsClose(given, known.Normalized) || IsEitherPrefixOfOther(given, known.Normalized));
+        return candidates.OrderBy(known => GetEditDistance(given, known.Normalized)).Select(known => known.Setting).FirstOrDefault();
     }
 
     /// <summary>Whether two names differ by no more than a typing mistake or two.</summary>
     public static bool IsClose(string given, string known)
     {
-        var (first, second) = (Letters(given), Letters(known));
-        var allowed = second.Length < 7 ? 1 : 2;
-        return Math.Abs(first.Length - second.Length) <= allowed && Distance(first, second) <= allowed;
+        var (first, second) = (Normalized(given), Normalized(known));
+        var maxEdits = second.Length < 7 ? 1 : 2;
+        return Math.Abs(first.Length - second.Length) <= maxEdits && GetEditDistance(first, second) <= maxEdits;
     }
 
-    /// <summary>The letters and digits of a name, in upper case.</summary>
-    public static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
+    /// <summary>Returns only the letters and digits of a name, in upper case.</summary>
+    public static string Normalized(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
 
-    private static bool SharePrefix(string first, string second) => Math.Min(first.Length, second.Length) >= MinPrefixLength
+    private static bool IsEitherPrefixOfOther(string first, string second) => Math.Min(first.Length, second.Length) >= MinPrefixLength
         && (first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal));
 
     // The edit distance, in which swapping two neighbouring letters counts as one edit.
-    private static int Distance(string first, string second)
+    private static int GetEditDistance(string first, string second)
     {
         var edits = new int[first.Length + 1, second.Length + 1];
         for (var i = 0; i <= first.Length; i++)

@@ -13,12 +13,12 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 /// The limiter measures only when a call ends, so it costs nothing while idle. If no call ends, as during an election,
 /// it neither starts shedding nor updates its measurements.
 /// </remarks>
-/// <param name="what">The kind of calls, for messages: "writes".</param>
+/// <param name="callKind">The kind of calls that are limited, such as "writes". Used in messages.</param>
 /// <param name="time">The clock.</param>
-internal sealed class AdmissionLimiter(string what, TimeProvider time)
+internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 {
     /// <summary>The target for how long a call waits behind other calls.</summary>
-    public static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan TargetWait = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// How long the overload must last before shedding starts, and how long it must be over before shedding stops.
@@ -28,28 +28,28 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     /// <summary>The limit never drops below this, however slow the calls are.</summary>
     public const int MinLimit = 512;
 
-    private const double Smoothing = 0.25;
-    private const int IdleWindows = 4;
+    private const double SmoothingFactor = 0.25;
+    private const int MaxIdleWindows = 4;
 
     private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock sync = new();
     private int inFlight;
-    private int finished;
-    private long refused;
-    private long refusedBefore;
+    private int finishedInWindow;
+    private long refusedCount;
+    private long refusedCountAtWindowStart;
     private volatile int limit = int.MaxValue;
     private volatile EncodedStatus refusal = EncodedStatus.Of(Status.DefaultSuccess);
-    private long windowStartedAt = time.GetTimestamp();
-    private TimeSpan overloadedFor;
+    private long windowStartTimestamp = time.GetTimestamp();
+    private TimeSpan overloadDuration;
     private TimeSpan timeWithoutRefusals;
     private double completionsPerSecond;
 
-    /// <summary>The kind of calls.</summary>
-    public string What => what;
+    /// <summary>The kind of calls that are limited, such as "writes".</summary>
+    public string CallKind => callKind;
 
     /// <summary>Calls refused so far.</summary>
-    public long Refused => Volatile.Read(ref refused);
+    public long RefusedCount => Volatile.Read(ref refusedCount);
 
     /// <summary>Whether the limiter is shedding load.</summary>
     public bool IsShedding => limit != int.MaxValue;
@@ -65,7 +65,7 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
             return null;
         }
 
-        Interlocked.Increment(ref refused);
+        Interlocked.Increment(ref refusedCount);
         return refusal;
     }
 
@@ -73,15 +73,15 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     public void Enter() => Interlocked.Increment(ref inFlight);
 
     /// <summary>Counts a call as finished at the given timestamp.</summary>
-    public void Leave(long now)
+    public void Exit(long timestamp)
     {
         Interlocked.Decrement(ref inFlight);
-        Interlocked.Increment(ref finished);
-        if (time.GetElapsedTime(Volatile.Read(ref windowStartedAt), now) >= Window && sync.TryEnter())
+        Interlocked.Increment(ref finishedInWindow);
+        if (time.GetElapsedTime(Volatile.Read(ref windowStartTimestamp), timestamp) >= Window && sync.TryEnter())
         {
             try
             {
-                EndWindow(now);
+                EndWindow(timestamp);
             }
             finally
             {
@@ -90,27 +90,27 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
         }
     }
 
-    private void EndWindow(long now)
+    private void EndWindow(long timestamp)
     {
-        var length = time.GetElapsedTime(windowStartedAt, now);
-        if (length < Window)
+        var windowLength = time.GetElapsedTime(windowStartTimestamp, timestamp);
+        if (windowLength < Window)
         {
             return;
         }
 
-        Volatile.Write(ref windowStartedAt, now);
-        var measured = Interlocked.Exchange(ref finished, 0) / length.TotalSeconds;
-        var refusedInWindow = Refused - refusedBefore;
-        refusedBefore += refusedInWindow;
-        if (length > Window * IdleWindows)
+        Volatile.Write(ref windowStartTimestamp, timestamp);
+        var measuredRate = Interlocked.Exchange(ref finishedInWindow, 0) / windowLength.TotalSeconds;
+        var refusedInWindow = RefusedCount - refusedCountAtWindowStart;
+        refusedCountAtWindowStart += refusedInWindow;
+        if (windowLength > Window * MaxIdleWindows)
         {
             // The node was paused or idle, so the earlier measurements are stale.
             StopShedding();
         }
         else if (IsShedding)
         {
-            completionsPerSecond += Smoothing * (measured - completionsPerSecond);
-            timeWithoutRefusals = refusedInWindow > 0 ? TimeSpan.Zero : timeWithoutRefusals + length;
+            completionsPerSecond += SmoothingFactor * (measuredRate - completionsPerSecond);
+            timeWithoutRefusals = refusedInWindow > 0 ? TimeSpan.Zero : timeWithoutRefusals + windowLength;
             if (timeWithoutRefusals >= ReactionTime)
             {
                 StopShedding();
@@ -123,10 +123,10 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
         else
         {
             var waiting = Volatile.Read(ref inFlight);
-            overloadedFor = waiting > Math.Max(MinLimit, measured * LongestWait.TotalSeconds) ? overloadedFor + length : TimeSpan.Zero;
-            if (overloadedFor >= ReactionTime)
+            overloadDuration = waiting > Math.Max(MinLimit, measuredRate * TargetWait.TotalSeconds) ? overloadDuration + windowLength : TimeSpan.Zero;
+            if (overloadDuration >= ReactionTime)
             {
-                completionsPerSecond = measured;
+                completionsPerSecond = measuredRate;
                 UpdateLimit();
             }
         }
@@ -135,15 +135,15 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     private void StopShedding()
     {
         limit = int.MaxValue;
-        overloadedFor = timeWithoutRefusals = TimeSpan.Zero;
+        overloadDuration = timeWithoutRefusals = TimeSpan.Zero;
     }
 
     private void UpdateLimit()
     {
-        limit = Math.Max(MinLimit, (int)(completionsPerSecond * LongestWait.TotalSeconds));
+        limit = Math.Max(MinLimit, (int)(completionsPerSecond * TargetWait.TotalSeconds));
         refusal = EncodedStatus.Of(new Status(
             StatusCode.ResourceExhausted,
             FormattableString.Invariant(
-                $"{limit} {what} are in progress and this node completes {completionsPerSecond:F0} per second, so a new call would wait for more than {LongestWait.TotalMilliseconds:F0} ms; try again later, or less often")));
+                $"{limit} {callKind} are in progress and this node completes {completionsPerSecond:F0} per second, so a new call would wait for more than {TargetWait.TotalMilliseconds:F0} ms; try again later, or reduce the call rate")));
     }
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
 /// Assigns each call of the placement service to a limiter. Reads and writes have separate limiters, because they
-/// share only the CPU. Operators' calls have no limiter: they are few, and needed most under overload.
+/// share only the CPU. Admin calls are not limited, because they are rare and are needed most during overload.
 /// </summary>
 internal sealed class AdmissionLimiters
 {
@@ -17,7 +17,7 @@ internal sealed class AdmissionLimiters
         var (reads, writes) = (new AdmissionLimiter("reads", time), new AdmissionLimiter("writes", time));
         All = [reads, writes];
         rules = PlacementService.Descriptor.Methods.ToFrozenDictionary(
-            method => $"/{PlacementService.Descriptor.FullName}/{method.Name}", method => RuleOf(method.Name, reads, writes));
+            method => $"/{PlacementService.Descriptor.FullName}/{method.Name}", method => CreateRule(method.Name, reads, writes));
     }
 
     /// <summary>The limiters.</summary>
@@ -26,12 +26,12 @@ internal sealed class AdmissionLimiters
     /// <summary>Whether any limiter refuses calls.</summary>
     public bool IsShedding => All[0].IsShedding || All[1].IsShedding;
 
-    /// <summary>The rule of a call by its path, "/package.Service/Method"; null if the call has no rule.</summary>
-    public AdmissionRule? Find(string path) => rules.GetValueOrDefault(path);
+    /// <summary>Finds the rule for a path such as "/package.Service/Method"; null if there is none.</summary>
+    public AdmissionRule? FindRule(string path) => rules.GetValueOrDefault(path);
 
     // Bulk calls are those that can safely be retried later. Heartbeats are not bulk calls, because a worker whose
     // heartbeats are refused would be declared down.
-    private static AdmissionRule RuleOf(string method, AdmissionLimiter reads, AdmissionLimiter writes) => method switch
+    private static AdmissionRule CreateRule(string method, AdmissionLimiter reads, AdmissionLimiter writes) => method switch
     {
         nameof(PlacementService.PlacementServiceBase.CreateCollection)
             or nameof(PlacementService.PlacementServiceBase.DeleteCollection)

@@ -15,40 +15,40 @@ internal sealed class AssignmentSession(
     WatchFeed feed,
     AssignmentCache assignments,
     ulong workerId,
-    ProgressClock clock,
+    ProgressConfirmer confirmer,
     ulong nodeId,
     IServerStreamWriter<WatchResponse> output)
 {
-    /// <summary>Sends until cancelled, or until there is no such worker.</summary>
+    /// <summary>Streams the list until the watch is cancelled or the worker no longer exists.</summary>
     /// <param name="afterRevision">The revision that the watcher already has; null for none.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
-    /// <exception cref="RpcException">NOT_FOUND: the worker does not exist, or no longer does.</exception>
+    /// <exception cref="RpcException">NOT_FOUND: the worker does not exist or was removed.</exception>
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
         var sentRevision = afterRevision ?? -1;
-        var isFirst = afterRevision is null;
-        var confirmation = clock.ConfirmAsync(cancellationToken);
+        var needsSnapshot = afterRevision is null;
+        var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
             var isConfirmed = confirmation.IsCompleted;
-            var lookup = feed.Find(feed.Position.Revision);
-            var worker = lookup.Position.Workers.GetValueOrDefault(workerId)
+            var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
+            var worker = lookup.LatestState.Workers.GetValueOrDefault(workerId)
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
-            if (isFirst || worker.AssignmentsRevision > sentRevision)
+            if (needsSnapshot || worker.AssignmentsRevision > sentRevision)
             {
-                await output.WriteAsync(List(lookup.Position, worker, sentRevision, isFirst), cancellationToken);
-                (sentRevision, isFirst) = (lookup.Position.Revision, false);
+                await output.WriteAsync(CreateListResponse(lookup.LatestState, worker, sentRevision, needsSnapshot), cancellationToken);
+                (sentRevision, needsSnapshot) = (lookup.LatestState.Revision, false);
             }
             else if (isConfirmed)
             {
                 if (await confirmation is { } elapsed)
                 {
-                    await output.WriteAsync(Progress(lookup.Position, elapsed), cancellationToken);
-                    sentRevision = lookup.Position.Revision;
+                    await output.WriteAsync(CreateProgressResponse(lookup.LatestState, elapsed), cancellationToken);
+                    sentRevision = lookup.LatestState.Revision;
                 }
 
-                confirmation = clock.ConfirmAsync(cancellationToken);
+                confirmation = confirmer.ConfirmAsync(cancellationToken);
             }
             else
             {
@@ -57,25 +57,25 @@ internal sealed class AssignmentSession(
         }
     }
 
-    private WatchResponse List(PlacementSnapshot snapshot, Worker worker, long sentRevision, bool isFirst)
+    private WatchResponse CreateListResponse(PlacementSnapshot snapshot, Worker worker, long sentRevision, bool needsSnapshot)
     {
-        var response = Progress(snapshot, TimeSpan.Zero);
-        response.Step = isFirst ? WatchStep.Picture : WatchStep.Changes;
-        (response.First, response.Last) = (isFirst, isFirst);
-        response.FromRevision = isFirst ? 0 : sentRevision;
+        var response = CreateProgressResponse(snapshot, TimeSpan.Zero);
+        response.Step = needsSnapshot ? WatchStep.Picture : WatchStep.Changes;
+        (response.First, response.Last) = (needsSnapshot, needsSnapshot);
+        response.FromRevision = needsSnapshot ? 0 : sentRevision;
         response.State = new StateView
         {
             Assignments = new AssignmentsView
             {
                 WorkerId = workerId,
                 AssignmentsEpoch = snapshot.AssignmentsEpoch,
-                List = assignments.ListOf(snapshot, worker),
+                List = assignments.GetAssignmentsJson(snapshot, worker),
             },
         };
         return response;
     }
 
-    private WatchResponse Progress(PlacementSnapshot snapshot, TimeSpan elapsed) => new()
+    private WatchResponse CreateProgressResponse(PlacementSnapshot snapshot, TimeSpan elapsed) => new()
     {
         Step = WatchStep.Progress,
         Revision = snapshot.Revision,

@@ -11,12 +11,12 @@ using Vectron.PlacementDriver.Server.Rpc.Workers;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// Converts objects of the state to messages: full messages for operators, and reduced messages for gateways.
+/// Converts state objects to protobuf messages: full messages for operators, and reduced messages for gateways.
 /// </summary>
 internal static class StateMessages
 {
-    /// <summary>What a gateway needs to know about a worker.</summary>
-    public static WorkerView RouteOf(Worker worker) => new()
+    /// <summary>Converts a worker, including only the fields that a gateway needs.</summary>
+    public static WorkerView ToRouteView(Worker worker) => new()
     {
         WorkerId = worker.Id,
         GrpcAddress = worker.GrpcAddress,
@@ -24,13 +24,13 @@ internal static class StateMessages
         SearchOnly = worker.IsSearchOnly,
     };
 
-    /// <summary>A worker.</summary>
+    /// <summary>Converts a worker.</summary>
     public static WorkerView Of(Worker worker)
     {
-        var view = RouteOf(worker);
+        var view = ToRouteView(worker);
         view.RaftAddress = worker.RaftAddress;
         view.Healthy = worker.Healthy;
-        view.State = WorkerStage.Of(worker);
+        view.State = WorkerStateName.Of(worker);
         view.Health = HealthNames.Of(HealthOf.Worker(worker));
         (view.Draining, view.InMaintenance) = (worker.IsDraining, worker.IsInMaintenance);
         view.Capabilities.AddRange(worker.Capabilities);
@@ -58,7 +58,7 @@ internal static class StateMessages
         return view;
     }
 
-    /// <summary>A collection.</summary>
+    /// <summary>Converts a collection.</summary>
     public static CollectionView Of(Collection collection) => new()
     {
         Name = collection.Name,
@@ -70,19 +70,20 @@ internal static class StateMessages
     };
 
     /// <summary>
-    /// What a gateway needs to know about a shard. The epoch is the one that the route's leader is believed to know.
+    /// Converts a shard, including only the fields that a gateway needs. The message has the published epoch: the
+    /// newest epoch that the shard's leader is believed to know.
     /// </summary>
-    public static ShardView RouteOf(ShardStatus route)
+    public static ShardView ToRouteView(ShardStatus route)
     {
-        var view = Describe(route.Shard);
+        var view = CreateBaseView(route.Shard);
         view.RouteWorkerIds.AddRange(route.Targets.Select(worker => worker.Id));
         return view;
     }
 
-    /// <summary>A shard, at its newest epoch.</summary>
+    /// <summary>Converts a shard, using its current epoch instead of the published epoch.</summary>
     public static ShardView Of(Shard shard)
     {
-        var view = Describe(shard with { Published = null });
+        var view = CreateBaseView(shard with { Published = null });
         view.Bootstrapped = shard.Bootstrapped;
         view.Retiring = shard.Retiring;
         view.Forming = shard.IsForming;
@@ -92,7 +93,7 @@ internal static class StateMessages
         return view;
     }
 
-    /// <summary>A node.</summary>
+    /// <summary>Converts a node.</summary>
     public static NodeView Of(Peer peer) => new()
     {
         NodeId = peer.NodeId,
@@ -102,11 +103,11 @@ internal static class StateMessages
         Version = peer.Version,
     };
 
-    /// <summary>The settings by name.</summary>
+    /// <summary>Converts the settings to a dictionary keyed by setting name.</summary>
     public static Dictionary<string, long> Of(ClusterSettings settings) =>
         SettingCatalog.All.ToDictionary(setting => setting.Name, setting => setting.Read(settings), StringComparer.Ordinal);
 
-    private static ShardView Describe(Shard shard) => new()
+    private static ShardView CreateBaseView(Shard shard) => new()
     {
         ShardId = shard.Id,
         Collection = shard.Collection,

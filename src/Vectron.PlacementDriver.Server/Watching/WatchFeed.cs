@@ -20,18 +20,18 @@ internal sealed class WatchFeed
     private readonly int maxChanges;
     private readonly Lock sync = new();
     private readonly LinkedList<WatchedStep> steps = [];
-    private PlacementSnapshot position = PlacementSnapshot.Empty;
-    private TaskCompletionSource changeSignal = NewSignal();
+    private PlacementSnapshot latestState = PlacementSnapshot.Empty;
+    private TaskCompletionSource changeSignal = CreateSignal();
     private long oldestRevision;
     private int changeCount;
 
-    /// <summary>Follows this node's state, keeping up to <see cref="MaxChanges"/> changes.</summary>
+    /// <summary>Subscribes to this node's state changes, keeping up to <see cref="MaxChanges"/> changes.</summary>
     public WatchFeed(IReplicationHost replication)
         : this(replication, MaxChanges)
     {
     }
 
-    /// <summary>Follows this node's state.</summary>
+    /// <summary>Subscribes to this node's state changes.</summary>
     /// <param name="replication">The source of the state changes.</param>
     /// <param name="maxChanges">Maximum number of changes kept; the newest step is always kept.</param>
     public WatchFeed(IReplicationHost replication, int maxChanges)
@@ -41,20 +41,20 @@ internal sealed class WatchFeed
     }
 
     /// <summary>The newest state, never older than the state that this node uses for reads.</summary>
-    public PlacementSnapshot Position
+    public PlacementSnapshot LatestState
     {
         get
         {
             lock (sync)
             {
-                return position;
+                return latestState;
             }
         }
     }
 
     /// <summary>Finds the next steps after a revision, a bounded number at a time.</summary>
     /// <param name="revision">The revision that the watcher has.</param>
-    public WatchLookup Find(long revision)
+    public WatchLookup FindStepsAfter(long revision)
     {
         lock (sync)
         {
@@ -67,13 +67,14 @@ internal sealed class WatchFeed
 
             var next = node is null ? steps.First : node.Next;
 
-            // A revision in the middle of a log entry was never published as a state.
-            var isGone = revision < oldestRevision || revision > position.Revision || next?.Value.Changes.FromRevision < revision;
-            return new WatchLookup(isGone, isGone ? [] : StepsFrom(next), position, changeSignal.Task);
+            // A watcher also cannot resume from a revision in the middle of a log entry, because no state was ever
+            // published at that revision.
+            var needsSnapshot = revision < oldestRevision || revision > latestState.Revision || next?.Value.Changes.FromRevision < revision;
+            return new WatchLookup(needsSnapshot, needsSnapshot ? [] : GetStepsFrom(next), latestState, changeSignal.Task);
         }
     }
 
-    private static ImmutableArray<WatchedStep> StepsFrom(LinkedListNode<WatchedStep>? node)
+    private static ImmutableArray<WatchedStep> GetStepsFrom(LinkedListNode<WatchedStep>? node)
     {
         var found = ImmutableArray.CreateBuilder<WatchedStep>();
         for (; node is not null && found.Count < MaxStepsPerLookup; node = node.Next)
@@ -84,12 +85,12 @@ internal sealed class WatchFeed
         return found.ToImmutable();
     }
 
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource CreateSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private void Record(PlacementSnapshot snapshot, StateChanges? stateChanges)
     {
-        // Only this method changes the position, and one thread at a time calls it.
-        var step = stateChanges is null ? null : new WatchedStep(stateChanges, RouteChanges.Find(position, snapshot, stateChanges));
+        // Only this method sets the latest state, and it is never called concurrently.
+        var step = stateChanges is null ? null : new WatchedStep(stateChanges, RouteChanges.Find(latestState, snapshot, stateChanges));
         TaskCompletionSource? signal = null;
         lock (sync)
         {
@@ -98,15 +99,15 @@ internal sealed class WatchFeed
                 // The whole state was replaced: the changes in between are not known.
                 steps.Clear();
                 (changeCount, oldestRevision) = (0, snapshot.Revision);
-                (signal, changeSignal) = (changeSignal, NewSignal());
+                (signal, changeSignal) = (changeSignal, CreateSignal());
             }
             else if (step.Count > 0)
             {
                 AppendStep(step);
-                (signal, changeSignal) = (changeSignal, NewSignal());
+                (signal, changeSignal) = (changeSignal, CreateSignal());
             }
 
-            position = snapshot;
+            latestState = snapshot;
         }
 
         signal?.SetResult();

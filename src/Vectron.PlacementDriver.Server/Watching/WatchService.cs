@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>Streams the state to operators, gateways and workers.</summary>
 internal sealed class WatchService(
-    WatchFeed feed, IReplicationHost replication, ReplicationCalls calls, AssignmentCache assignments, HealthReports health, CallGate gate, TimeProvider time)
+    WatchFeed feed, IReplicationHost replication, ReplicationCalls calls, AssignmentCache assignments, HealthReportCache health, CallGate gate, TimeProvider time)
     : Protocol.Admin.V1.WatchService.WatchServiceBase
 {
     private const int DefaultIntervalMs = 1_000;
@@ -25,29 +25,29 @@ internal sealed class WatchService(
         WatchRequest request, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)
     {
         ValidateRequest(request);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, gate.Closing);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, gate.ClosingToken);
         try
         {
             // Read first: a node that was partitioned must not start the stream with an outdated state.
             var snapshot = await calls.ReadAsync(context);
             await RunAsync(request, FindResumeRevision(request, snapshot), responseStream, linkedSource.Token);
         }
-        catch (OperationCanceledException) when (gate.Closing.IsCancellationRequested)
+        catch (OperationCanceledException) when (gate.ClosingToken.IsCancellationRequested)
         {
-            throw CallGate.Stopping();
+            throw CallGate.CreateStoppingException();
         }
     }
 
     private Task RunAsync(
         WatchRequest request, long? resumeRevision, IServerStreamWriter<WatchResponse> output, CancellationToken cancellationToken)
     {
-        var interval = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
-        var clock = new ProgressClock(replication, time, TimeSpan.FromMilliseconds(interval));
+        var intervalMs = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
+        var confirmer = new ProgressConfirmer(replication, time, TimeSpan.FromMilliseconds(intervalMs));
         var nodeId = replication.Status.NodeId;
         var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = request.ShardHealth ? health : null };
         return request.Kind == WatchKind.Assignments
-            ? new AssignmentSession(feed, assignments, request.WorkerId, clock, nodeId, output).RunAsync(resumeRevision, cancellationToken)
-            : new WatchSession(feed, view, clock, nodeId, output).RunAsync(resumeRevision, cancellationToken);
+            ? new AssignmentSession(feed, assignments, request.WorkerId, confirmer, nodeId, output).RunAsync(resumeRevision, cancellationToken)
+            : new WatchSession(feed, view, confirmer, nodeId, output).RunAsync(resumeRevision, cancellationToken);
     }
 
     private static long? FindResumeRevision(WatchRequest request, PlacementSnapshot snapshot) =>
@@ -57,49 +57,49 @@ internal sealed class WatchService(
 
     private static void ValidateRequest(WatchRequest request)
     {
-        var faults = new List<string>();
+        var errors = new List<string>();
         switch (request.Kind)
         {
             case WatchKind.Everything:
                 break;
             case WatchKind.Routes when request.WorkerId != 0:
-                faults.Add($"worker_id {request.WorkerId} must be 0: routes are not filtered by worker");
+                errors.Add($"worker_id {request.WorkerId} must be 0: routes are not filtered by worker");
                 break;
             case WatchKind.Routes:
                 break;
             case WatchKind.Assignments when request.WorkerId == 0 || request.Collection.Length > 0:
-                faults.Add("assignments are watched for one worker: worker_id must be at least 1, and collection must be empty");
+                errors.Add("assignments are watched for one worker: worker_id must be at least 1, and collection must be empty");
                 break;
             case WatchKind.Assignments:
                 break;
             default:
-                faults.Add($"kind {(int)request.Kind} is unknown");
+                errors.Add($"kind {(int)request.Kind} is unknown");
                 break;
         }
 
-        Add(TextRule.Validate("collection", request.Collection));
+        AddError(TextRule.Validate("collection", request.Collection));
         if (request.AfterRevision < 0)
         {
-            Add(string.Create(CultureInfo.InvariantCulture, $"after_revision {request.AfterRevision} must not be negative"));
+            AddError(string.Create(CultureInfo.InvariantCulture, $"after_revision {request.AfterRevision} must not be negative"));
         }
 
         if (request.ProgressIntervalMs is not 0 and (< MinIntervalMs or > MaxIntervalMs))
         {
-            Add(string.Create(
+            AddError(string.Create(
                 CultureInfo.InvariantCulture,
                 $"progress_interval_ms {request.ProgressIntervalMs} must be 0 or from {MinIntervalMs} to {MaxIntervalMs}"));
         }
 
-        if (faults.Count > 0)
+        if (errors.Count > 0)
         {
-            throw RpcStatus.InvalidArgument(string.Join("; ", faults));
+            throw RpcStatus.InvalidArgument(string.Join("; ", errors));
         }
 
-        void Add(string? fault)
+        void AddError(string? error)
         {
-            if (fault is not null)
+            if (error is not null)
             {
-                faults.Add(fault);
+                errors.Add(error);
             }
         }
     }

@@ -10,12 +10,12 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// revision.
 /// </summary>
 internal sealed class WatchSession(
-    WatchFeed feed, WatchView view, ProgressClock clock, ulong nodeId, IServerStreamWriter<WatchResponse> output)
+    WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, IServerStreamWriter<WatchResponse> output)
 {
-    // The last revision that was sent. The position may be further ahead when there was nothing to send.
+    // The last revision that was sent. The session may have read further in the feed if there was nothing to send.
     private long sentRevision;
 
-    /// <summary>Sends until cancelled.</summary>
+    /// <summary>Streams the state and its changes until the watch is cancelled.</summary>
     /// <param name="afterRevision">The revision that the watcher already has; null for none.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
@@ -23,15 +23,15 @@ internal sealed class WatchSession(
     {
         const long noRevision = -1;
         var revision = sentRevision = afterRevision ?? noRevision;
-        var confirmation = clock.ConfirmAsync(cancellationToken);
+        var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
             // Check this before reading the feed, so that the feed already contains everything that was confirmed.
             var isConfirmed = confirmation.IsCompleted;
-            var lookup = feed.Find(revision);
-            if (lookup.IsGone)
+            var lookup = feed.FindStepsAfter(revision);
+            if (lookup.NeedsSnapshot)
             {
-                revision = await SendSnapshotAsync(lookup.Position, cancellationToken);
+                revision = await SendSnapshotAsync(lookup.LatestState, cancellationToken);
             }
             else if (!lookup.Steps.IsEmpty)
             {
@@ -41,10 +41,10 @@ internal sealed class WatchSession(
             {
                 if (await confirmation is { } elapsed)
                 {
-                    revision = await SendProgressAsync(lookup.Position, elapsed, cancellationToken);
+                    revision = await SendProgressAsync(lookup.LatestState, elapsed, cancellationToken);
                 }
 
-                confirmation = clock.ConfirmAsync(cancellationToken);
+                confirmation = confirmer.ConfirmAsync(cancellationToken);
             }
             else
             {
@@ -56,7 +56,7 @@ internal sealed class WatchSession(
     private async Task<long> SendSnapshotAsync(PlacementSnapshot snapshot, CancellationToken cancellationToken)
     {
         WatchResponse? part = null;
-        foreach (var state in view.Picture(snapshot))
+        foreach (var state in view.GetSnapshotParts(snapshot))
         {
             if (part is not null)
             {
@@ -68,7 +68,7 @@ internal sealed class WatchSession(
                 Step = WatchStep.Picture,
                 Revision = snapshot.Revision,
                 First = part is null,
-                ClusterUid = UidOf(snapshot),
+                ClusterUid = GetClusterUid(snapshot),
                 NodeId = nodeId,
                 ClockUnixMs = snapshot.ClockUnixMs,
                 State = state,
@@ -84,7 +84,7 @@ internal sealed class WatchSession(
     {
         foreach (var step in steps)
         {
-            if (step.For(view) is { } state)
+            if (step.GetChangesFor(view) is { } state)
             {
                 await output.WriteAsync(
                     new WatchResponse
@@ -92,7 +92,7 @@ internal sealed class WatchSession(
                         Step = WatchStep.Changes,
                         FromRevision = sentRevision,
                         Revision = step.Changes.Revision,
-                        ClusterUid = UidOf(feed.Position),
+                        ClusterUid = GetClusterUid(feed.LatestState),
                         NodeId = nodeId,
                         State = state,
                     },
@@ -104,21 +104,21 @@ internal sealed class WatchSession(
         return steps[^1].Changes.Revision;
     }
 
-    private async Task<long> SendProgressAsync(PlacementSnapshot position, TimeSpan elapsed, CancellationToken cancellationToken)
+    private async Task<long> SendProgressAsync(PlacementSnapshot snapshot, TimeSpan elapsed, CancellationToken cancellationToken)
     {
         await output.WriteAsync(
             new WatchResponse
             {
                 Step = WatchStep.Progress,
-                Revision = position.Revision,
-                ClusterUid = UidOf(position),
+                Revision = snapshot.Revision,
+                ClusterUid = GetClusterUid(snapshot),
                 NodeId = nodeId,
-                ClockUnixMs = position.ClockUnixMs,
+                ClockUnixMs = snapshot.ClockUnixMs,
                 ConfirmationUs = (long)elapsed.TotalMicroseconds,
             },
             cancellationToken);
-        return sentRevision = position.Revision;
+        return sentRevision = snapshot.Revision;
     }
 
-    private static string UidOf(PlacementSnapshot snapshot) => snapshot.Identity?.Uid ?? "";
+    private static string GetClusterUid(PlacementSnapshot snapshot) => snapshot.Identity?.Uid ?? "";
 }

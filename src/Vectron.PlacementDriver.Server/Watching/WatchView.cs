@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
-/// <summary>What a watcher sees: which objects, and which part of each.</summary>
-/// <param name="Kind">Everything or routes.</param>
+/// <summary>Defines which objects a watcher sees, and which fields of each object.</summary>
+/// <param name="Kind">Whether the watcher sees the whole state or only the routes.</param>
 /// <param name="Collection">Limits the view to this collection; empty for all collections.</param>
 /// <param name="WorkerId">Limits the view to this worker; 0 for all workers.</param>
 internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong WorkerId = 0)
@@ -22,32 +22,32 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// <summary>
     /// The source of the shards' health in full snapshots; null if the watcher did not ask for health.
     /// </summary>
-    public HealthReports? Health { get; init; }
+    public HealthReportCache? Health { get; init; }
 
-    private bool ShowsEverything => Kind == WatchKind.Everything;
+    private bool IsFullView => Kind == WatchKind.Everything;
 
-    /// <summary>The whole state in parts of bounded size, at least one.</summary>
-    public IEnumerable<StateView> Picture(PlacementSnapshot snapshot)
+    /// <summary>Splits the visible state into one or more messages of bounded size.</summary>
+    public IEnumerable<StateView> GetSnapshotParts(PlacementSnapshot snapshot)
     {
         var lastPart = new StateView();
-        if (ShowsEverything)
+        if (IsFullView)
         {
             lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
             lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
         }
 
-        foreach (var workers in Messages(snapshot.Workers.Values, Of).Chunk(ObjectsPerPart))
+        foreach (var workers in ToMessages(snapshot.Workers.Values, ToView).Chunk(ObjectsPerPart))
         {
             yield return new StateView { Workers = { workers } };
         }
 
-        foreach (var collections in Messages(snapshot.Collections.Values, Of).Chunk(ObjectsPerPart))
+        foreach (var collections in ToMessages(snapshot.Collections.Values, ToView).Chunk(ObjectsPerPart))
         {
             yield return new StateView { Collections = { collections } };
         }
 
-        var health = ShowsEverything && Health is not null ? Health.Of(snapshot) : null;
-        foreach (var shards in Messages(snapshot.Shards.Values, shard => ShowsEverything ? Of(shard, health) : Of(ShardRouter.RouteOf(snapshot, shard))).Chunk(ObjectsPerPart))
+        var health = IsFullView && Health is not null ? Health.GetOrCreate(snapshot) : null;
+        foreach (var shards in ToMessages(snapshot.Shards.Values, shard => IsFullView ? ToView(shard, health) : ToView(ShardRouter.GetRoute(snapshot, shard))).Chunk(ObjectsPerPart))
         {
             yield return new StateView { Shards = { shards } };
         }
@@ -55,19 +55,19 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         yield return lastPart;
     }
 
-    /// <summary>The changes of a log entry that this view shows; null for none.</summary>
-    public StateView? ChangesOf(WatchedStep step)
+    /// <summary>Returns a log entry's changes that are visible in this view; null if there are none.</summary>
+    public StateView? GetChanges(WatchedStep step)
     {
         var (changes, view) = (step.Changes, new StateView());
-        AddChanges([.. changes.Workers.Select(IgnoringHeartbeat)], Of, view.Workers, worker => view.RemovedWorkerIds.Add(worker.Id));
-        AddChanges(changes.Collections, Of, view.Collections, collection => view.RemovedCollections.Add(collection.Name));
-        if (!ShowsEverything)
+        AddChanges([.. changes.Workers.Select(IgnoreHeartbeatFields)], ToView, view.Workers, worker => view.RemovedWorkerIds.Add(worker.Id));
+        AddChanges(changes.Collections, ToView, view.Collections, collection => view.RemovedCollections.Add(collection.Name));
+        if (!IsFullView)
         {
-            AddChanges(step.Rerouted, Of, view.Shards, route => view.RemovedShardIds.Add(route.Shard.Id));
+            AddChanges(step.ChangedRoutes, ToView, view.Shards, route => view.RemovedShardIds.Add(route.Shard.Id));
         }
         else
         {
-            AddChanges(changes.Shards, Of, view.Shards, shard => view.RemovedShardIds.Add(shard.Id));
+            AddChanges(changes.Shards, ToView, view.Shards, shard => view.RemovedShardIds.Add(shard.Id));
             AddChanges(changes.Peers, StateMessages.Of, view.Nodes, peer => view.RemovedNodeIds.Add(peer.NodeId));
             if (changes.Settings is { After: { } settings })
             {
@@ -79,24 +79,24 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     }
 
     // The heartbeat time and the load are sent along with other changes, but do not count as changes on their own.
-    private static EntityChange<Worker> IgnoringHeartbeat(EntityChange<Worker> change) => change is { Before: { } before, After: { } after }
+    private static EntityChange<Worker> IgnoreHeartbeatFields(EntityChange<Worker> change) => change is { Before: { } before, After: { } after }
         ? new(before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load }, after)
         : change;
 
-    private static IEnumerable<TMessage> Messages<T, TMessage>(IEnumerable<T> items, Func<T, TMessage?> describe)
+    private static IEnumerable<TMessage> ToMessages<T, TMessage>(IEnumerable<T> items, Func<T, TMessage?> toMessage)
         where TMessage : class =>
-        items.Select(describe).Where(message => message is not null)!;
+        items.Select(toMessage).Where(message => message is not null)!;
 
-    // Compares the messages, not the objects: a change that the watcher cannot see sends nothing.
+    // Compares the messages, not the objects, so that nothing is sent for a change that the watcher cannot see.
     private static void AddChanges<T, TMessage>(
-        ImmutableArray<EntityChange<T>> changes, Func<T, TMessage?> describe, ICollection<TMessage> view, Action<T> onRemoved)
+        ImmutableArray<EntityChange<T>> changes, Func<T, TMessage?> toMessage, ICollection<TMessage> view, Action<T> onRemoved)
         where T : class
         where TMessage : class, IEquatable<TMessage>
     {
         foreach (var (before, after) in changes)
         {
-            var old = before is null ? null : describe(before);
-            var current = after is null ? null : describe(after);
+            var old = before is null ? null : toMessage(before);
+            var current = after is null ? null : toMessage(after);
             if (current is not null && !current.Equals(old))
             {
                 view.Add(current);
@@ -108,17 +108,17 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         }
     }
 
-    private WorkerView? Of(Worker worker) =>
-        WorkerId != 0 && worker.Id != WorkerId ? null : ShowsEverything ? StateMessages.Of(worker) : StateMessages.RouteOf(worker);
+    private WorkerView? ToView(Worker worker) =>
+        WorkerId != 0 && worker.Id != WorkerId ? null : IsFullView ? StateMessages.Of(worker) : StateMessages.ToRouteView(worker);
 
-    private CollectionView? Of(Domain.Collections.Collection collection) =>
+    private CollectionView? ToView(Domain.Collections.Collection collection) =>
         Collection.Length > 0 && collection.Name != Collection ? null : StateMessages.Of(collection);
 
-    private ShardView? Of(Shard shard) => Shows(shard) ? StateMessages.Of(shard) : null;
+    private ShardView? ToView(Shard shard) => IsVisible(shard) ? StateMessages.Of(shard) : null;
 
-    private ShardView? Of(Shard shard, EvaluatedState? state)
+    private ShardView? ToView(Shard shard, EvaluatedState? state)
     {
-        var view = Of(shard);
+        var view = ToView(shard);
         if (view is not null && state is not null)
         {
             view.Health = HealthDescription.Of(state, shard);
@@ -127,9 +127,9 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return view;
     }
 
-    private ShardView? Of(ShardStatus route) =>
-        route.Shard is { Retiring: false, IsForming: false } && Shows(route.Shard) ? StateMessages.RouteOf(route) : null;
+    private ShardView? ToView(ShardStatus route) =>
+        route.Shard is { Retiring: false, IsForming: false } && IsVisible(route.Shard) ? StateMessages.ToRouteView(route) : null;
 
-    private bool Shows(Shard shard) =>
+    private bool IsVisible(Shard shard) =>
         (Collection.Length == 0 || shard.Collection == Collection) && (WorkerId == 0 || shard.Replicas.Contains(WorkerId));
 }

@@ -10,32 +10,32 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// </summary>
 internal sealed class WatchedStep
 {
-    private readonly Lazy<StateView?> everything;
-    private readonly Lazy<StateView?> routes;
+    private readonly Lazy<StateView?> fullViewChanges;
+    private readonly Lazy<StateView?> routeViewChanges;
 
     /// <param name="changes">What the entry changed.</param>
-    /// <param name="rerouted">The routes that the entry changed, see <see cref="RouteChanges"/>.</param>
-    public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> rerouted)
+    /// <param name="changedRoutes">The routes that the entry changed, see <see cref="RouteChanges"/>.</param>
+    public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
     {
-        (Changes, Rerouted) = (changes, rerouted);
-        everything = new(() => new WatchView(WatchKind.Everything).ChangesOf(this));
-        routes = new(() => new WatchView(WatchKind.Routes).ChangesOf(this));
+        (Changes, ChangedRoutes) = (changes, changedRoutes);
+        fullViewChanges = new(() => new WatchView(WatchKind.Everything).GetChanges(this));
+        routeViewChanges = new(() => new WatchView(WatchKind.Routes).GetChanges(this));
     }
 
     /// <summary>What the entry changed.</summary>
     public StateChanges Changes { get; }
 
     /// <summary>The shards whose routes this entry changed.</summary>
-    public ImmutableArray<EntityChange<ShardStatus>> Rerouted { get; }
+    public ImmutableArray<EntityChange<ShardStatus>> ChangedRoutes { get; }
 
     /// <summary>The largest number of changes that any watcher receives for this step.</summary>
-    public int Count => Math.Max(Changes.Count, Rerouted.Length);
+    public int Count => Math.Max(Changes.Count, ChangedRoutes.Length);
 
-    /// <summary>What a view shows of the changes; null for nothing.</summary>
-    public StateView? For(WatchView view) => view switch
+    /// <summary>Returns the changes that are visible in a view; null if there are none.</summary>
+    public StateView? GetChangesFor(WatchView view) => view switch
     {
-        { IsFiltered: true } => view.ChangesOf(this),
-        { Kind: WatchKind.Routes } => routes.Value,
-        _ => everything.Value,
+        { IsFiltered: true } => view.GetChanges(this),
+        { Kind: WatchKind.Routes } => routeViewChanges.Value,
+        _ => fullViewChanges.Value,
     };
 }

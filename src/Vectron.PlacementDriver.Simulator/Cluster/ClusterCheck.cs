@@ -6,62 +6,62 @@ using Vectron.PlacementDriver.Simulator.Scenarios;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// Compares the driver's answers with the actual shard groups. Every shard must have all its replicas live, in one
-/// group and on usable workers, and the replicas must be spread evenly.
+/// Compares the placement that the driver reports with the actual shard groups. All replicas of a shard must be live,
+/// belong to the shard's Raft group and be on usable workers. Replicas must also be spread evenly across the workers.
 /// </summary>
 internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
 {
-    private const int MaxShownFaults = 5;
+    private const int MaxShownProblems = 5;
 
     /// <summary>Checks every collection.</summary>
-    /// <param name="end">The required final state.</param>
-    /// <param name="completed">Receives the result once the driver has answered.</param>
-    public void Run(ScenarioEnd end, Action<ClusterCheckResult> completed) =>
-        Run(end, [.. cluster.Collections], 0, new Tally(cluster), completed);
+    /// <param name="expected">The required final state.</param>
+    /// <param name="onCompleted">Receives the result once the driver has answered.</param>
+    public void Run(ScenarioEndState expected, Action<ClusterCheckResult> onCompleted) =>
+        Run(expected, [.. cluster.Collections], 0, new Tally(cluster), onCompleted);
 
     private void Run(
-        ScenarioEnd end, ImmutableArray<string> names, int next, Tally tally, Action<ClusterCheckResult> completed)
+        ScenarioEndState expected, ImmutableArray<string> names, int index, Tally tally, Action<ClusterCheckResult> onCompleted)
     {
-        if (next == names.Length)
+        if (index == names.Length)
         {
-            completed(tally.ToResult(end));
+            onCompleted(tally.ToResult(expected));
             return;
         }
 
-        driver.Send(new GetCollectionStatusRequest { Name = names[next] }, answer =>
+        driver.Send(new GetCollectionStatusRequest { Name = names[index] }, result =>
         {
-            if (answer.Response is GetCollectionStatusResponse status)
+            if (result.Response is GetCollectionStatusResponse status)
             {
-                CheckCollection(status, end, tally);
+                CheckCollection(status, expected, tally);
             }
             else
             {
-                tally.Fault($"collection '{names[next]}' cannot be read: {answer.Status} {answer.Detail}");
+                tally.AddProblem($"collection '{names[index]}' cannot be read: {result.Status} {result.Detail}");
             }
 
-            Run(end, names, next + 1, tally, completed);
+            Run(expected, names, index + 1, tally, onCompleted);
         });
     }
 
-    private void CheckCollection(GetCollectionStatusResponse status, ScenarioEnd end, Tally tally)
+    private void CheckCollection(GetCollectionStatusResponse status, ScenarioEndState expected, Tally tally)
     {
-        var expectedReplicas = Math.Min(end.Replicas, tally.Usable);
+        var expectedReplicas = Math.Min(expected.Replicas, tally.UsableWorkerCount);
         foreach (var shard in status.Shards)
         {
-            tally.Count(shard.Replicas);
+            tally.AddShard(shard.Replicas);
             if (FindProblem(shard, expectedReplicas, tally) is { } problem)
             {
-                tally.Fault($"shard {shard.ShardId} of '{status.Name}' {problem}");
+                tally.AddProblem($"shard {shard.ShardId} of '{status.Name}' {problem}");
             }
         }
     }
 
     private string? FindProblem(ShardStatus shard, int expectedReplicas, Tally tally)
     {
-        var listed = string.Join(", ", shard.Replicas.Order());
+        var listedReplicas = string.Join(", ", shard.Replicas.Order());
         if (shard.Replicas.Count != expectedReplicas)
         {
-            return $"has replicas [{listed}], expected {expectedReplicas}";
+            return $"has replicas [{listedReplicas}], expected {expectedReplicas}";
         }
 
         if (shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id)) is > 0 and var unusable)
@@ -69,85 +69,85 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             return $"has a replica on worker {unusable}, which is not usable";
         }
 
-        var members = string.Join(", ", cluster.Groups.View(shard.ShardId)?.Members.Keys ?? []);
-        if (members != listed)
+        var members = string.Join(", ", cluster.Groups.GetView(shard.ShardId)?.Members.Keys ?? []);
+        if (members != listedReplicas)
         {
-            return $"has replicas [{listed}], but its group has members [{members}]";
+            return $"has replicas [{listedReplicas}], but its group has members [{members}]";
         }
 
-        return cluster.Groups.Health(shard.ShardId) is { Leader: not 0 } health && health.Live == expectedReplicas
+        return cluster.Groups.GetHealth(shard.ShardId) is { Leader: not 0 } health && health.LiveCount == expectedReplicas
             ? null
-            : $"has {cluster.Groups.Health(shard.ShardId)?.Live ?? 0} of {expectedReplicas} replicas live, or has no leader";
+            : $"has {cluster.Groups.GetHealth(shard.ShardId)?.LiveCount ?? 0} of {expectedReplicas} replicas live, or has no leader";
     }
 
     private sealed class Tally
     {
-        private readonly SortedDictionary<ulong, (WorkerProcess Process, int Replicas)> usable = [];
-        private readonly SortedDictionary<int, int> replicas = [];
+        private readonly SortedDictionary<ulong, (WorkerProcess Process, int Replicas)> usableWorkers = [];
+        private readonly SortedDictionary<int, int> replicaCountsByWorker = [];
         private readonly SortedDictionary<ulong, int> workerNumbers = [];
-        private readonly List<string> faults = [];
-        private int faultCount;
-        private int shards;
+        private readonly List<string> problems = [];
+        private int problemCount;
+        private int shardCount;
 
         public Tally(SimulatedCluster cluster)
         {
             foreach (var process in cluster.Processes.Where(process => process.Id != 0))
             {
                 workerNumbers[process.Id] = process.Number;
-                replicas[process.Number] = 0;
+                replicaCountsByWorker[process.Number] = 0;
                 if (process.IsUsable)
                 {
-                    usable[process.Id] = (process, 0);
+                    usableWorkers[process.Id] = (process, 0);
                 }
             }
         }
 
-        public int Usable => usable.Count;
+        public int UsableWorkerCount => usableWorkers.Count;
 
-        public bool IsUsable(ulong id) => usable.ContainsKey(id);
+        public bool IsUsable(ulong id) => usableWorkers.ContainsKey(id);
 
-        public void Count(IEnumerable<ulong> ids)
+        public void AddShard(IEnumerable<ulong> workerIds)
         {
-            shards++;
-            foreach (var id in ids)
+            shardCount++;
+            foreach (var id in workerIds)
             {
                 if (workerNumbers.TryGetValue(id, out var number))
                 {
-                    replicas[number]++;
+                    replicaCountsByWorker[number]++;
                 }
 
-                if (usable.TryGetValue(id, out var worker))
+                if (usableWorkers.TryGetValue(id, out var worker))
                 {
-                    usable[id] = (worker.Process, worker.Replicas + 1);
+                    usableWorkers[id] = (worker.Process, worker.Replicas + 1);
                 }
             }
         }
 
-        public void Fault(string description)
+        public void AddProblem(string description)
         {
-            faultCount++;
-            if (faults.Count < MaxShownFaults)
+            problemCount++;
+            if (problems.Count < MaxShownProblems)
             {
-                faults.Add(description);
+                problems.Add(description);
             }
         }
 
-        public ClusterCheckResult ToResult(ScenarioEnd end)
+        public ClusterCheckResult ToResult(ScenarioEndState expected)
         {
-            var (minReplicas, maxReplicas) = usable.Count == 0
+            var (minReplicas, maxReplicas) = usableWorkers.Count == 0
                 ? (0, 0)
-                : (usable.Values.Min(worker => worker.Replicas), usable.Values.Max(worker => worker.Replicas));
-            if (maxReplicas - minReplicas > end.Spread)
+                : (usableWorkers.Values.Min(worker => worker.Replicas), usableWorkers.Values.Max(worker => worker.Replicas));
+            if (maxReplicas - minReplicas > expected.Spread)
             {
-                Fault(string.Create(
+                AddProblem(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"usable workers hold {minReplicas} to {maxReplicas} replicas, but the allowed difference is {end.Spread}"));
+                    $"usable workers hold {minReplicas} to {maxReplicas} replicas, but the allowed difference is {expected.Spread}"));
             }
 
-            ImmutableArray<string> shown = faultCount > faults.Count
-                ? [.. faults, $"and {faultCount - faults.Count} more"]
-                : [.. faults];
-            return new ClusterCheckResult(shown, replicas.ToImmutableSortedDictionary(), shards);
+            ImmutableArray<string> shown = problemCount > problems.Count
+                ? [.. problems, $"and {problemCount - problems.Count} more"]
+                : [.. problems];
+            return new ClusterCheckResult(shown, replicaCountsByWorker.ToImmutableSortedDictionary(), shardCount);
         }
     }
 }

@@ -12,10 +12,10 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
 {
     /// <summary>The default search, which covers one shard. The query's hash also selects the shard.</summary>
     /// <returns>Null if the worker was not reached.</returns>
-    public RequestOutcome? SearchOneShard(GetCollectionStatusResponse routes, ulong query)
+    public RequestOutcome? SearchOneShard(GetCollectionStatusResponse routes, ulong queryHash)
     {
-        var shard = CachedRoutes.ShardOf(routes, query);
-        return findWorker(PickAddress(shard, query))?.Search(shard.ShardId, shard.ShardEpoch);
+        var shard = RouteCache.FindShard(routes, queryHash);
+        return findWorker(PickAddress(shard, queryHash))?.Search(shard.ShardId, shard.ShardEpoch);
     }
 
     /// <summary>
@@ -23,19 +23,19 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
     /// it hosts. The requests carry no epochs.
     /// </summary>
     /// <returns>Null if one of the workers was not reached.</returns>
-    public RequestOutcome? SearchAllShards(GetCollectionStatusResponse routes, ulong query)
+    public RequestOutcome? SearchAllShards(GetCollectionStatusResponse routes, ulong queryHash)
     {
-        var queriedWorkers = routes.Shards.Select(shard => PickAddress(shard, query)).Where(address => address.Length > 0).Distinct().Select(findWorker).ToArray();
+        var queriedWorkers = routes.Shards.Select(shard => PickAddress(shard, queryHash)).Where(address => address.Length > 0).Distinct().Select(findWorker).ToArray();
         return queriedWorkers.Length == 0 || queriedWorkers.Contains(null) ? null
             : routes.Shards.All(shard => Array.Exists(queriedWorkers, worker => worker!.HasCompleteCopyOf(shard.ShardId))) ? RequestOutcome.Served
             : RequestOutcome.Incomplete;
     }
 
-    private static string PickAddress(ShardStatus shard, ulong query)
+    private static string PickAddress(ShardStatus shard, ulong queryHash)
     {
         var replicas = shard.ReplicaGrpcAddresses;
         var count = replicas.Count + (shard.LeaderGrpcAddress.Length > 0 ? 1 : 0);
-        var picked = (int)((query ^ shard.ShardId) % (ulong)Math.Max(1, count));
-        return picked < replicas.Count ? replicas[picked] : shard.LeaderGrpcAddress;
+        var index = (int)((queryHash ^ shard.ShardId) % (ulong)Math.Max(1, count));
+        return index < replicas.Count ? replicas[index] : shard.LeaderGrpcAddress;
     }
 }

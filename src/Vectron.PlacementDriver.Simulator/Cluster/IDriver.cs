@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 /// </summary>
 internal interface IDriver
 {
-    /// <summary>Sends a request with the matching RPC.</summary>
+    /// <summary>Sends a request, using the RPC that matches the request's type.</summary>
     /// <param name="request">A request of the placement service.</param>
-    /// <param name="answered">Receives the answer, now or later, on the timeline's thread.</param>
-    void Send(IMessage request, Action<DriverAnswer> answered);
+    /// <param name="onCompleted">Receives the result, immediately or later, on the timeline's thread.</param>
+    void Send(IMessage request, Action<DriverCallResult> onCompleted);
 
     /// <summary>Changes one of the cluster's settings, or asks the user to do so.</summary>
-    void Set(string setting, long value);
+    void ChangeSetting(string setting, long value);
 
     /// <summary>Applies a fault to the driver, or asks the user to do so.</summary>
     /// <param name="fault">The fault.</param>

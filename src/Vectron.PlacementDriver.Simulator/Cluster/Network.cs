@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
 /// The network between a simulated cluster and its driver. It delays and drops messages at random, based on the seed,
-/// and runs the contract checks on every answer.
+/// and runs the contract checks on every response.
 /// </summary>
 internal sealed class Network(
     IDriver driver, Timeline timeline, ContractInspector inspector, Random random, NetworkQuality quality)
@@ -19,30 +19,30 @@ internal sealed class Network(
     /// <summary>Sends a request to the driver.</summary>
     /// <param name="source">The sender's name, for reports.</param>
     /// <param name="request">The request.</param>
-    /// <param name="isCut">Whether the sender is cut off from the driver; checked for every message.</param>
-    /// <param name="answered">Receives the answer, or <see cref="DriverAnswer.None"/> after a timeout.</param>
-    public void Send(string source, IMessage request, Func<bool> isCut, Action<DriverAnswer> answered)
+    /// <param name="isCutOff">Whether the sender is cut off from the driver; checked for every message.</param>
+    /// <param name="onCompleted">Receives the result, or <see cref="DriverCallResult.NoResponse"/> after a timeout.</param>
+    public void Send(string source, IMessage request, Func<bool> isCutOff, Action<DriverCallResult> onCompleted)
     {
-        if (isCut() || IsLost())
+        if (isCutOff() || ShouldDropMessage())
         {
-            timeline.After(CallTimeout, () => answered(DriverAnswer.None));
+            timeline.Schedule(CallTimeout, () => onCompleted(DriverCallResult.NoResponse));
             return;
         }
 
-        RunDelayed(() => driver.Send(request, answer =>
+        RunDelayed(() => driver.Send(request, result =>
         {
-            if (isCut() || IsLost())
+            if (isCutOff() || ShouldDropMessage())
             {
-                timeline.After(CallTimeout, () => answered(DriverAnswer.None));
+                timeline.Schedule(CallTimeout, () => onCompleted(DriverCallResult.NoResponse));
                 return;
             }
 
             RunDelayed(() =>
             {
-                Examine(source, request, answer);
-                answered(answer.Response?.CalculateSize() is > MaxResponseBytes and var size
-                    ? new DriverAnswer(null, StatusCode.ResourceExhausted, $"received message larger than max ({size} vs. {MaxResponseBytes})")
-                    : answer);
+                CheckContract(source, request, result);
+                onCompleted(result.Response?.CalculateSize() is > MaxResponseBytes and var size
+                    ? new DriverCallResult(null, StatusCode.ResourceExhausted, $"received message larger than max ({size} vs. {MaxResponseBytes})")
+                    : result);
             });
         }));
     }
@@ -51,7 +51,7 @@ internal sealed class Network(
     public void InjectFault(DriverFault fault, TimeSpan duration) => driver.InjectFault(fault, duration);
 
     /// <summary>Changes one of the driver's settings.</summary>
-    public void Set(string setting, long value) => driver.Set(setting, value);
+    public void ChangeSetting(string setting, long value) => driver.ChangeSetting(setting, value);
 
     private void RunDelayed(Action action)
     {
@@ -61,21 +61,21 @@ internal sealed class Network(
         }
         else
         {
-            timeline.After(quality.MaxDelay * random.NextDouble(), action);
+            timeline.Schedule(quality.MaxDelay * random.NextDouble(), action);
         }
     }
 
-    private bool IsLost() => quality.LossPerMille > 0 && random.Next(1000) < quality.LossPerMille;
+    private bool ShouldDropMessage() => quality.LossPerMille > 0 && random.Next(1000) < quality.LossPerMille;
 
-    private void Examine(string source, IMessage request, DriverAnswer answer) => inspector.Examine(new Exchange
+    private void CheckContract(string source, IMessage request, DriverCallResult result) => inspector.Inspect(new Exchange
     {
         Source = source,
         Method = request.Descriptor.Name.Replace("Request", "", StringComparison.Ordinal),
         Node = "driver",
         Request = request,
-        Response = answer.Response,
-        Status = answer.Status,
-        Detail = answer.Detail,
-        At = timeline.Elapsed,
+        Response = result.Response,
+        Status = result.Status,
+        ErrorDetail = result.Detail,
+        CompletedAt = timeline.Elapsed,
     });
 }

@@ -6,21 +6,21 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// A real driver, reached over gRPC. Calls run in the background, and their answers are queued until the timeline's
+/// A real driver, reached over gRPC. Calls run in the background, and their results are queued until the timeline's
 /// thread processes them.
 /// </summary>
-internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> ask) : IDriver
+internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> promptUser) : IDriver
 {
-    private readonly Channel<Action> inbox = Channel.CreateUnbounded<Action>();
+    private readonly Channel<Action> pendingCallbacks = Channel.CreateUnbounded<Action>();
 
-    /// <summary>Answers that are not processed yet.</summary>
-    public ChannelReader<Action> Inbox => inbox.Reader;
-
-    /// <inheritdoc/>
-    public void Send(IMessage request, Action<DriverAnswer> answered) => _ = SendAsync(request, answered);
+    /// <summary>The callbacks of completed calls, waiting to run on the timeline's thread.</summary>
+    public ChannelReader<Action> PendingCallbacks => pendingCallbacks.Reader;
 
     /// <inheritdoc/>
-    public void InjectFault(DriverFault fault, TimeSpan duration) => ask(fault switch
+    public void Send(IMessage request, Action<DriverCallResult> onCompleted) => _ = SendAsync(request, onCompleted);
+
+    /// <inheritdoc/>
+    public void InjectFault(DriverFault fault, TimeSpan duration) => promptUser(fault switch
     {
         DriverFault.LeaderKilled => $"now kill the driver's leader, and start it again after {duration.TotalSeconds:0} s",
         DriverFault.Backup => "now take a backup of the driver",
@@ -30,21 +30,21 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
     });
 
     /// <inheritdoc/>
-    public void Set(string setting, long value) => ask(FormattableString.Invariant($"now run: vectron-pd settings set {setting}={value}"));
+    public void ChangeSetting(string setting, long value) => promptUser(FormattableString.Invariant($"now run: vectron-pd settings set {setting}={value}"));
 
-    private async Task SendAsync(IMessage request, Action<DriverAnswer> answered)
+    private async Task SendAsync(IMessage request, Action<DriverCallResult> onCompleted)
     {
-        DriverAnswer answer;
+        DriverCallResult result;
         try
         {
-            answer = new DriverAnswer(await CallAsync(request));
+            result = new DriverCallResult(await CallAsync(request));
         }
         catch (PlacementDriverException failure)
         {
-            answer = new DriverAnswer(null, failure.StatusCode, failure.Detail);
+            result = new DriverCallResult(null, failure.StatusCode, failure.Detail);
         }
 
-        await inbox.Writer.WriteAsync(() => answered(answer));
+        await pendingCallbacks.Writer.WriteAsync(() => onCompleted(result));
     }
 
     private async Task<IMessage> CallAsync(IMessage request) => request switch

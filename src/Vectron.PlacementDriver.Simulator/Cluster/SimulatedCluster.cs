@@ -26,7 +26,7 @@ internal sealed class SimulatedCluster
         [
             .. Enumerable.Range(1, scenario.Workers + scenario.Spare + scenario.SearchOnly).Select(number => new WorkerProcess(
                 number,
-                new SimulatedWorker(scenario.ProfileOf(number), new WorkerDisk(), Groups, Tally),
+                new SimulatedWorker(scenario.GetWorkerProfile(number), new WorkerDisk(), Groups, Tally),
                 timeline,
                 Network,
                 CollectProblems)),
@@ -34,7 +34,7 @@ internal sealed class SimulatedCluster
         Gateway = new SimulatedGateway(timeline, Network, collections, FindWorkerAt, random);
     }
 
-    /// <summary>The scenario that is played.</summary>
+    /// <summary>The scenario that is being run.</summary>
     public Scenario Scenario { get; }
 
     /// <summary>The clock and the scheduled events.</summary>
@@ -55,29 +55,29 @@ internal sealed class SimulatedCluster
     /// <summary>Counts the workers' actions.</summary>
     public WorkerTally Tally { get; } = new();
 
-    /// <summary>Runs the contract checks on every answer.</summary>
+    /// <summary>Runs the contract checks on every response.</summary>
     public ContractInspector Inspector { get; } = new(ContractChecks.ForConcurrentCalls());
 
     /// <summary>The collections that exist, by their full names.</summary>
     public IReadOnlyList<string> Collections => collections;
 
     /// <summary>The number of operator requests that the driver refused as impossible.</summary>
-    public int Refusals { get; set; }
+    public int RefusalCount { get; set; }
 
     /// <summary>Invalid instructions from the driver, with timestamps.</summary>
     public IReadOnlyList<string> Problems => problems;
 
     /// <summary>The event log, with timestamps.</summary>
-    public IReadOnlyList<string> Narration => eventLog;
+    public IReadOnlyList<string> EventLog => eventLog;
 
     /// <summary>Returns the worker with the given 1-based number.</summary>
-    public WorkerProcess Process(int number) => Processes[number - 1];
+    public WorkerProcess GetProcess(int number) => Processes[number - 1];
 
     /// <summary>The full name of one of the scenario's collections.</summary>
-    public string FullName(string collection) => $"{Scenario.Prefix}-{collection}";
+    public string GetFullName(string collection) => $"{Scenario.NamePrefix}-{collection}";
 
     /// <summary>Records that a collection exists.</summary>
-    public void Created(string name) => collections.Add(name);
+    public void RecordCreated(string name) => collections.Add(name);
 
     /// <summary>Records that a collection is about to be deleted.</summary>
     public void RecordDeleting(string name)
@@ -94,7 +94,7 @@ internal sealed class SimulatedCluster
 
     private void CollectProblems(WorkerProcess process)
     {
-        foreach (var problem in process.Worker.DrainProblems())
+        foreach (var problem in process.Worker.TakeProblems())
         {
             problems.Add(WithTimestamp(problem));
         }

@@ -15,11 +15,11 @@ internal sealed class SimulatedGateway(
 {
     private const int MaxReadRetries = 30;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly CachedRoutes routes = new(timeline, network);
+    private readonly RouteCache routes = new(timeline, network);
     private readonly GatewaySearch search = new(findWorker);
-    private readonly WrittenVectors written = new(random);
+    private readonly WrittenVectors writtenVectors = new(random);
 
     /// <summary>The outcomes of writes and reads.</summary>
     public RequestTally Requests { get; } = new();
@@ -28,25 +28,25 @@ internal sealed class SimulatedGateway(
     public RequestTally Searches { get; } = new();
 
     /// <summary>The outcomes of fan-out searches.</summary>
-    public RequestTally FanOuts { get; } = new();
+    public RequestTally FanOutSearches { get; } = new();
 
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
     {
-        written.Forget(collection);
+        writtenVectors.Forget(collection);
         routes.Forget(collection);
     }
 
     /// <summary>Writes vectors into every shard of a collection, retrying until all writes succeed.</summary>
     /// <param name="collection">The collection.</param>
-    /// <param name="vectors">The number of vectors for each shard.</param>
-    /// <param name="done">Called when all are written.</param>
-    public void Fill(string collection, int vectors, Action done) => Fill(collection, vectors, [], done);
+    /// <param name="vectorsPerShard">The number of vectors for each shard.</param>
+    /// <param name="onCompleted">Called when all vectors are written.</param>
+    public void Fill(string collection, int vectorsPerShard, Action onCompleted) => Fill(collection, vectorsPerShard, [], onCompleted);
 
     /// <summary>
-    /// Starts the load. Every second it writes a vector, reads a vector, and runs a single-shard and a fan-out search.
+    /// Generates load: every second, writes a vector, reads a vector, and runs a single-shard and a fan-out search.
     /// </summary>
-    public void Run()
+    public void GenerateLoad()
     {
         if (collections.Count > 0)
         {
@@ -56,73 +56,73 @@ internal sealed class SimulatedGateway(
             SendRequest(collection, key, isWrite: true, outcome =>
             {
                 RecordWrite(collection, key, outcome);
-                if (written.Any(collection) is { } other)
+                if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
                 {
-                    SendRequest(collection, other, isWrite: false, _ => { });
+                    SendRequest(collection, earlierKey, isWrite: false, _ => { });
                 }
 
                 Search(collection, SplitMix.Of(key));
             });
         }
 
-        timeline.After(Pause, Run);
+        timeline.Schedule(Interval, GenerateLoad);
     }
 
     /// <summary>
-    /// Reads every remembered vector, using the driver's current routes. A worker may learn a new epoch a few seconds
+    /// Reads back every tracked vector, using the driver's current routes. A worker may learn a new epoch a few seconds
     /// after the gateway, so reads that are refused as stale are retried for a while.
     /// </summary>
-    /// <param name="done">Receives the number of unreadable vectors and the total number of remembered vectors.</param>
-    public void ReadAll(Action<int, int> done) => ReadAll([.. collections], 0, (0, 0), MaxReadRetries, done);
+    /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
+    public void ReadAll(Action<int, int> onCompleted) => ReadAll([.. collections], 0, (0, 0), MaxReadRetries, onCompleted);
 
-    private void ReadAll(string[] names, int next, (int Missing, int All) sum, int retriesLeft, Action<int, int> done)
+    private void ReadAll(string[] names, int index, (int Missing, int Total) totals, int retriesLeft, Action<int, int> onCompleted)
     {
-        if (next == names.Length)
+        if (index == names.Length)
         {
-            done(sum.Missing, sum.All);
+            onCompleted(totals.Missing, totals.Total);
             return;
         }
 
-        routes.Fetch(names[next], status =>
+        routes.Fetch(names[index], status =>
         {
             if (status is null)
             {
                 // A message was lost, or the collection has just been deleted.
-                timeline.After(Pause, () => ReadAll([.. collections], 0, (0, 0), retriesLeft, done));
+                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, (0, 0), retriesLeft, onCompleted));
                 return;
             }
 
-            var keys = written.All(names[next]);
+            var keys = writtenVectors.GetKeys(names[index]);
             var outcomes = keys.Select(key => CallWorker(status, key, isWrite: false)).Where(outcome => outcome != RequestOutcome.Served).ToArray();
             if (retriesLeft > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
             {
-                timeline.After(Pause, () => ReadAll([.. collections], 0, (0, 0), retriesLeft - 1, done));
+                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, (0, 0), retriesLeft - 1, onCompleted));
                 return;
             }
 
-            ReadAll(names, next + 1, (sum.Missing + outcomes.Length, sum.All + keys.Count), retriesLeft, done);
+            ReadAll(names, index + 1, (totals.Missing + outcomes.Length, totals.Total + keys.Count), retriesLeft, onCompleted);
         });
     }
 
-    private void Fill(string collection, int vectors, HashSet<uint> filled, Action done) => routes.Fetch(collection, status =>
+    private void Fill(string collection, int vectorsPerShard, HashSet<uint> filledShardIds, Action onCompleted) => routes.Fetch(collection, status =>
     {
-        foreach (var shard in status?.Shards.Where(shard => !filled.Contains(shard.ShardId)) ?? [])
+        foreach (var shard in status?.Shards.Where(shard => !filledShardIds.Contains(shard.ShardId)) ?? [])
         {
             var width = shard.KeyRangeEnd - shard.KeyRangeStart;
-            var keys = Enumerable.Range(0, vectors).Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2)).ToArray();
+            var keys = Enumerable.Range(0, vectorsPerShard).Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2)).ToArray();
             if (Array.TrueForAll(keys, key => RecordWrite(collection, key, CallWorker(status!, key, isWrite: true))))
             {
-                filled.Add(shard.ShardId);
+                filledShardIds.Add(shard.ShardId);
             }
         }
 
-        if (status is not null && filled.Count == status.Shards.Count)
+        if (status is not null && filledShardIds.Count == status.Shards.Count)
         {
-            done();
+            onCompleted();
         }
         else
         {
-            timeline.After(Pause, () => Fill(collection, vectors, filled, done));
+            timeline.Schedule(Interval, () => Fill(collection, vectorsPerShard, filledShardIds, onCompleted));
         }
     });
 
@@ -130,29 +130,29 @@ internal sealed class SimulatedGateway(
     {
         if (outcome == RequestOutcome.Served && collections.Contains(collection))
         {
-            written.Add(collection, key);
+            writtenVectors.Add(collection, key);
         }
 
         return outcome == RequestOutcome.Served;
     }
 
-    private void SendRequest(string collection, ulong key, bool isWrite, Action<RequestOutcome?> answered) =>
-        routes.Use(collection, status => CallWorker(status, key, isWrite), outcome =>
+    private void SendRequest(string collection, ulong key, bool isWrite, Action<RequestOutcome?> onCompleted) =>
+        routes.CallWithRoutes(collection, status => CallWorker(status, key, isWrite), outcome =>
         {
-            Requests.Count(outcome, timeline.Elapsed);
-            answered(outcome);
+            Requests.Record(outcome, timeline.Elapsed);
+            onCompleted(outcome);
         });
 
-    private void Search(string collection, ulong query) => routes.Use(collection, status => search.SearchAllShards(status, query), fanOutOutcome =>
+    private void Search(string collection, ulong queryHash) => routes.CallWithRoutes(collection, status => search.SearchAllShards(status, queryHash), fanOutOutcome =>
     {
-        FanOuts.Count(fanOutOutcome, timeline.Elapsed);
-        routes.Use(collection, status => search.SearchOneShard(status, query), singleShardOutcome => Searches.Count(singleShardOutcome, timeline.Elapsed));
+        FanOutSearches.Record(fanOutOutcome, timeline.Elapsed);
+        routes.CallWithRoutes(collection, status => search.SearchOneShard(status, queryHash), singleShardOutcome => Searches.Record(singleShardOutcome, timeline.Elapsed));
     });
 
     // Writes and reads go to the leader, or to the first replica if no leader is known.
     private RequestOutcome? CallWorker(GetCollectionStatusResponse status, ulong key, bool isWrite)
     {
-        var shard = CachedRoutes.ShardOf(status, key);
+        var shard = RouteCache.FindShard(status, key);
         var address = shard.LeaderGrpcAddress.Length > 0 ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault("");
         return findWorker(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
     }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 /// </summary>
 internal sealed class Timeline : TimeProvider
 {
-    private readonly PriorityQueue<Action, (TimeSpan At, long Number)> events = new();
+    private readonly PriorityQueue<Action, (TimeSpan At, long Sequence)> events = new();
     private readonly DateTimeOffset start;
     private long scheduledCount;
 
@@ -17,7 +17,7 @@ internal sealed class Timeline : TimeProvider
     public TimeSpan Elapsed { get; private set; }
 
     /// <summary>When the next event is due; null if there is none.</summary>
-    public TimeSpan? Next => events.TryPeek(out _, out var due) ? due.At : null;
+    public TimeSpan? NextEventTime => events.TryPeek(out _, out var due) ? due.At : null;
 
     /// <inheritdoc/>
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
@@ -29,30 +29,30 @@ internal sealed class Timeline : TimeProvider
     public override long GetTimestamp() => Elapsed.Ticks;
 
     /// <summary>Schedules an event. Events due at the same time run in the order in which they were scheduled.</summary>
-    public void After(TimeSpan delay, Action what) => events.Enqueue(
-        what, (Elapsed + (delay > TimeSpan.Zero ? delay : TimeSpan.Zero), scheduledCount++));
+    public void Schedule(TimeSpan delay, Action action) => events.Enqueue(
+        action, (Elapsed + (delay > TimeSpan.Zero ? delay : TimeSpan.Zero), scheduledCount++));
 
     /// <summary>Advances the clock to the next event and runs it.</summary>
     /// <returns>False if no event is left.</returns>
     public bool RunNext()
     {
-        if (!events.TryDequeue(out var what, out var due))
+        if (!events.TryDequeue(out var action, out var due))
         {
             return false;
         }
 
         Elapsed = due.At > Elapsed ? due.At : Elapsed;
-        what();
+        action();
         return true;
     }
 
-    /// <summary>Runs all events due up to a moment, and advances the clock to that moment.</summary>
-    public void RunUntil(TimeSpan moment)
+    /// <summary>Runs all events due up to the given time, and advances the clock to that time.</summary>
+    public void RunUntil(TimeSpan endTime)
     {
-        while (Next <= moment && RunNext())
+        while (NextEventTime <= endTime && RunNext())
         {
         }
 
-        Elapsed = moment > Elapsed ? moment : Elapsed;
+        Elapsed = endTime > Elapsed ? endTime : Elapsed;
     }
 }

@@ -3,15 +3,16 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
-/// <summary>A simulated worker's process on a timeline: registers once, then sends heartbeats until it is killed.</summary>
+/// <summary>The process of a simulated worker. It registers once, then sends heartbeats until it is killed.</summary>
 internal sealed class WorkerProcess(
     int number, SimulatedWorker worker, Timeline timeline, Network network, Action<WorkerProcess> reportProblems)
 {
-    private static readonly TimeSpan RegisterPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RegistrationRetryDelay = TimeSpan.FromSeconds(1);
 
-    // At startup, the real worker tries all driver addresses for this long in total. Then it exits, and its supervisor restarts it.
+    // At startup, the real worker tries all driver addresses for this long in total. Then it exits, and its
+    // supervisor restarts it.
     private static readonly TimeSpan RegistrationTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan SupervisorPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SupervisorRestartDelay = TimeSpan.FromSeconds(10);
 
     // Incremented by each start and kill, so that pending callbacks of an earlier process are ignored.
     private int generation;
@@ -27,7 +28,7 @@ internal sealed class WorkerProcess(
     /// <summary>The last id that the driver assigned; 0 before the first registration.</summary>
     public ulong Id { get; private set; }
 
-    /// <summary>Whether the process runs.</summary>
+    /// <summary>Whether the process is running.</summary>
     public bool IsUp { get; private set; }
 
     /// <summary>Whether the worker is cut off from the driver.</summary>
@@ -36,12 +37,12 @@ internal sealed class WorkerProcess(
     /// <summary>Whether an operator is draining or removing the worker.</summary>
     public bool IsLeaving { get; set; }
 
-    /// <summary>Heartbeats answered since the process last started.</summary>
-    public int Beats { get; private set; }
+    /// <summary>The number of successful heartbeats since the process last started.</summary>
+    public int HeartbeatCount { get; private set; }
 
     /// <summary>Whether the worker is able to host replicas.</summary>
     public bool IsUsable => this is { IsUp: true, IsCutOff: false, IsLeaving: false }
-        && worker is { Lie: WorkerLie.None, StartsReplicas: true, Profile.IsSearchOnly: false };
+        && worker is { Lie: WorkerLie.None, CanStartReplicas: true, Profile.IsSearchOnly: false };
 
     /// <summary>Starts the process, unless it is already running.</summary>
     /// <param name="delay">How long the start takes.</param>
@@ -53,7 +54,7 @@ internal sealed class WorkerProcess(
         }
 
         IsUp = true;
-        Beats = 0;
+        HeartbeatCount = 0;
         generation++;
         Schedule(delay, () => Register(timeline.Elapsed));
     }
@@ -66,19 +67,19 @@ internal sealed class WorkerProcess(
         worker.Stop();
     }
 
-    private string Source => worker.Profile.RaftAddress;
+    private string SenderName => worker.Profile.RaftAddress;
 
-    private void Register(TimeSpan started)
+    private void Register(TimeSpan firstAttemptAt)
     {
         var startGeneration = generation;
-        network.Send(Source, worker.Registration(timeline.GetUtcNow()), () => IsCutOff, answer =>
+        network.Send(SenderName, worker.CreateRegistrationRequest(timeline.GetUtcNow()), () => IsCutOff, result =>
         {
             if (startGeneration != generation)
             {
                 return;
             }
 
-            if (answer.Response is RegisterWorkerResponse response && worker.Registered(response))
+            if (result.Response is RegisterWorkerResponse response && worker.TryAcceptRegistration(response))
             {
                 Id = worker.Id;
                 SendHeartbeat();
@@ -86,13 +87,13 @@ internal sealed class WorkerProcess(
             }
 
             reportProblems(this);
-            if (timeline.Elapsed + RegisterPause - started < RegistrationTimeout)
+            if (timeline.Elapsed + RegistrationRetryDelay - firstAttemptAt < RegistrationTimeout)
             {
-                Schedule(RegisterPause, () => Register(started));
+                Schedule(RegistrationRetryDelay, () => Register(firstAttemptAt));
             }
             else
             {
-                Schedule(SupervisorPause, () => Register(timeline.Elapsed));
+                Schedule(SupervisorRestartDelay, () => Register(timeline.Elapsed));
             }
         });
     }
@@ -101,41 +102,41 @@ internal sealed class WorkerProcess(
     {
         var startGeneration = generation;
         var sentAt = timeline.Elapsed;
-        network.Send(Source, worker.NextHeartbeat(timeline.GetUtcNow()), () => IsCutOff, answer =>
+        network.Send(SenderName, worker.CreateHeartbeat(timeline.GetUtcNow()), () => IsCutOff, result =>
         {
             if (startGeneration != generation)
             {
                 return;
             }
 
-            if (answer.Response is HeartbeatResponse response)
+            if (result.Response is HeartbeatResponse response)
             {
-                Beats++;
-                worker.Obey(response);
+                HeartbeatCount++;
+                worker.ApplyHeartbeatResponse(response);
             }
 
-            Work(sentAt);
+            RunPendingWork(sentAt);
         });
     }
 
-    private void Work(TimeSpan sentAt)
+    private void RunPendingWork(TimeSpan sentAt)
     {
-        var wait = worker.Work(timeline.GetUtcNow());
+        var wait = worker.ApplyPendingChanges(timeline.GetUtcNow());
         reportProblems(this);
         if (wait is { } busyTime)
         {
-            Schedule(busyTime, () => Work(sentAt));
+            Schedule(busyTime, () => RunPendingWork(sentAt));
         }
         else
         {
-            Schedule(sentAt + worker.Profile.Beat - timeline.Elapsed, SendHeartbeat);
+            Schedule(sentAt + worker.Profile.HeartbeatInterval - timeline.Elapsed, SendHeartbeat);
         }
     }
 
     private void Schedule(TimeSpan delay, Action action)
     {
         var startGeneration = generation;
-        timeline.After(delay, () =>
+        timeline.Schedule(delay, () =>
         {
             if (startGeneration == generation)
             {

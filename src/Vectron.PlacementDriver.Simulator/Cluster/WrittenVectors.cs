@@ -8,33 +8,33 @@ internal sealed class WrittenVectors(Random random)
 {
     private const int MaxKeys = 10_000;
 
-    private readonly Dictionary<string, List<ulong>> keys = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<ulong>> keysByCollection = new(StringComparer.Ordinal);
 
     /// <summary>Adds an acknowledged vector.</summary>
     public void Add(string collection, ulong key)
     {
-        if (!keys.TryGetValue(collection, out var known))
+        if (!keysByCollection.TryGetValue(collection, out var collectionKeys))
         {
-            keys[collection] = known = [];
+            keysByCollection[collection] = collectionKeys = [];
         }
 
-        if (known.Count < MaxKeys)
+        if (collectionKeys.Count < MaxKeys)
         {
-            known.Add(key);
+            collectionKeys.Add(key);
         }
         else
         {
-            known[random.Next(MaxKeys)] = key;
+            collectionKeys[random.Next(MaxKeys)] = key;
         }
     }
 
     /// <summary>Forgets the vectors of a collection.</summary>
-    public void Forget(string collection) => keys.Remove(collection);
+    public void Forget(string collection) => keysByCollection.Remove(collection);
 
-    /// <summary>The vectors of a collection.</summary>
-    public IReadOnlyCollection<ulong> All(string collection) => keys.GetValueOrDefault(collection) ?? [];
+    /// <summary>Returns the tracked keys of a collection.</summary>
+    public IReadOnlyCollection<ulong> GetKeys(string collection) => keysByCollection.GetValueOrDefault(collection) ?? [];
 
-    /// <summary>A random vector of a collection; null if there is none.</summary>
-    public ulong? Any(string collection) =>
-        keys.TryGetValue(collection, out var known) ? known[random.Next(known.Count)] : null;
+    /// <summary>Returns a random tracked key of a collection; null if there is none.</summary>
+    public ulong? PickRandomKey(string collection) =>
+        keysByCollection.TryGetValue(collection, out var collectionKeys) ? collectionKeys[random.Next(collectionKeys.Count)] : null;
 }

@@ -7,16 +7,16 @@ using Vectron.PlacementDriver.Simulator.Replay;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
-/// <summary><c>replay FILE</c>: plays recorded traffic and reports every answer that breaks the contract.</summary>
+/// <summary><c>replay FILE</c>: replays recorded traffic and reports every response that breaks the contract.</summary>
 internal sealed class ReplayCommand
 {
     private readonly Argument<string> file = new("file")
     {
-        Description = "Recorded traffic, JSON lines, plain or .gz",
+        Description = "File with recorded traffic in JSON Lines format, optionally gzipped (.gz)",
     };
 
-    private readonly Option<string> address = SharedOptions.Address();
-    private readonly Option<string> output = SharedOptions.Output();
+    private readonly Option<string> address = SharedOptions.CreateAddressOption();
+    private readonly Option<string> output = SharedOptions.CreateOutputOption();
 
     private readonly Option<double> speed = new("--speed")
     {
@@ -28,14 +28,14 @@ internal sealed class ReplayCommand
 
     private readonly Option<string> route = new("--route")
     {
-        Description = "first: one node until it fails, like workers and gateways; round-robin: the next node for each call; "
-            + "each: writes round-robin, reads to every node",
+        Description = "first: use one node until it fails, as workers and gateways do; round-robin: use the next node for each call; "
+            + "each: send writes round-robin and reads to every node",
         DefaultValueFactory = _ => "first",
     };
 
     private readonly Option<string> allowUnimplemented = new("--allow-unimplemented")
     {
-        Description = "RPCs that may answer UNIMPLEMENTED, separated by commas",
+        Description = "RPCs that may return UNIMPLEMENTED, separated by commas",
     };
 
     private readonly Option<string> httpAddress = new("--http-address")
@@ -45,7 +45,7 @@ internal sealed class ReplayCommand
 
     private readonly Option<int> lookups = new("--lookups")
     {
-        Description = "Vectors to look up at the end, per collection and node",
+        Description = "Number of vectors to look up at the end, per collection and node",
         DefaultValueFactory = _ => 200,
     };
 
@@ -75,36 +75,36 @@ internal sealed class ReplayCommand
         return command;
     }
 
-    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private async Task<int> RunAsync(ParseResult parseResult, CancellationToken cancellationToken)
     {
         var options = new ReplayOptions
         {
-            Addresses = SharedOptions.Split(parsed.GetValue(address)),
-            Speed = parsed.GetValue(fast) ? null : parsed.GetValue(speed),
-            Route = RouteOf(parsed.GetValue(route)),
-            UnimplementedAllowed = SharedOptions.Split(parsed.GetValue(allowUnimplemented)),
-            Lookups = parsed.GetValue(lookups),
+            Addresses = SharedOptions.SplitList(parseResult.GetValue(address)),
+            Speed = parseResult.GetValue(fast) ? null : parseResult.GetValue(speed),
+            Route = ParseRoute(parseResult.GetValue(route)),
+            OptionalMethods = SharedOptions.SplitList(parseResult.GetValue(allowUnimplemented)),
+            LookupsPerCollection = parseResult.GetValue(lookups),
         };
         if (FindProblem(options) is { } problem)
         {
-            return SharedOptions.Refuse(problem);
+            return SharedOptions.ReportUsageError(problem);
         }
 
         try
         {
-            var calls = TraceFile.Read(parsed.GetRequiredValue(file));
+            var calls = TraceFile.Read(parseResult.GetRequiredValue(file));
             var report = await PlayAsync(options, calls, cancellationToken);
-            report = await CompareAsync(report, SharedOptions.Split(parsed.GetValue(httpAddress)), cancellationToken);
-            ReplaySummary.Print(report, parsed.GetValue(output) == SharedOptions.JsonOutput);
+            report = await CompareNodeStatesAsync(report, SharedOptions.SplitList(parseResult.GetValue(httpAddress)), cancellationToken);
+            ReplaySummary.Print(report, parseResult.GetValue(output) == SharedOptions.JsonOutput);
             return report.Breaches.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
-        catch (Exception failure) when (failure is TraceFormatException or UsedDriverException)
+        catch (Exception failure) when (failure is TraceFormatException or DriverNotEmptyException)
         {
-            return SharedOptions.Refuse(failure.Message);
+            return SharedOptions.ReportUsageError(failure.Message);
         }
     }
 
-    private static ReplayRoute RouteOf(string? name) => name switch
+    private static ReplayRoute ParseRoute(string? name) => name switch
     {
         "each" => ReplayRoute.Each,
         "round-robin" => ReplayRoute.RoundRobin,
@@ -112,27 +112,27 @@ internal sealed class ReplayCommand
     };
 
     private static string? FindProblem(ReplayOptions options) =>
-        SharedOptions.ProblemOf(options.Addresses)
-        ?? options.UnimplementedAllowed.Where(name => PlacementMethod.Find(name) is null)
+        SharedOptions.ValidateAddresses(options.Addresses)
+        ?? options.OptionalMethods.Where(name => PlacementMethod.Find(name) is null)
             .Select(name => $"--allow-unimplemented has '{name}', which is not an RPC").FirstOrDefault();
 
     private static async Task<ReplayReport> PlayAsync(
         ReplayOptions options, ImmutableArray<TraceCall> calls, CancellationToken cancellationToken)
     {
         var run = new ReplayRun(options, TimeProvider.System);
-        if (!Terminal.ShowsProgress)
+        if (!Terminal.CanShowProgress)
         {
             return await run.RunAsync(calls, null, cancellationToken);
         }
 
-        return await Terminal.Errors.Progress().StartAsync(context =>
+        return await Terminal.StandardError.Progress().StartAsync(context =>
         {
             var task = context.AddTask("calls played", maxValue: calls.Length);
-            return run.RunAsync(calls, new DirectProgress(played => task.Value = played), cancellationToken);
+            return run.RunAsync(calls, new SynchronousProgress(played => task.Value = played), cancellationToken);
         });
     }
 
-    private static async Task<ReplayReport> CompareAsync(
+    private static async Task<ReplayReport> CompareNodeStatesAsync(
         ReplayReport report, ImmutableArray<string> httpAddresses, CancellationToken cancellationToken)
     {
         if (httpAddresses.IsEmpty)
@@ -144,8 +144,8 @@ internal sealed class ReplayCommand
         var states = await new NodeStateReader(http, TimeProvider.System).ReadAsync(httpAddresses, cancellationToken);
         return report with
         {
-            States = states,
-            Breaches = report.Breaches.AddRange(NodeStateCheck.Breaches(states)),
+            NodeStates = states,
+            Breaches = report.Breaches.AddRange(NodeStateCheck.FindBreaches(states)),
         };
     }
 }

@@ -10,11 +10,11 @@ namespace Vectron.PlacementDriver.Simulator.CommandLine;
 internal static class ReplaySummary
 {
     /// <summary>Prints a report on standard output.</summary>
-    public static void Print(ReplayReport report, bool json)
+    public static void Print(ReplayReport report, bool asJson)
     {
-        if (json)
+        if (asJson)
         {
-            SummaryWriter.PrintJson(writer => Write(writer, report));
+            SummaryWriter.PrintJson(writer => WriteJson(writer, report));
             return;
         }
 
@@ -22,9 +22,9 @@ internal static class ReplaySummary
         PrintStates(report);
         SummaryWriter.PrintBreaches(report.Breaches);
         var seconds = report.Duration.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        var result = report.Breaches.IsEmpty ? "no broken contract" : $"{report.Breaches.Length} broken contract(s)";
-        Terminal.Results.MarkupLineInterpolated(
-            $"{report.Played} recorded calls in {seconds} s, {report.Repetitions} retried: {result}");
+        var result = report.Breaches.IsEmpty ? "no contract breaches" : $"{report.Breaches.Length} contract breach(es)";
+        Terminal.StandardOutput.MarkupLineInterpolated(
+            $"{report.PlayedCalls} recorded calls in {seconds} s, {report.Retries} retried: {result}");
     }
 
     private static void PrintCalls(ReplayReport report)
@@ -36,22 +36,22 @@ internal static class ReplaySummary
             table.AddRow(method, status.ToString(), count.ToString(CultureInfo.InvariantCulture));
         }
 
-        Terminal.Results.Write(table);
+        Terminal.StandardOutput.Write(table);
         foreach (var node in report.UnavailableNodes)
         {
-            Terminal.Results.MarkupLineInterpolated($"[yellow]{node} was unavailable at the end[/]");
+            Terminal.StandardOutput.MarkupLineInterpolated($"[yellow]{node} was unavailable at the end[/]");
         }
     }
 
     private static void PrintStates(ReplayReport report)
     {
-        if (report.States.IsEmpty)
+        if (report.NodeStates.IsEmpty)
         {
             return;
         }
 
         var table = new Table().AddColumns("node", "index", "state hash");
-        foreach (var state in report.States)
+        foreach (var state in report.NodeStates)
         {
             table.AddRow(
                 Markup.Escape(state.HttpAddress),
@@ -59,17 +59,17 @@ internal static class ReplaySummary
                 Markup.Escape(state.Problem.Length > 0 ? state.Problem : state.StateHash));
         }
 
-        Terminal.Results.Write(table);
+        Terminal.StandardOutput.Write(table);
     }
 
-    private static void Write(Utf8JsonWriter json, ReplayReport report)
+    private static void WriteJson(Utf8JsonWriter json, ReplayReport report)
     {
-        json.WriteNumber("played", report.Played);
-        json.WriteNumber("repetitions", report.Repetitions);
+        json.WriteNumber("played", report.PlayedCalls);
+        json.WriteNumber("repetitions", report.Retries);
         json.WriteNumber("seconds", Math.Round(report.Duration.TotalSeconds, 3));
         SummaryWriter.WriteCalls(json, "calls", report.Calls);
         json.WriteStartArray("states");
-        foreach (var state in report.States)
+        foreach (var state in report.NodeStates)
         {
             json.WriteStartObject();
             json.WriteString("node", state.HttpAddress);

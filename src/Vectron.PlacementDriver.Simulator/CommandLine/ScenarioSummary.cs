@@ -10,56 +10,56 @@ namespace Vectron.PlacementDriver.Simulator.CommandLine;
 internal static class ScenarioSummary
 {
     /// <summary>Prints a report on standard output.</summary>
-    public static void Print(ScenarioReport report, bool json)
+    public static void Print(ScenarioReport report, bool asJson)
     {
-        if (json)
+        if (asJson)
         {
-            SummaryWriter.PrintJson(writer => Write(writer, report));
+            SummaryWriter.PrintJson(writer => WriteJson(writer, report));
             return;
         }
 
-        SummaryWriter.PrintFigures(Figures(report), "0.#");
-        foreach (var problem in report.Problems)
+        SummaryWriter.PrintFigures(GetFigures(report), "0.#");
+        foreach (var problem in report.InvalidInstructions)
         {
-            Terminal.Results.MarkupLineInterpolated($"[red]invalid instruction:[/] {problem}");
+            Terminal.StandardOutput.MarkupLineInterpolated($"[red]invalid instruction:[/] {problem}");
         }
 
         SummaryWriter.PrintBreaches(report.Breaches);
-        SummaryWriter.PrintResult(report.Missed, "every shard is fully replicated, replicas are balanced, no needed data was deleted");
+        SummaryWriter.PrintResult(report.MissedGoals, "every shard is fully replicated, replicas are balanced, no needed data was deleted");
     }
 
-    /// <summary>The report's figures by name. A value is null if the event never happened.</summary>
-    private static (string Name, double? Value)[] Figures(ScenarioReport report) =>
+    /// <summary>Returns the report's figures by JSON name. A duration is null if its event never happened.</summary>
+    private static (string Name, double? Value)[] GetFigures(ScenarioReport report) =>
     [
         ("seconds", report.Duration.TotalSeconds),
         ("healed_after_s", report.TimeToHeal?.TotalSeconds),
         ("shards", report.Shards),
         ("replicas_made_anew", report.Moves),
-        ("least_possible", report.LeastMoves),
+        ("least_possible", report.MinimumMoves),
         ("needed_data_deleted", report.Tally.UnsafeDeletions),
         ("double_bootstraps", report.Tally.DoubleBootstraps),
-        ("members_removed", report.Tally.Removed),
+        ("members_removed", report.Tally.RemovedMembers),
         ("failed_changes", report.Tally.FailedChanges),
         ("heartbeats_refused", report.Tally.RefusedHeartbeats),
-        ("wrong_answers", report.Requests.Of(RequestOutcome.WrongAnswer)),
-        ("requests_served", report.Requests.Of(RequestOutcome.Served)),
-        ("requests_refused_for_a_stale_epoch", report.Requests.Of(RequestOutcome.StaleEpoch)),
-        ("requests_without_a_leader", report.Requests.Of(RequestOutcome.NoLeader)),
-        ("requests_to_a_worker_without_the_shard", report.Requests.Of(RequestOutcome.NotHere)),
-        ("requests_to_nobody", report.Requests.Unreachable),
-        ("searches_served", report.Searches.Of(RequestOutcome.Served)),
-        ("searches_failed_or_incomplete", report.Searches.Failed),
-        ("fan_out_searches_served", report.FanOuts.Of(RequestOutcome.Served)),
-        ("fan_out_searches_failed_or_incomplete", report.FanOuts.Failed),
+        ("wrong_answers", report.Requests.GetCount(RequestOutcome.WrongAnswer)),
+        ("requests_served", report.Requests.GetCount(RequestOutcome.Served)),
+        ("requests_refused_for_a_stale_epoch", report.Requests.GetCount(RequestOutcome.StaleEpoch)),
+        ("requests_without_a_leader", report.Requests.GetCount(RequestOutcome.NoLeader)),
+        ("requests_to_a_worker_without_the_shard", report.Requests.GetCount(RequestOutcome.NotHere)),
+        ("requests_to_nobody", report.Requests.UnreachableCount),
+        ("searches_served", report.Searches.GetCount(RequestOutcome.Served)),
+        ("searches_failed_or_incomplete", report.Searches.FailedCount),
+        ("fan_out_searches_served", report.FanOutSearches.GetCount(RequestOutcome.Served)),
+        ("fan_out_searches_failed_or_incomplete", report.FanOutSearches.FailedCount),
     ];
 
-    private static void Write(Utf8JsonWriter json, ScenarioReport report)
+    private static void WriteJson(Utf8JsonWriter json, ScenarioReport report)
     {
-        json.WriteBoolean("passed", report.Missed.IsEmpty);
+        json.WriteBoolean("passed", report.MissedGoals.IsEmpty);
         json.WriteNumber("seed", report.Scenario.Seed);
-        SummaryWriter.WriteFigures(json, Figures(report));
-        SummaryWriter.WriteSentences(json, "missed", report.Missed);
-        SummaryWriter.WriteSentences(json, "wrong_orders", report.Problems);
+        SummaryWriter.WriteFigures(json, GetFigures(report));
+        SummaryWriter.WriteStringArray(json, "missed", report.MissedGoals);
+        SummaryWriter.WriteStringArray(json, "wrong_orders", report.InvalidInstructions);
         SummaryWriter.WriteBreaches(json, report.Breaches);
     }
 }

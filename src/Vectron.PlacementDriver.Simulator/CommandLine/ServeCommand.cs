@@ -14,19 +14,19 @@ namespace Vectron.PlacementDriver.Simulator.CommandLine;
 /// </summary>
 internal sealed class ServeCommand
 {
-    private static readonly Dictionary<string, WorkerKind> Kinds = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, WorkerKind> WorkerKindsByName = new(StringComparer.Ordinal)
     {
         ["today"] = WorkerKind.Today,
         ["full_snapshots"] = WorkerKind.FullSnapshots,
         ["specification"] = WorkerKind.Specification,
     };
 
-    private readonly Option<string> address = Address();
-    private readonly Option<int> workers = Number("--workers", "Simulated workers", 3, 1, 100);
-    private readonly Option<int> searchOnly = Number("--search-only", "Search-only workers, which join after the writes", 0, 0, 100);
-    private readonly Option<int> vectors = Number("--vectors", "Vectors to write", 8000, 0, 1_000_000);
-    private readonly Option<int> dimension = Number("--dimension", "Vector dimension", 16, 1, 4096);
-    private readonly Option<string> duration = Time("--duration", "How long to serve", "10m");
+    private readonly Option<string> address = CreateAddressOption();
+    private readonly Option<int> workers = CreateIntegerOption("--workers", "Simulated workers", 3, 1, 100);
+    private readonly Option<int> searchOnly = CreateIntegerOption("--search-only", "Search-only workers to add after the vectors are written", 0, 0, 100);
+    private readonly Option<int> vectors = CreateIntegerOption("--vectors", "Vectors to write", 8000, 0, 1_000_000);
+    private readonly Option<int> dimension = CreateIntegerOption("--dimension", "Vector dimension", 16, 1, 4096);
+    private readonly Option<string> duration = CreateDurationOption("--duration", "How long to serve", "10m");
     private readonly Option<string> collection = new("--collection") { Description = "The collection to create", DefaultValueFactory = _ => "docs" };
     private readonly Option<string> kind = new("--kind") { Description = "The kind of worker to simulate", DefaultValueFactory = _ => "today" };
     private readonly Option<bool> outage = new("--outage") { Description = "Stop the last worker while the second half of the vectors is written" };
@@ -34,7 +34,7 @@ internal sealed class ServeCommand
     /// <summary>Builds the command.</summary>
     public Command Build()
     {
-        kind.AcceptOnlyFromAmong([.. Kinds.Keys]);
+        kind.AcceptOnlyFromAmong([.. WorkerKindsByName.Keys]);
         var command = new Command("serve", "Run simulated workers that hold vectors and answer Search and GetVector on loopback")
         {
             address, workers, searchOnly, kind, collection, vectors, dimension, outage, duration,
@@ -51,15 +51,15 @@ internal sealed class ServeCommand
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var addresses = Split(parsed.GetValue(address));
-        if (ProblemOf(addresses) is { } problem)
+        var addresses = SplitList(parsed.GetValue(address));
+        if (ValidateAddresses(addresses) is { } problem)
         {
-            return Refuse(problem);
+            return ReportUsageError(problem);
         }
 
         if (parsed.GetValue(outage) && parsed.GetValue(workers) < 3)
         {
-            return Refuse($"--workers is {parsed.GetValue(workers)}, must be at least 3 with --outage");
+            return ReportUsageError($"--workers is {parsed.GetValue(workers)}, must be at least 3 with --outage");
         }
 
         try
@@ -68,11 +68,11 @@ internal sealed class ServeCommand
             // simulate.
             if (await CountWorkersAsync(addresses, cancellationToken) is > 0 and var workerCount)
             {
-                return Refuse($"the driver already has {workerCount} worker(s); serve needs an empty driver");
+                return ReportUsageError($"the driver already has {workerCount} worker(s); serve needs an empty driver");
             }
 
-            await using var liveWorkers = new LiveWorkers(addresses) { Beat = TimeSpan.FromSeconds(1) };
-            await FillAsync(liveWorkers, parsed, cancellationToken);
+            await using var liveWorkers = new LiveWorkers(addresses) { HeartbeatInterval = TimeSpan.FromSeconds(1) };
+            await PopulateClusterAsync(liveWorkers, parsed, cancellationToken);
             await Task.Delay(Durations.Parse(parsed.GetValue(duration))!.Value, cancellationToken);
         }
         catch (Exception failure) when (failure is PlacementDriverException or InvalidOperationException)
@@ -88,23 +88,23 @@ internal sealed class ServeCommand
         return SimulatorExitCode.Passed;
     }
 
-    private async Task FillAsync(LiveWorkers liveWorkers, ParseResult parsed, CancellationToken cancellationToken)
+    private async Task PopulateClusterAsync(LiveWorkers liveWorkers, ParseResult parsed, CancellationToken cancellationToken)
     {
-        var count = parsed.GetValue(vectors);
-        var last = (await liveWorkers.AddAsync(parsed.GetValue(workers), Kinds[parsed.GetValue(kind)!], cancellationToken))[^1];
-        var data = await liveWorkers.CreateCollectionAsync(parsed.GetValue(collection)!, parsed.GetValue(dimension), cancellationToken: cancellationToken);
-        data.Write(count / 2);
-        await liveWorkers.BeatAsync(cancellationToken);
+        var vectorCount = parsed.GetValue(vectors);
+        var lastWorker = (await liveWorkers.AddAsync(parsed.GetValue(workers), WorkerKindsByName[parsed.GetValue(kind)!], cancellationToken))[^1];
+        var liveCollection = await liveWorkers.CreateCollectionAsync(parsed.GetValue(collection)!, parsed.GetValue(dimension), cancellationToken: cancellationToken);
+        liveCollection.Write(vectorCount / 2);
+        await liveWorkers.SendHeartbeatsAsync(cancellationToken);
         if (parsed.GetValue(outage))
         {
-            await last.StopAsync();
+            await lastWorker.StopAsync();
         }
 
-        data.Write(count - (count / 2));
-        await liveWorkers.BeatAsync(cancellationToken);
-        if (!last.IsRunning)
+        liveCollection.Write(vectorCount - (vectorCount / 2));
+        await liveWorkers.SendHeartbeatsAsync(cancellationToken);
+        if (!lastWorker.IsRunning)
         {
-            await last.StartAsync(cancellationToken);
+            await lastWorker.StartAsync(cancellationToken);
         }
 
         for (var i = 0; i < parsed.GetValue(searchOnly); i++)
@@ -115,9 +115,9 @@ internal sealed class ServeCommand
         var output = parsed.InvocationConfiguration.Output;
         foreach (var worker in liveWorkers.All)
         {
-            await output.WriteLineAsync($"worker {worker.Id} at {worker.Address} holds {worker.IdsOf(data.Name).Length} vectors");
+            await output.WriteLineAsync($"worker {worker.Id} at {worker.Address} holds {worker.GetVectorIds(liveCollection.Name).Length} vectors");
         }
 
-        await output.WriteLineAsync($"'{data.Name}' has {count} vectors. Serving for {parsed.GetValue(duration)}, or until Ctrl+C. Try: vectron-pd scrub {data.Name}");
+        await output.WriteLineAsync($"'{liveCollection.Name}' has {vectorCount} vectors. Serving for {parsed.GetValue(duration)}, or until Ctrl+C. Try: vectron-pd scrub {liveCollection.Name}");
     }
 }

@@ -11,50 +11,50 @@ internal static class SharedOptions
     /// <summary>The value of --output that asks for one JSON object.</summary>
     public const string JsonOutput = "json";
 
-    public static Option<string> Address() => new("--address", "-a")
+    public static Option<string> CreateAddressOption() => new("--address", "-a")
     {
         Description = "The driver's gRPC addresses, host:port, separated by commas",
         DefaultValueFactory = _ => "localhost:6001",
     };
 
-    public static Option<string> Output()
+    public static Option<string> CreateOutputOption()
     {
         var option = new Option<string>("--output", "-o")
         {
-            Description = "How the summary is printed",
+            Description = "The output format of the summary",
             DefaultValueFactory = _ => "text",
         };
         option.AcceptOnlyFromAmong("text", JsonOutput);
         return option;
     }
 
-    public static Option<int> Number(string name, string description, int value, int lowest, int highest)
+    public static Option<int> CreateIntegerOption(string name, string description, int defaultValue, int min, int max)
     {
-        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => value };
+        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => defaultValue };
         option.Validators.Add(result =>
         {
-            if (result.Tokens.Count > 0 && (!int.TryParse(result.Tokens[0].Value, out var given)
-                || given < lowest || given > highest))
+            if (result.Tokens.Count > 0 && (!int.TryParse(result.Tokens[0].Value, out var parsedValue)
+                || parsedValue < min || parsedValue > max))
             {
-                result.AddError($"{name} is '{result.Tokens[0].Value}', must be {lowest} to {highest}");
+                result.AddError($"{name} is '{result.Tokens[0].Value}', must be {min} to {max}");
             }
         });
         return option;
     }
 
-    public static Option<string> Time(string name, string description, string value)
+    public static Option<string> CreateDurationOption(string name, string description, string defaultValue)
     {
-        var option = new Option<string>(name) { Description = description, DefaultValueFactory = _ => value };
-        option.Validators.Add(result => Durations.Check(name, result));
+        var option = new Option<string>(name) { Description = description, DefaultValueFactory = _ => defaultValue };
+        option.Validators.Add(result => Durations.Validate(name, result));
         return option;
     }
 
     /// <summary>Splits a comma-separated list and trims its elements.</summary>
-    public static ImmutableArray<string> Split(string? list) =>
+    public static ImmutableArray<string> SplitList(string? list) =>
         [.. (list ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
     /// <summary>Validates a list of addresses. Returns the error message, or null if the list is valid.</summary>
-    public static string? ProblemOf(ImmutableArray<string> addresses)
+    public static string? ValidateAddresses(ImmutableArray<string> addresses)
     {
         try
         {
@@ -70,9 +70,9 @@ internal static class SharedOptions
 
     /// <summary>Prints a usage error.</summary>
     /// <returns>The exit code for usage errors.</returns>
-    public static int Refuse(string problem)
+    public static int ReportUsageError(string problem)
     {
         Console.Error.WriteLine($"vectron-simulator: {problem}");
-        return SimulatorExitCode.WrongUsage;
+        return SimulatorExitCode.UsageError;
     }
 }

@@ -8,39 +8,39 @@ namespace Vectron.PlacementDriver.Simulator.CommandLine;
 internal static class SimulationSummary
 {
     /// <summary>Prints a report on standard output.</summary>
-    public static void Print(SimulationReport report, bool json)
+    public static void Print(SimulationReport report, bool asJson)
     {
-        if (json)
+        if (asJson)
         {
-            SummaryWriter.PrintJson(writer => Write(writer, report));
+            SummaryWriter.PrintJson(writer => WriteJson(writer, report));
             return;
         }
 
-        SummaryWriter.PrintFigures(Figures(report), "0.###", report.Counters.Errors.Select(
+        SummaryWriter.PrintFigures(GetFigures(report), "0.###", report.Counters.Errors.Select(
             error => ($"failed {error.Method}: {error.Status}", error.Count.ToString(CultureInfo.InvariantCulture))));
         SummaryWriter.PrintBreaches(report.Breaches);
-        SummaryWriter.PrintResult(report.Missed, "every shard has a leader, no wrong answer, no broken contract");
+        SummaryWriter.PrintResult(report.MissedGoals, "every shard has a leader, no wrong lookups, no contract breaches");
     }
 
-    private static IEnumerable<(string Name, double? Value)> Figures(SimulationReport report) =>
+    private static IEnumerable<(string Name, double? Value)> GetFigures(SimulationReport report) =>
     [
-        ("workers", report.Counters.Registered),
-        ("collections", report.Counters.Collections),
+        ("workers", report.Counters.RegisteredWorkers),
+        ("collections", report.Counters.CreatedCollections),
         ("shards", report.Shards),
         ("shards_with_leader", report.ShardsWithLeader),
         ("all_led_after_s", report.TimeToAllLeaders?.TotalSeconds),
-        ("replicas_per_worker_min", report.Spread.FewestReplicas),
+        ("replicas_per_worker_min", report.Spread.MinReplicas),
         ("replicas_per_worker_max", report.Spread.MaxReplicas),
-        ("worker_sets_per_collection_min", report.Spread.FewestSets),
+        ("worker_sets_per_collection_min", report.Spread.MinDistinctReplicaSets),
         ("lookups", report.Counters.Lookups),
-        ("lookups_wrong", report.Counters.Wrong),
-        ("lookup_p50_ms", report.Counters.LookupLatency.Percentile(0.5).TotalMilliseconds),
-        ("lookup_p99_ms", report.Counters.LookupLatency.Percentile(0.99).TotalMilliseconds),
-        ("heartbeats", report.Counters.Beats),
+        ("lookups_wrong", report.Counters.WrongLookups),
+        ("lookup_p50_ms", report.Counters.LookupLatency.GetPercentile(0.5).TotalMilliseconds),
+        ("lookup_p99_ms", report.Counters.LookupLatency.GetPercentile(0.99).TotalMilliseconds),
+        ("heartbeats", report.Counters.Heartbeats),
         ("heartbeats_refused", report.Tally.RefusedHeartbeats),
-        ("heartbeat_p50_ms", report.Counters.HeartbeatLatency.Percentile(0.5).TotalMilliseconds),
-        ("heartbeat_p99_ms", report.Counters.HeartbeatLatency.Percentile(0.99).TotalMilliseconds),
-        ("answers_dropped", report.Tally.DroppedAnswers),
+        ("heartbeat_p50_ms", report.Counters.HeartbeatLatency.GetPercentile(0.5).TotalMilliseconds),
+        ("heartbeat_p99_ms", report.Counters.HeartbeatLatency.GetPercentile(0.99).TotalMilliseconds),
+        ("answers_dropped", report.Tally.DroppedResponses),
         ("replicas_founded", report.Tally.Bootstrapped),
         ("replicas_joined", report.Tally.Joined),
         ("replicas_restarted", report.Tally.Restarted),
@@ -50,12 +50,12 @@ internal static class SimulationSummary
         ("broken_contracts", report.Breaches.Length),
     ];
 
-    private static void Write(Utf8JsonWriter json, SimulationReport report)
+    private static void WriteJson(Utf8JsonWriter json, SimulationReport report)
     {
-        json.WriteBoolean("passed", report.Missed.IsEmpty);
-        SummaryWriter.WriteFigures(json, Figures(report));
+        json.WriteBoolean("passed", report.MissedGoals.IsEmpty);
+        SummaryWriter.WriteFigures(json, GetFigures(report));
         SummaryWriter.WriteCalls(json, "errors", report.Counters.Errors);
-        SummaryWriter.WriteSentences(json, "missed", report.Missed);
+        SummaryWriter.WriteStringArray(json, "missed", report.MissedGoals);
         SummaryWriter.WriteBreaches(json, report.Breaches);
     }
 }

@@ -10,5 +10,5 @@ internal static class SimulatorExitCode
     public const int Failed = 1;
 
     /// <summary>The command line or an input file is invalid, so nothing was checked.</summary>
-    public const int WrongUsage = 2;
+    public const int UsageError = 2;
 }

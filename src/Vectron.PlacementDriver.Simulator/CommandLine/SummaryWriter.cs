@@ -12,14 +12,14 @@ namespace Vectron.PlacementDriver.Simulator.CommandLine;
 /// <summary>Text and JSON output that the summaries of all commands share.</summary>
 internal static class SummaryWriter
 {
-    private const int ShownPerCheck = 10;
+    private const int MaxBreachesShownPerCheck = 10;
 
     /// <summary>Prints a table of figures.</summary>
-    /// <param name="figures">The figures by JSON name. A value is null if the event never happened.</param>
+    /// <param name="figures">The figures by JSON name. A duration is null if its event never happened.</param>
     /// <param name="format">The numeric format string.</param>
-    /// <param name="others">Additional rows.</param>
+    /// <param name="extraRows">Additional rows.</param>
     public static void PrintFigures(
-        IEnumerable<(string Name, double? Value)> figures, string format, params IEnumerable<(string Name, string Value)> others)
+        IEnumerable<(string Name, double? Value)> figures, string format, params IEnumerable<(string Name, string Value)> extraRows)
     {
         var table = new Table().AddColumns("what", "value");
         table.Columns[1].RightAligned();
@@ -29,43 +29,43 @@ internal static class SummaryWriter
                 Markup.Escape(name.Replace('_', ' ')), value?.ToString(format, CultureInfo.InvariantCulture) ?? "never");
         }
 
-        foreach (var (name, value) in others)
+        foreach (var (name, value) in extraRows)
         {
             table.AddRow(Markup.Escape(name), Markup.Escape(value));
         }
 
-        Terminal.Results.Write(table);
+        Terminal.StandardOutput.Write(table);
     }
 
     /// <summary>Prints the first few breaches of each check.</summary>
     public static void PrintBreaches(ImmutableArray<ContractBreach> breaches)
     {
-        foreach (var check in breaches.GroupBy(breach => (breach.Check, breach.Sentence)))
+        foreach (var checkBreaches in breaches.GroupBy(breach => (breach.CheckName, breach.Rule)))
         {
-            Terminal.Results.MarkupLineInterpolated($"[red]{check.Key.Check}[/]: {check.Key.Sentence}");
-            foreach (var breach in check.Take(ShownPerCheck))
+            Terminal.StandardOutput.MarkupLineInterpolated($"[red]{checkBreaches.Key.CheckName}[/]: {checkBreaches.Key.Rule}");
+            foreach (var breach in checkBreaches.Take(MaxBreachesShownPerCheck))
             {
-                Terminal.Results.MarkupLineInterpolated($"  {breach.Where}: {breach.Detail}");
+                Terminal.StandardOutput.MarkupLineInterpolated($"  {breach.Location}: {breach.Detail}");
             }
 
-            if (check.Count() > ShownPerCheck)
+            if (checkBreaches.Count() > MaxBreachesShownPerCheck)
             {
-                Terminal.Results.MarkupLineInterpolated($"  and {check.Count() - ShownPerCheck} more");
+                Terminal.StandardOutput.MarkupLineInterpolated($"  and {checkBreaches.Count() - MaxBreachesShownPerCheck} more");
             }
         }
     }
 
     /// <summary>Prints the missed goals, or a success message if there are none.</summary>
-    public static void PrintResult(ImmutableArray<string> missed, string passed)
+    public static void PrintResult(ImmutableArray<string> missedGoals, string successMessage)
     {
-        foreach (var goal in missed)
+        foreach (var goal in missedGoals)
         {
-            Terminal.Results.MarkupLineInterpolated($"[red]missed:[/] {goal}");
+            Terminal.StandardOutput.MarkupLineInterpolated($"[red]missed:[/] {goal}");
         }
 
-        if (missed.IsEmpty)
+        if (missedGoals.IsEmpty)
         {
-            Terminal.Results.WriteLine($"passed: {passed}");
+            Terminal.StandardOutput.WriteLine($"passed: {successMessage}");
         }
     }
 
@@ -89,9 +89,9 @@ internal static class SummaryWriter
         json.WriteStartObject("figures");
         foreach (var (name, value) in figures)
         {
-            if (value is { } known)
+            if (value is { } number)
             {
-                json.WriteNumber(name, Math.Round(known, 3));
+                json.WriteNumber(name, Math.Round(number, 3));
             }
             else
             {
@@ -102,13 +102,13 @@ internal static class SummaryWriter
         json.WriteEndObject();
     }
 
-    /// <summary>Writes sentences as an array.</summary>
-    public static void WriteSentences(Utf8JsonWriter json, string name, ImmutableArray<string> sentences)
+    /// <summary>Writes strings as a JSON array.</summary>
+    public static void WriteStringArray(Utf8JsonWriter json, string name, ImmutableArray<string> values)
     {
         json.WriteStartArray(name);
-        foreach (var sentence in sentences)
+        foreach (var value in values)
         {
-            json.WriteStringValue(sentence);
+            json.WriteStringValue(value);
         }
 
         json.WriteEndArray();
@@ -137,10 +137,10 @@ internal static class SummaryWriter
         foreach (var breach in breaches)
         {
             json.WriteStartObject();
-            json.WriteString("check", breach.Check);
-            json.WriteString("sentence", breach.Sentence);
+            json.WriteString("check", breach.CheckName);
+            json.WriteString("sentence", breach.Rule);
             json.WriteString("detail", breach.Detail);
-            json.WriteString("where", breach.Where);
+            json.WriteString("where", breach.Location);
             json.WriteEndObject();
         }
 

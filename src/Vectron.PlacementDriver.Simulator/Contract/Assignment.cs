@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>One element of the assignment list in a heartbeat response: a shard replica that the worker must host.</summary>
 internal sealed record Assignment
 {
-    /// <summary>The shard.</summary>
+    /// <summary>The shard's id.</summary>
     public ulong ShardId { get; init; }
 
     /// <summary>The shard's collection.</summary>
@@ -18,7 +18,7 @@ internal sealed record Assignment
     /// <summary>The ids of the workers that must form the shard's Raft group.</summary>
     public ImmutableArray<ulong> Replicas { get; init; } = [];
 
-    /// <summary>Worker id of the leader as the driver knows it; 0 for none.</summary>
+    /// <summary>The leader's worker id as known to the driver, or 0 if there is no leader.</summary>
     public ulong LeaderId { get; init; }
 
     /// <summary>
@@ -27,7 +27,7 @@ internal sealed record Assignment
     public ImmutableArray<ulong> Origins { get; init; } = [];
 
     /// <summary>Whether the shard has stopped accepting writes.</summary>
-    public bool Sealed { get; init; }
+    public bool IsSealed { get; init; }
 
     /// <summary>The shard's epoch.</summary>
     public ulong Epoch { get; init; }
@@ -38,10 +38,10 @@ internal sealed record Assignment
     /// <summary>The collection's distance metric.</summary>
     public string Distance { get; init; } = "";
 
-    /// <summary>Raft address by worker id.</summary>
+    /// <summary>The Raft addresses of the group's initial members, by worker id.</summary>
     public ImmutableSortedDictionary<ulong, string> InitialMembers { get; init; } =
         ImmutableSortedDictionary<ulong, string>.Empty;
 
     /// <summary>Whether to bootstrap the group from the initial members, rather than join it.</summary>
-    public bool Bootstrap { get; init; }
+    public bool ShouldBootstrap { get; init; }
 }

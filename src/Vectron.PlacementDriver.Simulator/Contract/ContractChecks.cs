@@ -6,11 +6,11 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>The checks for each kind of run.</summary>
 internal static class ContractChecks
 {
-    /// <summary>All checks, for runs that make one call at a time, so that each answer reflects all earlier calls.</summary>
-    /// <param name="unimplementedAllowed">RPCs that may answer UNIMPLEMENTED.</param>
-    public static ImmutableArray<IContractCheck> ForSequentialCalls(ImmutableArray<string> unimplementedAllowed) =>
+    /// <summary>All checks, for runs that make one call at a time, so that each response reflects all earlier calls.</summary>
+    /// <param name="optionalMethods">RPCs that may return UNIMPLEMENTED.</param>
+    public static ImmutableArray<IContractCheck> ForSequentialCalls(ImmutableArray<string> optionalMethods) =>
     [
-        new StatusCheck(unimplementedAllowed),
+        new StatusCheck(optionalMethods),
         new RegistrationCheck(),
         new WorkerListCheck(),
         new WorkerHealthCheck(),
@@ -25,11 +25,11 @@ internal static class ContractChecks
 
     /// <summary>
     /// The checks of <see cref="ForConcurrentCalls"/>, plus the checks that depend on which collections had been
-    /// deleted before a call was sent. The caller must set <see cref="Exchange.Retirements"/>.
+    /// deleted before a call was sent. The caller must set <see cref="Exchange.DeletionCountAtSend"/>.
     /// </summary>
     public static ImmutableArray<IContractCheck> ForConcurrentCallsWithDeletions() => [new DeletedShardCheck(), .. ForConcurrentCalls()];
 
-    /// <summary>The checks that hold regardless of the order in which answers arrive.</summary>
+    /// <summary>The checks that hold regardless of the order in which responses arrive.</summary>
     public static ImmutableArray<IContractCheck> ForConcurrentCalls() =>
     [
         new HeartbeatAcceptedCheck(),
@@ -38,9 +38,9 @@ internal static class ContractChecks
         new AssignmentOrderCheck(),
         new AssignmentReplicasCheck(),
         new InitialMembersCheck(),
-        new FrozenUntilLedCheck(),
+        new StableInitialMembershipCheck(),
         new ShardDefinitionCheck(),
-        new AssignmentKeptCheck(),
+        new AssignmentRetentionCheck(),
         new KeyRangesCheck(),
     ];
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
-/// <summary>Runs every check on every answer of a run and records the breaches. Safe for concurrent callers.</summary>
+/// <summary>Runs every check on every response of a run and records the breaches. Safe for concurrent callers.</summary>
 internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
 {
     // Limits memory use in a long run against a badly broken driver.
@@ -13,11 +13,11 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     private readonly Lock gate = new();
     private readonly List<ContractBreach> breaches = [];
 
-    /// <summary>What the answers have revealed about the cluster.</summary>
+    /// <summary>What the responses have revealed about the cluster.</summary>
     public ObservedCluster Cluster { get; } = new();
 
     /// <summary>The number of breaches so far.</summary>
-    public int Count { get; private set; }
+    public int BreachCount { get; private set; }
 
     /// <summary>The first 10,000 breaches, in order.</summary>
     public ImmutableArray<ContractBreach> Breaches
@@ -31,27 +31,27 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Checks an answer, then adds its information to the observed cluster.</summary>
-    public void Examine(Exchange exchange)
+    /// <summary>Checks a response, then adds its information to the observed cluster.</summary>
+    public void Inspect(Exchange exchange)
     {
-        var parsed = exchange with { Assignments = Assignments(exchange.Response) };
+        var parsed = exchange with { Assignments = ReadAssignments(exchange.Response) };
         lock (gate)
         {
             foreach (var check in checks)
             {
-                foreach (var detail in check.Examine(parsed, Cluster))
+                foreach (var detail in check.FindBreaches(parsed, Cluster))
                 {
-                    AddBreach(new ContractBreach(check.Name, check.Sentence, detail, exchange.Where));
+                    AddBreach(new ContractBreach(check.Name, check.Rule, detail, exchange.Location));
                 }
             }
 
-            Cluster.Learn(parsed);
+            Cluster.Record(parsed);
         }
     }
 
     /// <summary>
-    /// Announces that a collection is about to be created, because answers to other callers may show the new collection
-    /// before the creation is acknowledged.
+    /// Announces that a collection is about to be created, because responses to other callers may show the new
+    /// collection before the creation is acknowledged.
     /// </summary>
     public void Announce(CreateCollectionRequest request)
     {
@@ -62,7 +62,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>
-    /// Announces that a collection is about to be deleted. From now on, answers may or may not show it.
+    /// Announces that a collection is about to be deleted. From now on, responses may or may not show it.
     /// </summary>
     public void Announce(DeleteCollectionRequest request)
     {
@@ -73,7 +73,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>
-    /// Records a silent restore. The driver's state is now older, so it may not know its latest epochs.
+    /// Records that the driver's state was replaced by an older copy without the driver's knowledge. The driver may
+    /// therefore not know the latest epochs that it sent.
     /// </summary>
     public void RecordSilentRestore()
     {
@@ -85,34 +86,34 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
 
     /// <summary>
     /// The number of deletions seen so far. Read it before sending a call, and store it in
-    /// <see cref="Exchange.Retirements"/>.
+    /// <see cref="Exchange.DeletionCountAtSend"/>.
     /// </summary>
-    public int Retirements
+    public int DeletionCount
     {
         get
         {
             lock (gate)
             {
-                return Cluster.Retirements;
+                return Cluster.DeletionCount;
             }
         }
     }
 
-    /// <summary>See <see cref="ObservedCluster.CollectionsToVerify"/>.</summary>
-    public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest heartbeat, HeartbeatResponse answer)
+    /// <summary>See <see cref="ObservedCluster.GetCollectionsToVerify"/>.</summary>
+    public ImmutableSortedSet<string> GetCollectionsToVerify(HeartbeatRequest heartbeat, HeartbeatResponse response)
     {
         lock (gate)
         {
-            return Assignments(answer) is { } list ? Cluster.CollectionsToVerify(heartbeat, list) : [];
+            return ReadAssignments(response) is { } list ? Cluster.GetCollectionsToVerify(heartbeat, list) : [];
         }
     }
 
-    /// <summary>See <see cref="ObservedCluster.VersionOf"/>.</summary>
-    public int VersionOf(string collection)
+    /// <summary>See <see cref="ObservedCluster.GetCollectionVersion"/>.</summary>
+    public int GetCollectionVersion(string collection)
     {
         lock (gate)
         {
-            return Cluster.VersionOf(collection);
+            return Cluster.GetCollectionVersion(collection);
         }
     }
 
@@ -120,20 +121,20 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// Records that a collection exists. Does nothing if newer information about the collection arrived during the
     /// call.
     /// </summary>
-    /// <param name="version">The collection's <see cref="VersionOf"/> at the time the call was sent.</param>
-    /// <param name="status">What the driver answered.</param>
-    /// <param name="onRetired">Called under the lock with the shards that are now known to be deleted.</param>
-    /// <returns>Whether it was recorded.</returns>
-    public bool RecordExists(int version, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onRetired)
+    /// <param name="expectedVersion">The collection's <see cref="GetCollectionVersion"/> at the time the call was sent.</param>
+    /// <param name="status">The driver's response.</param>
+    /// <param name="onShardsDeleted">Called under the lock with the shards that are now known to be deleted.</param>
+    /// <returns>Whether the information was recorded.</returns>
+    public bool TryRecordExists(int expectedVersion, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onShardsDeleted)
     {
         lock (gate)
         {
-            if (Cluster.VersionOf(status.Name) != version)
+            if (Cluster.GetCollectionVersion(status.Name) != expectedVersion)
             {
                 return false;
             }
 
-            onRetired(Cluster.RecordExists(status));
+            onShardsDeleted(Cluster.RecordExists(status));
             return true;
         }
     }
@@ -142,22 +143,22 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// Records that a collection does not exist. Does nothing if newer information about the collection arrived during
     /// the call.
     /// </summary>
-    /// <param name="version">The collection's <see cref="VersionOf"/> at the time the call was sent.</param>
-    /// <param name="collection">Its name.</param>
-    /// <param name="seen">A heartbeat response that arrived before the call was sent; null for none.</param>
-    /// <param name="onRetired">Called under the lock with the shards that are now known to be deleted.</param>
-    /// <returns>Whether it was recorded.</returns>
-    public bool RecordDeleted(int version, string collection, HeartbeatResponse? seen, Action<ImmutableArray<ulong>> onRetired)
+    /// <param name="expectedVersion">The collection's <see cref="GetCollectionVersion"/> at the time the call was sent.</param>
+    /// <param name="collection">The collection's name.</param>
+    /// <param name="earlierHeartbeatResponse">A heartbeat response that arrived before the call was sent; null for none.</param>
+    /// <param name="onShardsDeleted">Called under the lock with the shards that are now known to be deleted.</param>
+    /// <returns>Whether the information was recorded.</returns>
+    public bool TryRecordDeleted(int expectedVersion, string collection, HeartbeatResponse? earlierHeartbeatResponse, Action<ImmutableArray<ulong>> onShardsDeleted)
     {
         lock (gate)
         {
-            if (Cluster.VersionOf(collection) != version)
+            if (Cluster.GetCollectionVersion(collection) != expectedVersion)
             {
                 return false;
             }
 
-            var listed = (Assignments(seen)?.Items ?? []).Where(item => item.Collection == collection).Select(item => item.ShardId);
-            onRetired(Cluster.RecordDeleted(collection, listed));
+            var listedShardIds = (ReadAssignments(earlierHeartbeatResponse)?.Items ?? []).Where(item => item.Collection == collection).Select(item => item.ShardId);
+            onShardsDeleted(Cluster.RecordDeleted(collection, listedShardIds));
             return true;
         }
     }
@@ -173,13 +174,13 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
 
     private void AddBreach(ContractBreach breach)
     {
-        Count++;
+        BreachCount++;
         if (breaches.Count < MaxStoredBreaches)
         {
             breaches.Add(breach);
         }
     }
 
-    private static ReceivedAssignments? Assignments(IMessage? response) =>
+    private static ReceivedAssignments? ReadAssignments(IMessage? response) =>
         response is HeartbeatResponse { Ok: true } heartbeat ? ReceivedAssignmentsReader.Read(heartbeat.Message) : null;
 }

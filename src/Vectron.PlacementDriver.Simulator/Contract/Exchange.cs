@@ -12,42 +12,42 @@ internal sealed record Exchange
     /// <summary>The RPC's name.</summary>
     public required string Method { get; init; }
 
-    /// <summary>The address that answered last.</summary>
+    /// <summary>The address of the node that received the last attempt.</summary>
     public required string Node { get; init; }
 
-    /// <summary>What was sent.</summary>
+    /// <summary>The request.</summary>
     public required IMessage Request { get; init; }
 
-    /// <summary>The answer; null unless <see cref="Status"/> is OK.</summary>
+    /// <summary>The response; null unless <see cref="Status"/> is OK.</summary>
     public IMessage? Response { get; init; }
 
     /// <summary>The status of the last attempt.</summary>
     public StatusCode Status { get; init; }
 
     /// <summary>The driver's error message if the status is not OK.</summary>
-    public string Detail { get; init; } = "";
+    public string ErrorDetail { get; init; } = "";
 
     /// <summary>How many times the call was sent.</summary>
     public int Attempts { get; init; } = 1;
 
-    /// <summary>When the answer arrived, measured from the start of the run.</summary>
-    public TimeSpan At { get; init; }
+    /// <summary>When the response arrived, measured from the start of the run.</summary>
+    public TimeSpan CompletedAt { get; init; }
 
     /// <summary>
-    /// The value of <see cref="ObservedCluster.Retirements"/> when the call was sent. The answer need not reflect later
-    /// deletions. The default covers all deletions, which suits runs that make one call at a time.
+    /// The value of <see cref="ObservedCluster.DeletionCount"/> when the call was sent. The response need not reflect
+    /// later deletions. By default it must reflect all deletions, which suits runs that make one call at a time.
     /// </summary>
-    public int Retirements { get; init; } = int.MaxValue;
+    public int DeletionCountAtSend { get; init; } = int.MaxValue;
 
-    /// <summary>The answer in the recording, if a recording is being replayed.</summary>
-    public IMessage? Recorded { get; init; }
+    /// <summary>The response in the recording, if a recording is being replayed.</summary>
+    public IMessage? RecordedResponse { get; init; }
 
     /// <summary>The assignment list of a heartbeat response; null for all other calls and for refused heartbeats.</summary>
     public ReceivedAssignments? Assignments { get; init; }
 
-    /// <summary>Whether an earlier attempt may have been applied without an answer.</summary>
+    /// <summary>Whether the call was retried. If so, an earlier attempt may already have taken effect.</summary>
     public bool WasRetried => Attempts > 1;
 
     /// <summary>A short description of the call, for reports.</summary>
-    public string Where => $"{Source}: {Method} at {Node}";
+    public string Location => $"{Source}: {Method} at {Node}";
 }

@@ -1,18 +1,18 @@
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
-/// <summary>A rule that every answer of a driver must obey. Each run needs its own instance.</summary>
+/// <summary>A rule that every response from a driver must satisfy. Each run needs its own instance.</summary>
 internal interface IContractCheck
 {
     /// <summary>The check's short name, as shown in reports.</summary>
     string Name { get; }
 
-    /// <summary>The rule as a sentence, for reports.</summary>
-    string Sentence { get; }
+    /// <summary>A description of the rule, for reports.</summary>
+    string Rule { get; }
 
     /// <summary>
-    /// Returns the violations in an answer. The result is empty if the answer is correct or the rule does not apply.
+    /// Returns the breaches in a response. The result is empty if the response is correct or the rule does not apply.
     /// </summary>
-    /// <param name="exchange">The call and its answer.</param>
-    /// <param name="cluster">What was known before this answer.</param>
-    IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster);
+    /// <param name="exchange">The call and its response.</param>
+    /// <param name="cluster">What was known about the cluster before this response.</param>
+    IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster);
 }

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <summary>
-/// What a run has learned about the cluster from acknowledged calls. The checks compare new answers with this model.
+/// What a run has learned about the cluster from acknowledged calls. The checks compare new responses with this model.
 /// </summary>
 internal sealed partial class ObservedCluster
 {
@@ -20,90 +20,90 @@ internal sealed partial class ObservedCluster
     public Dictionary<ulong, ObservedShard> Shards { get; } = [];
 
     /// <summary>Shards of deleted collections.</summary>
-    public Dictionary<ulong, Retirement> Retired { get; } = [];
+    public Dictionary<ulong, ShardDeletion> DeletedShards { get; } = [];
 
     /// <summary>Shards that took part in a split or merge, whether or not it completed.</summary>
-    public HashSet<ulong> Reshaped { get; } = [];
+    public HashSet<ulong> ReshapedShardIds { get; } = [];
 
-    /// <summary>Whether the driver's state was silently replaced by an older state.</summary>
+    /// <summary>Whether the driver's state was replaced by an older copy without the driver's knowledge.</summary>
     public bool WasSilentlyRestored { get; set; }
 
-    /// <summary>Reads a worker id: decimal, without sign, space or leading zero.</summary>
+    /// <summary>Parses a worker id, which is a decimal number without a sign, spaces or leading zeros.</summary>
     public static bool TryParseId(string text, out ulong id) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id) && id > 0 && text[0] != '0';
 
     /// <summary>The worker that sent a heartbeat, if it is registered.</summary>
-    public ObservedWorker? Sender(HeartbeatRequest heartbeat) =>
+    public ObservedWorker? FindSender(HeartbeatRequest heartbeat) =>
         TryParseId(heartbeat.WorkerId, out var id) ? Workers.GetValueOrDefault(id) : null;
 
-    /// <summary>Returns a collection if it certainly exists.</summary>
-    public ObservedCollection? Existing(string name) =>
-        Collections.GetValueOrDefault(name) is { Deleted: false, Uncertain: false } collection ? collection : null;
+    /// <summary>Returns the collection if it is known to exist; otherwise null.</summary>
+    public ObservedCollection? FindExistingCollection(string name) =>
+        Collections.GetValueOrDefault(name) is { IsDeleted: false, IsUncertain: false } collection ? collection : null;
 
-    /// <summary>Whether the collection may or may not exist.</summary>
-    public bool IsUncertain(string name) => Collections.GetValueOrDefault(name) is { Uncertain: true };
+    /// <summary>Whether it is unknown if the collection exists.</summary>
+    public bool IsUncertain(string name) => Collections.GetValueOrDefault(name) is { IsUncertain: true };
 
     /// <summary>Announces that a collection is about to be created: from now on it may exist.</summary>
     public void Announce(CreateCollectionRequest request)
     {
-        if (Existing(request.Name) is null)
+        if (FindExistingCollection(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)
             {
-                Uncertain = true,
+                IsUncertain = true,
             };
         }
     }
 
     /// <summary>
-    /// Announces that a collection is about to be deleted. From now on it may be gone, even if the call gets no answer.
+    /// Announces that a collection is about to be deleted. From now on it may be gone, even if the call gets no response.
     /// </summary>
     public void Announce(DeleteCollectionRequest request)
     {
-        if (Existing(request.Name) is { } collection)
+        if (FindExistingCollection(request.Name) is { } collection)
         {
-            collection.Uncertain = true;
+            collection.IsUncertain = true;
         }
     }
 
-    /// <summary>Adds the information from an answer. Call this after the answer has been checked.</summary>
-    public void Learn(Exchange exchange)
+    /// <summary>Records the information in a response. Call this after the response has been checked.</summary>
+    public void Record(Exchange exchange)
     {
         switch (exchange.Request)
         {
             case RegisterWorkerRequest request when exchange.Response is RegisterWorkerResponse response:
-                LearnWorker(request, response);
+                RecordRegistration(request, response);
                 break;
             case CreateCollectionRequest request:
-                LearnCreation(request, exchange);
+                RecordCreation(request, exchange);
                 break;
             case DeleteCollectionRequest request:
-                LearnDeletion(request, exchange);
+                RecordDeletion(request, exchange);
                 break;
             case HeartbeatRequest request when exchange.Response is HeartbeatResponse:
-                LearnHeartbeat(request, exchange);
+                RecordHeartbeat(request, exchange);
                 break;
             case GetCollectionStatusRequest when exchange.Response is GetCollectionStatusResponse response:
-                LearnStatus(response);
+                RecordStatus(response);
                 break;
             default:
                 break;
         }
     }
 
-    private static bool IsUnanswered(Exchange exchange) => exchange.Status is StatusCode.Unavailable
+    private static bool IsOutcomeUnknown(Exchange exchange) => exchange.Status is StatusCode.Unavailable
         or StatusCode.Internal or StatusCode.DeadlineExceeded or StatusCode.Cancelled or StatusCode.Unknown;
 
-    private void LearnWorker(RegisterWorkerRequest request, RegisterWorkerResponse response)
+    private void RecordRegistration(RegisterWorkerRequest request, RegisterWorkerResponse response)
     {
         if (!TryParseId(response.WorkerId, out var id))
         {
             return;
         }
 
-        if (Workers.TryGetValue(id, out var known))
+        if (Workers.TryGetValue(id, out var knownWorker))
         {
-            known.GrpcAddress = request.GrpcAddress;
+            knownWorker.GrpcAddress = request.GrpcAddress;
             return;
         }
 
@@ -111,55 +111,55 @@ internal sealed partial class ObservedCluster
             id, request.GrpcAddress, request.RaftAddress, request.Capabilities.Contains("search_only"));
     }
 
-    private void LearnCreation(CreateCollectionRequest request, Exchange exchange)
+    private void RecordCreation(CreateCollectionRequest request, Exchange exchange)
     {
         var exists = exchange.Status == StatusCode.OK
             || (exchange.Status == StatusCode.AlreadyExists && exchange.WasRetried);
-        if ((exists || IsUnanswered(exchange)) && Existing(request.Name) is null)
+        if ((exists || IsOutcomeUnknown(exchange)) && FindExistingCollection(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)
             {
-                Uncertain = !exists,
+                IsUncertain = !exists,
             };
         }
     }
 
-    private void LearnDeletion(DeleteCollectionRequest request, Exchange exchange)
+    private void RecordDeletion(DeleteCollectionRequest request, Exchange exchange)
     {
         if (Collections.GetValueOrDefault(request.Name) is not { } collection)
         {
             return;
         }
 
-        var gone = exchange.Status is StatusCode.OK or StatusCode.NotFound;
-        foreach (var shard in gone && !collection.Deleted ? collection.ShardIds : [])
+        var isDeleted = exchange.Status is StatusCode.OK or StatusCode.NotFound;
+        foreach (var shard in isDeleted && !collection.IsDeleted ? collection.ShardIds : [])
         {
-            Retired[shard] = new Retirement(Shards[shard].Epoch, ++Retirements);
+            DeletedShards[shard] = new ShardDeletion(Shards[shard].Epoch, ++DeletionCount);
         }
 
-        collection.Deleted |= gone;
-        collection.Uncertain = !gone && (collection.Uncertain || IsUnanswered(exchange));
+        collection.IsDeleted |= isDeleted;
+        collection.IsUncertain = !isDeleted && (collection.IsUncertain || IsOutcomeUnknown(exchange));
     }
 
-    private void LearnHeartbeat(HeartbeatRequest request, Exchange exchange)
+    private void RecordHeartbeat(HeartbeatRequest request, Exchange exchange)
     {
-        if (Sender(request) is not { } worker)
+        if (FindSender(request) is not { } worker)
         {
             return;
         }
 
-        worker.LastHeartbeatAt = exchange.At;
-        worker.Foreign |= worker.ReportsUnassigned(request)
+        worker.LastHeartbeatAt = exchange.CompletedAt;
+        worker.HasForeignState |= worker.ReportsUnassignedShard(request)
             || request.ShardProgress.Any(
                 progress => Shards.TryGetValue(progress.ShardId, out var shard) && progress.ShardEpoch > shard.Epoch);
-        LearnLeaders(request, worker);
+        RecordLeaders(request, worker);
         if (exchange.Assignments is { Items.Length: > 0, Problems.Length: 0 } list)
         {
-            LearnList(worker, list);
+            RecordAssignments(worker, list);
         }
     }
 
-    private void LearnLeaders(HeartbeatRequest request, ObservedWorker worker)
+    private void RecordLeaders(HeartbeatRequest request, ObservedWorker worker)
     {
         foreach (var report in request.ShardLeaderInfo)
         {
@@ -167,36 +167,36 @@ internal sealed partial class ObservedCluster
                 && shard.Replicas.Contains(worker.Id)
                 && shard.Replicas.Contains(report.LeaderId))
             {
-                shard.Led = true;
+                shard.WasLeaderReported = true;
             }
         }
     }
 
-    private void LearnList(ObservedWorker worker, ReceivedAssignments list)
+    private void RecordAssignments(ObservedWorker worker, ReceivedAssignments list)
     {
-        worker.LastList.Clear();
+        worker.LastAssignments.Clear();
         foreach (var item in list.Items)
         {
-            worker.LastList[item.ShardId] = item;
-            worker.EverAssigned.Add(item.ShardId);
+            worker.LastAssignments[item.ShardId] = item;
+            worker.EverAssignedShardIds.Add(item.ShardId);
             if (!item.Origins.IsEmpty)
             {
-                Reshaped.Add(item.ShardId);
-                Reshaped.UnionWith(item.Origins);
+                ReshapedShardIds.Add(item.ShardId);
+                ReshapedShardIds.UnionWith(item.Origins);
             }
 
-            LearnShard(item.ShardId, item.Collection, item.Range, item.Epoch, item.Replicas);
-            if (!Retired.ContainsKey(item.ShardId))
+            RecordShard(item.ShardId, item.Collection, item.Range, item.Epoch, item.Replicas);
+            if (!DeletedShards.ContainsKey(item.ShardId))
             {
-                Existing(item.Collection)?.ShardIds.Add(item.ShardId);
+                FindExistingCollection(item.Collection)?.ShardIds.Add(item.ShardId);
             }
         }
     }
 
-    private void LearnStatus(GetCollectionStatusResponse status)
+    private void RecordStatus(GetCollectionStatusResponse status)
     {
-        // Shard ids are never reused, so this is a late answer from before the deletion.
-        if (status.Shards.Any(shard => Retired.ContainsKey(shard.ShardId)))
+        // Shard ids are never reused, so this is a late response from before the deletion.
+        if (status.Shards.Any(shard => DeletedShards.ContainsKey(shard.ShardId)))
         {
             return;
         }
@@ -204,18 +204,18 @@ internal sealed partial class ObservedCluster
         foreach (var shard in status.Shards)
         {
             var range = new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd);
-            LearnShard(shard.ShardId, status.Name, range, shard.ShardEpoch, shard.Replicas);
-            Shards[shard.ShardId].ServedEpoch = Math.Max(Shards[shard.ShardId].ServedEpoch, shard.ShardEpoch);
-            Existing(status.Name)?.ShardIds.Add(shard.ShardId);
+            RecordShard(shard.ShardId, status.Name, range, shard.ShardEpoch, shard.Replicas);
+            Shards[shard.ShardId].HighestStatusEpoch = Math.Max(Shards[shard.ShardId].HighestStatusEpoch, shard.ShardEpoch);
+            FindExistingCollection(status.Name)?.ShardIds.Add(shard.ShardId);
         }
 
-        if (Existing(status.Name) is { } collection)
+        if (FindExistingCollection(status.Name) is { } collection)
         {
-            collection.ShardsComplete = true;
+            collection.IsShardListComplete = true;
         }
     }
 
-    private void LearnShard(ulong id, string collection, KeyRange range, ulong epoch, IEnumerable<ulong> replicas)
+    private void RecordShard(ulong id, string collection, KeyRange range, ulong epoch, IEnumerable<ulong> replicas)
     {
         if (!Shards.TryGetValue(id, out var shard))
         {

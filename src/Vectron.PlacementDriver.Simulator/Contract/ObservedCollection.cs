@@ -16,11 +16,11 @@ internal sealed class ObservedCollection(string name, int dimension, string dist
     public SortedSet<ulong> ShardIds { get; } = [];
 
     /// <summary>Whether the shard list is complete, because it came from GetCollectionStatus.</summary>
-    public bool ShardsComplete { get; set; }
+    public bool IsShardListComplete { get; set; }
 
     /// <summary>Whether its deletion was acknowledged.</summary>
-    public bool Deleted { get; set; }
+    public bool IsDeleted { get; set; }
 
-    /// <summary>Whether a creation or deletion got no answer, so that the collection may or may not exist.</summary>
-    public bool Uncertain { get; set; }
+    /// <summary>Whether the collection's existence is unknown, because a creation or deletion has no response.</summary>
+    public bool IsUncertain { get; set; }
 }

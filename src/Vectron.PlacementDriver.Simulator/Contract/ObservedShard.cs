@@ -5,22 +5,22 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>A shard as last shown by the driver.</summary>
 internal sealed class ObservedShard(ulong id, string collection, KeyRange range)
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The shard's id.</summary>
     public ulong Id { get; } = id;
 
-    /// <summary>Its collection's name.</summary>
+    /// <summary>The name of the shard's collection.</summary>
     public string Collection { get; } = collection;
 
-    /// <summary>Its key range.</summary>
+    /// <summary>The shard's key range.</summary>
     public KeyRange Range { get; } = range;
 
-    /// <summary>The highest epoch shown.</summary>
+    /// <summary>The highest epoch that the driver has shown.</summary>
     public ulong Epoch { get; set; }
 
     /// <summary>
     /// The highest epoch returned by GetCollectionStatus, or 0. This epoch always predates the collection's deletion.
     /// </summary>
-    public ulong ServedEpoch { get; set; }
+    public ulong HighestStatusEpoch { get; set; }
 
     /// <summary>The worker ids of the replicas, as last shown.</summary>
     public SortedSet<ulong> Replicas { get; } = [];
@@ -28,5 +28,5 @@ internal sealed class ObservedShard(ulong id, string collection, KeyRange range)
     /// <summary>
     /// Whether the driver has acknowledged a heartbeat in which one of the shard's replicas reported a valid leader.
     /// </summary>
-    public bool Led { get; set; }
+    public bool WasLeaderReported { get; set; }
 }

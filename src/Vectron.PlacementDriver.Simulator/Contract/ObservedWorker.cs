@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <summary>A worker as described by its own calls to the driver.</summary>
-internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAddress, bool searchOnly)
+internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAddress, bool isSearchOnly)
 {
     /// <summary>
     /// After this much silence, the driver must consider a worker dead. The limit covers the 30 s timeout, plus another
@@ -24,27 +24,27 @@ internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAd
     public string RaftAddress { get; } = raftAddress;
 
     /// <summary>Whether the worker registered with the capability <c>search_only</c>.</summary>
-    public bool SearchOnly { get; } = searchOnly;
+    public bool IsSearchOnly { get; } = isSearchOnly;
 
-    /// <summary>When its last heartbeat was acknowledged; null before the first.</summary>
+    /// <summary>When the worker's last heartbeat was acknowledged; null before the first heartbeat.</summary>
     public TimeSpan? LastHeartbeatAt { get; set; }
 
     /// <summary>Every shard that has ever been in the worker's assignment list.</summary>
-    public HashSet<ulong> EverAssigned { get; } = [];
+    public HashSet<ulong> EverAssignedShardIds { get; } = [];
 
-    /// <summary>The shards in its last non-empty assignment list.</summary>
-    public Dictionary<ulong, Assignment> LastList { get; } = [];
+    /// <summary>The shards in the worker's last non-empty assignment list.</summary>
+    public Dictionary<ulong, Assignment> LastAssignments { get; } = [];
 
     /// <summary>
     /// Whether the worker reported a shard or epoch that this driver never assigned to it. Such state must come from
     /// another driver.
     /// </summary>
-    public bool Foreign { get; set; }
+    public bool HasForeignState { get; set; }
 
     /// <summary>
     /// Whether a heartbeat reports a running shard that was never assigned to the worker. A basic worker does not
     /// report its running shards, so its leader reports are used instead.
     /// </summary>
-    public bool ReportsUnassigned(HeartbeatRequest heartbeat) =>
-        !EverAssigned.IsSupersetOf(heartbeat.RunningShards.Count > 0 ? heartbeat.RunningShards : heartbeat.ShardLeaderInfo.Select(view => view.ShardId));
+    public bool ReportsUnassignedShard(HeartbeatRequest heartbeat) =>
+        !EverAssignedShardIds.IsSupersetOf(heartbeat.RunningShards.Count > 0 ? heartbeat.RunningShards : heartbeat.ShardLeaderInfo.Select(report => report.ShardId));
 }

@@ -4,13 +4,13 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
-/// <summary>Reads the JSON of <c>HeartbeatResponse.message</c> and records every deviation from its format.</summary>
+/// <summary>Reads the JSON of <c>HeartbeatResponse.message</c> and records every format error.</summary>
 internal static class ReceivedAssignmentsReader
 {
-    // A driver in this process returns the same string many times, to several readers. Parse it only once.
+    // An in-process driver returns the same string instance many times, so each instance is parsed only once.
     private static readonly ConditionalWeakTable<string, ReceivedAssignments> Cache = [];
 
-    /// <summary>Reads a message; an empty one is an empty list.</summary>
+    /// <summary>Parses a message. An empty message yields an empty list.</summary>
     public static ReceivedAssignments Read(string message) =>
         message.Length == 0 ? ReceivedAssignments.Empty : Cache.GetValue(message, Parse);
 
@@ -38,33 +38,33 @@ internal static class ReceivedAssignmentsReader
         var items = ImmutableArray.CreateBuilder<Assignment>(root.GetArrayLength());
         foreach (var element in root.EnumerateArray())
         {
-            var fields = new JsonFields(element, $"element {items.Count}", problems);
+            var fields = new JsonFieldReader(element, $"element {items.Count}", problems);
             items.Add(ReadAssignment(fields));
         }
 
         return new ReceivedAssignments(items.ToImmutable(), problems.ToImmutable());
     }
 
-    private static Assignment ReadAssignment(JsonFields element)
+    private static Assignment ReadAssignment(JsonFieldReader element)
     {
-        var info = element.Object("shard_info");
+        var shardInfo = element.ReadObject("shard_info");
         // The worker ignores these two fields, which duplicate others. They are read only to check their format.
-        info.Boolean("bootstrapped");
-        info.NumbersOrNull("bootstrap_members");
+        shardInfo.ReadBoolean("bootstrapped");
+        shardInfo.ReadNumbersOrNull("bootstrap_members");
         return new Assignment
         {
-            ShardId = info.Number("shard_id"),
-            Collection = info.Text("collection"),
-            Range = new(info.Number("key_range_start"), info.Number("key_range_end")),
-            Replicas = info.NumbersOrNull("replicas") ?? [],
-            LeaderId = info.Number("leader_id"),
-            Origins = info.Has("origins") ? info.NumbersOrNull("origins") ?? [] : [],
-            Sealed = info.Has("sealed") && info.Boolean("sealed"),
-            Epoch = info.Number("epoch"),
-            Dimension = checked((long)Math.Min(info.Number("dimension"), int.MaxValue)),
-            Distance = info.Text("distance"),
-            InitialMembers = element.AddressesById("initial_members"),
-            Bootstrap = element.Boolean("bootstrap"),
+            ShardId = shardInfo.ReadNumber("shard_id"),
+            Collection = shardInfo.ReadString("collection"),
+            Range = new(shardInfo.ReadNumber("key_range_start"), shardInfo.ReadNumber("key_range_end")),
+            Replicas = shardInfo.ReadNumbersOrNull("replicas") ?? [],
+            LeaderId = shardInfo.ReadNumber("leader_id"),
+            Origins = shardInfo.HasField("origins") ? shardInfo.ReadNumbersOrNull("origins") ?? [] : [],
+            IsSealed = shardInfo.HasField("sealed") && shardInfo.ReadBoolean("sealed"),
+            Epoch = shardInfo.ReadNumber("epoch"),
+            Dimension = checked((long)Math.Min(shardInfo.ReadNumber("dimension"), int.MaxValue)),
+            Distance = shardInfo.ReadString("distance"),
+            InitialMembers = element.ReadAddressesById("initial_members"),
+            ShouldBootstrap = element.ReadBoolean("bootstrap"),
         };
     }
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed class GroupReplica
 {
     /// <summary>Whether the replica is running.</summary>
-    public bool Running { get; set; }
+    public bool IsRunning { get; set; }
 
     /// <summary>When the replica last started.</summary>
     public DateTimeOffset StartedAt { get; set; }
@@ -15,16 +15,16 @@ internal sealed class GroupReplica
     public DateTimeOffset StoppedAt { get; set; }
 
     /// <summary>Whether the replica has caught up with its group.</summary>
-    public bool Complete { get; set; }
+    public bool IsComplete { get; set; }
 
     /// <summary>Whether the replica has ever caught up, even if its disk was lost later.</summary>
     public bool WasComplete { get; set; }
 
     /// <summary>When the replica will have caught up; null while no leader is sending it data.</summary>
-    public DateTimeOffset? CompleteAt { get; set; }
+    public DateTimeOffset? CatchUpEndsAt { get; set; }
 
     /// <summary>The last leader that the replica knew; 0 for none.</summary>
-    public ulong LeaderSeen { get; set; }
+    public ulong KnownLeaderId { get; set; }
 
     /// <summary>Whether the snapshots that the replica sends contain vectors.</summary>
     public bool SendsVectors { get; set; } = true;
@@ -33,7 +33,7 @@ internal sealed class GroupReplica
     public bool IsInSync { get; set; }
 
     /// <summary>The number of log entries that the replica had applied when it last stopped.</summary>
-    public int Applied { get; set; }
+    public int AppliedCount { get; set; }
 
     /// <summary>The position where the replica's own log starts. Earlier entries were replaced by a snapshot.</summary>
     public int LogStart { get; set; }
@@ -42,5 +42,5 @@ internal sealed class GroupReplica
     public ImmutableArray<LogGap> Gaps { get; set; } = [];
 
     /// <summary>The index at which the replica's state machine hangs; null if it does not hang.</summary>
-    public ulong? HungAt { get; set; }
+    public ulong? HungAtIndex { get; set; }
 }

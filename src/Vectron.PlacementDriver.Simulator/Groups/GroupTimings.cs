@@ -1,11 +1,12 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>How long elections and catching up take in shard groups.</summary>
-/// <param name="Election">
-/// Minimum time without a leader after losing one. The actual time is up to twice as long, depending on the seed.
+/// <param name="ElectionTime">
+/// The minimum time that a group needs to elect a new leader. The actual time is up to twice as long, depending on the
+/// seed.
 /// </param>
-/// <param name="CatchUp">Time from a new member's start until it has all data of the group.</param>
-internal sealed record GroupTimings(TimeSpan Election, TimeSpan CatchUp)
+/// <param name="CatchUpTime">Time from a new member's start until it has all data of the group.</param>
+internal sealed record GroupTimings(TimeSpan ElectionTime, TimeSpan CatchUpTime)
 {
     /// <summary>Elections and catching up take no time.</summary>
     public static GroupTimings Instant { get; } = new(TimeSpan.Zero, TimeSpan.Zero);

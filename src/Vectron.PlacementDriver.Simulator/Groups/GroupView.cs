@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>A shard group at one moment.</summary>
 /// <param name="Leader">The leader's worker id, or 0 if there is none.</param>
-/// <param name="Members">Raft address by worker id.</param>
-/// <param name="ConfigChangeId">Grows with each change of the members.</param>
+/// <param name="Members">The members' Raft addresses, by worker id.</param>
+/// <param name="ConfigChangeId">Grows with each membership change.</param>
 /// <param name="LastIndex">The number of writes so far.</param>
 internal sealed record GroupView(
     ulong Leader, ImmutableSortedDictionary<ulong, string> Members, ulong ConfigChangeId, ulong LastIndex);

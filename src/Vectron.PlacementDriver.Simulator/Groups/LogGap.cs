@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>Entries of a group's log that a replica never applied.</summary>
-/// <param name="From">The first missing entry, counted from 0.</param>
-/// <param name="To">The first entry after the gap.</param>
+/// <param name="From">The zero-based position of the first missing entry.</param>
+/// <param name="To">The position of the first entry after the gap.</param>
 internal readonly record struct LogGap(int From, int To)
 {
     /// <summary>Whether the gap contains no entries.</summary>

@@ -8,16 +8,16 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroup
 {
     // The worker's dragonboat settings SnapshotEntries and CompactionOverhead.
-    private const int SnapshotEvery = 100;
+    private const int SnapshotInterval = 100;
     private const int CompactionOverhead = 50;
 
     private readonly List<VectorWrite> log = [];
 
     // The position of the newest entry of each key.
-    private readonly Dictionary<ulong, int> positions = [];
+    private readonly Dictionary<ulong, int> latestPositionByKey = [];
 
     /// <summary>The number of entries in the log.</summary>
-    public int Entries => log.Count;
+    public int EntryCount => log.Count;
 
     /// <summary>Whether data is lost: no member has a copy, or some log entry is missing on every member.</summary>
     public bool HasLostData
@@ -29,82 +29,82 @@ internal sealed partial class ShardGroup
                 return false;
             }
 
-            if (!memberIds.Any(id => replicas.GetValueOrDefault(id) is { Complete: true }))
+            if (!memberIds.Any(workerId => replicas.GetValueOrDefault(workerId) is { IsComplete: true }))
             {
                 return true;
             }
 
-            List<LogGap> lost = [new(0, log.Count)];
-            foreach (var id in memberIds)
+            List<LogGap> missingEverywhere = [new(0, log.Count)];
+            foreach (var workerId in memberIds)
             {
-                lost = [.. lost.SelectMany(gap => MissingOn(id).Select(gap.Intersect)).Where(gap => !gap.IsEmpty)];
-                if (lost.Count == 0)
+                missingEverywhere = [.. missingEverywhere.SelectMany(gap => GetMissingEntries(workerId).Select(gap.Intersect)).Where(gap => !gap.IsEmpty)];
+                if (missingEverywhere.Count == 0)
                 {
                     return false;
                 }
             }
 
-            return lost.Exists(gap => !gap.IsEmpty);
+            return missingEverywhere.Exists(gap => !gap.IsEmpty);
         }
     }
 
     /// <summary>The number of vectors that a replica holds.</summary>
-    public int VectorsOf(ulong id) => positions.Count == log.Count
-        ? Math.Max(0, log.Count - MissingOn(id).Sum(gap => gap.Length))
-        : Held([.. MissingOn(id)]).Count();
+    public int CountVectors(ulong workerId) => latestPositionByKey.Count == log.Count
+        ? Math.Max(0, log.Count - GetMissingEntries(workerId).Sum(gap => gap.Length))
+        : GetEffectiveWrites([.. GetMissingEntries(workerId)]).Count();
 
     /// <summary>Reads a vector from one replica, as a linearizable read does.</summary>
     /// <returns>
     /// Whether the replica has the vector; null if it cannot answer because it is not a member, hangs, or has no leader.
     /// </returns>
-    public bool? TryRead(ulong id, ulong key) =>
-        CanServe(id) ? positions.TryGetValue(key, out var position) && !MissingOn(id).Any(gap => gap.Contains(position)) : null;
+    public bool? TryRead(ulong workerId, ulong key) =>
+        CanServe(workerId) ? latestPositionByKey.TryGetValue(key, out var position) && !GetMissingEntries(workerId).Any(gap => gap.Contains(position)) : null;
 
     /// <summary>
     /// Writes a vector through one replica, which forwards the write to the leader and waits until the write is applied
     /// locally.
     /// </summary>
-    public bool TryWrite(ulong id, ulong key) => CanServe(id) && TryWrite(new VectorWrite(key));
+    public bool TryWrite(ulong workerId, ulong key) => CanServe(workerId) && TryWrite(new VectorWrite(key));
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
-    public void SendsVectors(ulong id, bool sendsVectors) => ReplicaOf(id).SendsVectors = sendsVectors;
+    public void SetSendsVectors(ulong workerId, bool sendsVectors) => GetOrAddReplica(workerId).SendsVectors = sendsVectors;
 
     /// <summary>
     /// Makes the leader's state machine hang, or resumes it. A hung leader stays leader but does no work.
     /// </summary>
-    public void Hang(ulong id, bool hangs)
+    public void SetHanging(ulong workerId, bool isHanging)
     {
-        if (replicas.GetValueOrDefault(id) is { } replica && (!hangs || Leader == id))
+        if (replicas.GetValueOrDefault(workerId) is { } replica && (!isHanging || Leader == workerId))
         {
-            replica.HungAt = hangs ? LastIndex : null;
+            replica.HungAtIndex = isHanging ? LastIndex : null;
         }
     }
 
     /// <summary>Whether a replica's state machine hangs.</summary>
-    public bool IsHanging(ulong id) => replicas.GetValueOrDefault(id) is { HungAt: not null };
+    public bool IsHanging(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HungAtIndex: not null };
 
     /// <summary>The last index that a replica has applied; 0 while it catches up.</summary>
-    public ulong IndexOf(ulong id) => replicas.GetValueOrDefault(id) is { Complete: true } replica ? replica.HungAt ?? LastIndex : 0;
+    public ulong GetAppliedIndex(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsComplete: true } replica ? replica.HungAtIndex ?? LastIndex : 0;
 
-    // Whether a stopped replica's complete copy is irreplaceable. The worker may come back with all its data, but a new
-    // member would only get a snapshot without vectors.
-    private bool IsIrreplaceableCopy(ulong id) => log.Count >= SnapshotEvery
-        && replicas.GetValueOrDefault(id) is { Running: false, Complete: true, Gaps.IsEmpty: true }
+    // Whether a stopped replica has a complete copy that the group cannot recreate, because a new member would get a
+    // snapshot without vectors. Such a replica should remain a member, because its worker may come back.
+    private bool IsIrreplaceableCopy(ulong workerId) => log.Count >= SnapshotInterval
+        && replicas.GetValueOrDefault(workerId) is { IsRunning: false, IsComplete: true, Gaps.IsEmpty: true }
         && !replicas[Leader].SendsVectors;
 
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
-    public ulong IndexOnDisk(ulong id) => (ulong)AppliedBy(replicas.GetValueOrDefault(id));
+    public ulong GetIndexOnDisk(ulong workerId) => (ulong)GetAppliedCount(replicas.GetValueOrDefault(workerId));
 
-    private bool IsCaughtUpWithoutGaps(ulong id) =>
-        replicas.GetValueOrDefault(id) is { Complete: true, IsInSync: true, Gaps.IsEmpty: true };
+    private bool IsCaughtUpWithoutGaps(ulong workerId) =>
+        replicas.GetValueOrDefault(workerId) is { IsComplete: true, IsInSync: true, Gaps.IsEmpty: true };
 
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
-    public bool CanServe(ulong id) => CanCommit && Members.ContainsKey(id) && IsLive(id) && !IsHanging(id);
+    public bool CanServe(ulong workerId) => CanCommit && Members.ContainsKey(workerId) && IsLive(workerId) && !IsHanging(workerId);
 
     private void Append(VectorWrite entry)
     {
-        log.Add(entry with { Previous = positions.GetValueOrDefault(entry.Key, -1) });
-        positions[entry.Key] = log.Count - 1;
+        log.Add(entry with { PreviousPosition = latestPositionByKey.GetValueOrDefault(entry.Key, -1) });
+        latestPositionByKey[entry.Key] = log.Count - 1;
         LastIndex++;
     }
 
@@ -113,13 +113,13 @@ internal sealed partial class ShardGroup
     private void CatchUp(GroupReplica replica)
     {
         var leader = replicas[Leader];
-        var snapshot = log.Count / SnapshotEvery * SnapshotEvery;
+        var snapshotPosition = log.Count / SnapshotInterval * SnapshotInterval;
         if (replica == leader)
         {
             // The elected leader has the most entries, so no other member can supply the leader's missing entries.
             AddGapUpTo(replica, log.Count);
         }
-        else if (replica.Applied < Math.Max(leader.LogStart, snapshot - CompactionOverhead))
+        else if (replica.AppliedCount < Math.Max(leader.LogStart, snapshotPosition - CompactionOverhead))
         {
             if (leader.SendsVectors)
             {
@@ -127,10 +127,10 @@ internal sealed partial class ShardGroup
             }
             else
             {
-                AddGapUpTo(replica, snapshot);
+                AddGapUpTo(replica, snapshotPosition);
             }
 
-            replica.LogStart = snapshot;
+            replica.LogStart = snapshotPosition;
         }
 
         replica.IsInSync = true;
@@ -138,17 +138,17 @@ internal sealed partial class ShardGroup
 
     private static void AddGapUpTo(GroupReplica replica, int to)
     {
-        if (replica.Applied < to)
+        if (replica.AppliedCount < to)
         {
-            replica.Gaps = replica.Gaps.Add(new LogGap(replica.Applied, to));
+            replica.Gaps = replica.Gaps.Add(new LogGap(replica.AppliedCount, to));
         }
     }
 
-    private IEnumerable<LogGap> MissingOn(ulong id)
+    private IEnumerable<LogGap> GetMissingEntries(ulong workerId)
     {
-        var replica = replicas.GetValueOrDefault(id);
-        return [.. replica?.Gaps ?? [], new LogGap(AppliedBy(replica), log.Count)];
+        var replica = replicas.GetValueOrDefault(workerId);
+        return [.. replica?.Gaps ?? [], new LogGap(GetAppliedCount(replica), log.Count)];
     }
 
-    private int AppliedBy(GroupReplica? replica) => replica is null ? 0 : replica.IsInSync ? log.Count : replica.Applied;
+    private int GetAppliedCount(GroupReplica? replica) => replica is null ? 0 : replica.IsInSync ? log.Count : replica.AppliedCount;
 }

@@ -14,9 +14,9 @@ internal sealed partial class ShardGroup
     private readonly List<ShardGroup> successors = [];
     private ImmutableArray<ShardGroup> origins = [];
     private KeyRange range;
-    private DateTimeOffset? copiedAt;
-    private int ownWrites;
-    private bool wasDropped;
+    private DateTimeOffset? initialCopyEndsAt;
+    private int directWriteCount;
+    private bool wasDeletedAsSuperseded;
     private bool wasAbandoned;
 
     /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>
@@ -28,7 +28,7 @@ internal sealed partial class ShardGroup
     /// </summary>
     public bool IsRedundant => wasAbandoned
         || IsSuperseded
-        || (!origins.IsEmpty && ownWrites == 0 && origins.All(origin => !origin.wasDropped));
+        || (!origins.IsEmpty && directWriteCount == 0 && origins.All(origin => !origin.wasDeletedAsSuperseded));
 
     private bool IsSuperseded
     {
@@ -39,21 +39,21 @@ internal sealed partial class ShardGroup
                 return false;
             }
 
-            var complete = successors.FindAll(successor => successor.HasAllOf(this));
-            return log.TrueForAll(entry => complete.Exists(successor => successor.range.Contains(entry.Key)));
+            var caughtUpSuccessors = successors.FindAll(successor => successor.HasCopiedAllEntriesOf(this));
+            return log.TrueForAll(entry => caughtUpSuccessors.Exists(successor => successor.range.Contains(entry.Key)));
         }
     }
 
     /// <summary>Sets the groups whose keys a new group takes over.</summary>
-    public void SetOrigins(ImmutableArray<ShardGroup> from, KeyRange keyRange)
+    public void SetOrigins(ImmutableArray<ShardGroup> originGroups, KeyRange keyRange)
     {
-        if (!origins.IsEmpty || from.IsEmpty)
+        if (!origins.IsEmpty || originGroups.IsEmpty)
         {
             return;
         }
 
-        (origins, range) = (from, keyRange);
-        foreach (var origin in from)
+        (origins, range) = (originGroups, keyRange);
+        foreach (var origin in originGroups)
         {
             copiedEntries[origin] = 0;
             origin.successors.Add(this);
@@ -73,29 +73,29 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>Copies new entries and returns whether the group has everything that an origin holds in its key range.</summary>
-    public bool Follows(ShardGroup origin, DateTimeOffset now)
+    public bool CatchUpWithOrigin(ShardGroup origin, DateTimeOffset now)
     {
         CopyFromOrigins(now);
-        return HasAllOf(origin);
+        return HasCopiedAllEntriesOf(origin);
     }
 
     /// <summary>
-    /// Records that a worker deleted its replica as instructed. If the worker was a member, this settles the outcome of
-    /// the split or merge. Deleting a superseded origin means that the successors are needed from now on. Deleting an
-    /// unused successor means that the origins are still needed.
+    /// Records that a worker deleted its replica as instructed. If the worker was a member, the deletion decides the
+    /// outcome of the split or merge. Deleting a superseded origin means that the successors are needed from now on.
+    /// Deleting an unused successor means that the origins are still needed.
     /// </summary>
-    public void Dropped(ulong id)
+    public void RecordReplicaDeleted(ulong workerId)
     {
-        if (!Members.ContainsKey(id))
+        if (!Members.ContainsKey(workerId))
         {
             return;
         }
 
-        wasDropped |= IsSuperseded;
-        wasAbandoned |= !wasDropped && IsRedundant;
+        wasDeletedAsSuperseded |= IsSuperseded;
+        wasAbandoned |= !wasDeletedAsSuperseded && IsRedundant;
     }
 
-    private bool HasAllOf(ShardGroup origin) => copiedEntries.TryGetValue(origin, out var entries) && entries == origin.log.Count && copiedAt is not null;
+    private bool HasCopiedAllEntriesOf(ShardGroup origin) => copiedEntries.TryGetValue(origin, out var entries) && entries == origin.log.Count && initialCopyEndsAt is not null;
 
     private void CopyFromOrigins(DateTimeOffset now)
     {
@@ -104,8 +104,8 @@ internal sealed partial class ShardGroup
             return;
         }
 
-        copiedAt ??= now + timings.CatchUp;
-        foreach (var origin in origins.Where(origin => now >= copiedAt && origin.CanCommit))
+        initialCopyEndsAt ??= now + timings.CatchUpTime;
+        foreach (var origin in origins.Where(origin => now >= initialCopyEndsAt && origin.CanCommit))
         {
             foreach (var entry in origin.log.Skip(copiedEntries[origin]).Where(entry => range.Contains(entry.Key)))
             {

@@ -7,69 +7,69 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroup
 {
     /// <summary>The vectors in a replica's store.</summary>
-    public StoredVector[] StoreOf(ulong id) => VectorsWithout([.. MissingOn(id)]);
+    public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding([.. GetMissingEntries(workerId)]);
 
-    /// <summary>The vectors in a copy that is missing all log entries before the given position.</summary>
-    public StoredVector[] StoreFrom(int position) => VectorsWithout([new LogGap(0, position)]);
+    /// <summary>Returns the vectors in a copy that applied only the log entries from the given position on.</summary>
+    public StoredVector[] GetVectorsWrittenSince(int position) => GetVectorsExcluding([new LogGap(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
-    public StoredVector? Find(ulong id, ulong key) => Newest(key, [.. MissingOn(id)])?.Vector;
+    public StoredVector? FindVector(ulong workerId, ulong key) => FindLatestAppliedWrite(key, [.. GetMissingEntries(workerId)])?.Vector;
 
     /// <summary>
     /// Whether a worker lacks vectors that a running member has, so that the member would give better search results.
     /// </summary>
-    public bool HasWorseCopy(ulong id) => log.Count > 0 && !IsWhole(id) && memberIds.Any(IsWhole);
+    public bool HasWorseCopy(ulong workerId) => log.Count > 0 && !IsLiveWithoutGaps(workerId) && memberIds.Any(IsLiveWithoutGaps);
 
     /// <summary>
     /// Whether a worker is an initial member that is still catching up, because it started late or with an empty disk.
     /// </summary>
-    public bool IsLateInitialMember(ulong id) => Initial.ContainsKey(id) && replicas.GetValueOrDefault(id) is { Complete: false };
+    public bool IsLateInitialMember(ulong workerId) => InitialMembers.ContainsKey(workerId) && replicas.GetValueOrDefault(workerId) is { IsComplete: false };
 
     /// <summary>
     /// Replaces a stopped replica's store with a copy of a stopped donor's store. The store becomes empty if the donor
     /// has no replica of this shard.
     /// </summary>
-    public void Refill(ulong id, ulong donorId)
+    public void CopyStoreFromDonor(ulong workerId, ulong donorId)
     {
-        var (replica, donor) = (ReplicaOf(id), replicas.GetValueOrDefault(donorId) ?? new GroupReplica());
+        var (replica, donor) = (GetOrAddReplica(workerId), replicas.GetValueOrDefault(donorId) ?? new GroupReplica());
         replica.Gaps = donor.Gaps;
-        if (donor.Applied < replica.Applied)
+        if (donor.AppliedCount < replica.AppliedCount)
         {
             // The replica's Raft state marks these entries as applied, so the group will not send them again.
-            replica.Gaps = replica.Gaps.Add(new LogGap(donor.Applied, replica.Applied));
+            replica.Gaps = replica.Gaps.Add(new LogGap(donor.AppliedCount, replica.AppliedCount));
         }
-        else if (donor.Applied > replica.Applied)
+        else if (donor.AppliedCount > replica.AppliedCount)
         {
-            (replica.Applied, replica.LogStart) = (donor.Applied, donor.Applied);
+            (replica.AppliedCount, replica.LogStart) = (donor.AppliedCount, donor.AppliedCount);
         }
     }
 
     /// <summary>Removes a vector from one replica's store without the group noticing.</summary>
-    public void LoseVector(ulong id, ulong key)
+    public void LoseVector(ulong workerId, ulong key)
     {
-        LogGap[] missing = [.. MissingOn(id)];
-        for (var position = positions.GetValueOrDefault(key, -1); position >= 0; position = log[position].Previous)
+        LogGap[] missing = [.. GetMissingEntries(workerId)];
+        for (var position = latestPositionByKey.GetValueOrDefault(key, -1); position >= 0; position = log[position].PreviousPosition)
         {
-            if (!IsIn(missing, position))
+            if (!IsInAnyGap(missing, position))
             {
-                replicas[id].Gaps = replicas[id].Gaps.Add(new LogGap(position, position + 1));
+                replicas[workerId].Gaps = replicas[workerId].Gaps.Add(new LogGap(position, position + 1));
             }
         }
     }
 
-    private static bool IsIn(LogGap[] gaps, int position) => Array.Exists(gaps, gap => gap.Contains(position));
+    private static bool IsInAnyGap(LogGap[] gaps, int position) => Array.Exists(gaps, gap => gap.Contains(position));
 
-    private StoredVector[] VectorsWithout(LogGap[] missing) => [.. Held(missing).Select(entry => entry.Vector).OfType<StoredVector>()];
+    private StoredVector[] GetVectorsExcluding(LogGap[] missing) => [.. GetEffectiveWrites(missing).Select(entry => entry.Vector).OfType<StoredVector>()];
 
-    private IEnumerable<VectorWrite> Held(LogGap[] missing) =>
-        positions.Keys.Select(key => Newest(key, missing)).OfType<VectorWrite>().Where(entry => !entry.Deletes);
+    private IEnumerable<VectorWrite> GetEffectiveWrites(LogGap[] missing) =>
+        latestPositionByKey.Keys.Select(key => FindLatestAppliedWrite(key, missing)).OfType<VectorWrite>().Where(entry => !entry.IsDeletion);
 
-    private VectorWrite? Newest(ulong key, LogGap[] missing)
+    private VectorWrite? FindLatestAppliedWrite(ulong key, LogGap[] missing)
     {
-        var position = positions.GetValueOrDefault(key, -1);
-        while (position >= 0 && IsIn(missing, position))
+        var position = latestPositionByKey.GetValueOrDefault(key, -1);
+        while (position >= 0 && IsInAnyGap(missing, position))
         {
-            position = log[position].Previous;
+            position = log[position].PreviousPosition;
         }
 
         return position < 0 ? null : log[position];

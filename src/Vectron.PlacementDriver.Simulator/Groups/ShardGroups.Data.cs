@@ -4,48 +4,48 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroups
 {
     /// <summary>Writes a vector.</summary>
-    /// <returns>False if it could not be committed.</returns>
-    public bool TryWrite(ulong shardId, ulong key = 0) => With(shardId, (group, _) => group.TryWrite(new VectorWrite(key)));
+    /// <returns>False if the entry could not be committed.</returns>
+    public bool TryWrite(ulong shardId, ulong key = 0) => WithGroup(shardId, (group, _) => group.TryWrite(new VectorWrite(key)));
 
     /// <summary>Writes a vector through one of the replicas.</summary>
-    /// <returns>False if it could not be committed, or if that replica did not learn of it in time.</returns>
-    public bool TryWrite(ulong shardId, ulong id, ulong key) => With(shardId, (group, _) => group.TryWrite(id, key));
+    /// <returns>False if the write could not be committed, or if the replica did not apply it in time.</returns>
+    public bool TryWrite(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.TryWrite(workerId, key));
 
     /// <summary>Reads a vector from one of the replicas.</summary>
     /// <returns>Whether the replica has the vector; null if it cannot answer.</returns>
-    public bool? TryRead(ulong shardId, ulong id, ulong key) => With(shardId, (group, _) => group.TryRead(id, key));
+    public bool? TryRead(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.TryRead(workerId, key));
 
     /// <summary>The number of vectors that a replica holds.</summary>
-    public int VectorsOf(ulong shardId, ulong id) => With(shardId, (group, _) => group.VectorsOf(id));
+    public int CountVectors(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.CountVectors(workerId));
 
     /// <summary>Appends a write or a deletion to a group's log.</summary>
-    /// <returns>False if it could not be committed.</returns>
-    public bool TryAppend(ulong shardId, VectorWrite entry) => With(shardId, (group, _) => group.TryWrite(entry));
+    /// <returns>False if the entry could not be committed.</returns>
+    public bool TryAppend(ulong shardId, VectorWrite entry) => WithGroup(shardId, (group, _) => group.TryWrite(entry));
 
     /// <summary>The number of entries in a group's log.</summary>
-    public int Entries(ulong shardId) => With(shardId, (group, _) => group.Entries);
+    public int GetEntryCount(ulong shardId) => WithGroup(shardId, (group, _) => group.EntryCount);
 
     /// <inheritdoc cref="ShardGroup.CanServe"/>
-    public bool CanServe(ulong shardId, ulong id) => With(shardId, (group, _) => group.CanServe(id));
+    public bool CanServe(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.CanServe(workerId));
 
     /// <inheritdoc cref="ShardGroup.HasWorseCopy"/>
-    public bool HasWorseCopy(ulong shardId, ulong id) => With(shardId, (group, _) => group.HasWorseCopy(id));
+    public bool HasWorseCopy(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.HasWorseCopy(workerId));
 
     /// <inheritdoc cref="ShardGroup.IsLateInitialMember"/>
-    public bool IsLateInitialMember(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsLateInitialMember(id));
+    public bool IsLateInitialMember(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.IsLateInitialMember(workerId));
 
-    /// <inheritdoc cref="ShardGroup.StoreOf"/>
-    public StoredVector[] StoreOf(ulong shardId, ulong id) => With(shardId, (group, _) => group.StoreOf(id)) ?? [];
+    /// <inheritdoc cref="ShardGroup.GetStoredVectors"/>
+    public StoredVector[] GetStoredVectors(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.GetStoredVectors(workerId)) ?? [];
 
-    /// <inheritdoc cref="ShardGroup.StoreFrom"/>
-    public StoredVector[] StoreFrom(ulong shardId, int position) => With(shardId, (group, _) => group.StoreFrom(position)) ?? [];
+    /// <inheritdoc cref="ShardGroup.GetVectorsWrittenSince"/>
+    public StoredVector[] GetVectorsWrittenSince(ulong shardId, int position) => WithGroup(shardId, (group, _) => group.GetVectorsWrittenSince(position)) ?? [];
 
-    /// <inheritdoc cref="ShardGroup.Find"/>
-    public StoredVector? Find(ulong shardId, ulong id, ulong key) => With(shardId, (group, _) => group.Find(id, key));
+    /// <inheritdoc cref="ShardGroup.FindVector"/>
+    public StoredVector? FindVector(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.FindVector(workerId, key));
 
-    /// <inheritdoc cref="ShardGroup.Refill"/>
-    public void Refill(ulong shardId, ulong id, ulong donorId) => With(shardId, (group, _) => group.Refill(id, donorId));
+    /// <inheritdoc cref="ShardGroup.CopyStoreFromDonor"/>
+    public void CopyStoreFromDonor(ulong shardId, ulong workerId, ulong donorId) => WithGroup(shardId, (group, _) => group.CopyStoreFromDonor(workerId, donorId));
 
     /// <inheritdoc cref="ShardGroup.LoseVector"/>
-    public void LoseVector(ulong shardId, ulong id, ulong key) => With(shardId, (group, _) => group.LoseVector(id, key));
+    public void LoseVector(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.LoseVector(workerId, key));
 }

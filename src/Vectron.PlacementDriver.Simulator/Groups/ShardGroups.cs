@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>All shard groups of a simulation, in one process. Safe for concurrent callers.</summary>
-/// <param name="seed">The same seed elects the same leaders after the same events.</param>
-/// <param name="time">The simulation's clock; the system's by default.</param>
+/// <param name="seed">The random seed. With the same seed and the same events, the same leaders are elected.</param>
+/// <param name="time">The simulation's clock; the system clock by default.</param>
 /// <param name="timings">How long elections and catching up take. By default they are instant.</param>
 internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null, GroupTimings? timings = null)
 {
@@ -13,21 +13,21 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     private readonly TimeProvider time = time ?? TimeProvider.System;
     private readonly GroupTimings timings = timings ?? GroupTimings.Instant;
     private readonly Dictionary<ulong, ShardGroup> groups = [];
-    private readonly HashSet<ulong> deleted = [];
+    private readonly HashSet<ulong> deletedShardIds = [];
     private readonly SortedSet<ulong> cutOffWorkers = [];
     private readonly SortedSet<string> deletedCollections = new(StringComparer.Ordinal);
 
     /// <summary>
     /// The shards that have lost data: their group has formed, but some of its data is on no member's disk.
     /// </summary>
-    public ImmutableArray<ulong> Lost
+    public ImmutableArray<ulong> ShardsWithDataLoss
     {
         get
         {
             lock (gate)
             {
                 return [.. groups
-                    .Where(group => !deleted.Contains(group.Key) && group.Value is { Formed: true, HasLostData: true, IsRedundant: false })
+                    .Where(group => !deletedShardIds.Contains(group.Key) && group.Value is { HasFormed: true, HasLostData: true, IsRedundant: false })
                     .Select(group => group.Key)
                     .Order()];
             }
@@ -36,11 +36,11 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>Starts a replica that bootstraps its group together with the other initial members.</summary>
     public StartOutcome Bootstrap(
-        ulong shardId, string collection, ulong id, ImmutableSortedDictionary<ulong, string> initialMembers)
+        ulong shardId, string collection, ulong workerId, ImmutableSortedDictionary<ulong, string> initialMembers)
     {
         lock (gate)
         {
-            if (!initialMembers.ContainsKey(id))
+            if (!initialMembers.ContainsKey(workerId))
             {
                 return StartOutcome.NotAnInitialMember;
             }
@@ -51,58 +51,58 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
                 if (deletedCollections.Contains(collection))
                 {
                     // A worker may first hear of a new shard when its collection is already being deleted.
-                    deleted.Add(shardId);
+                    deletedShardIds.Add(shardId);
                 }
             }
 
-            return group.Initial.SequenceEqual(initialMembers)
-                ? group.Bootstrap(id, time.GetUtcNow())
+            return group.InitialMembers.SequenceEqual(initialMembers)
+                ? group.Bootstrap(workerId, time.GetUtcNow())
                 : StartOutcome.DifferentInitialMembers;
         }
     }
 
     /// <summary>Starts a replica that has data, or that waits for the leader to add it.</summary>
-    public void Start(ulong shardId, ulong id) => With(shardId, (group, now) => group.Start(id, now));
+    public void Start(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.Start(workerId, now));
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors; by default, they do.</summary>
-    public void SendsVectors(ulong shardId, ulong id, bool sendsVectors) => With(shardId, (group, _) => group.SendsVectors(id, sendsVectors));
+    public void SetSendsVectors(ulong shardId, ulong workerId, bool sendsVectors) => WithGroup(shardId, (group, _) => group.SetSendsVectors(workerId, sendsVectors));
 
     /// <summary>Stops a replica.</summary>
-    public void Stop(ulong shardId, ulong id) => With(shardId, (group, now) => group.Stop(id, now));
+    public void Stop(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.Stop(workerId, now));
 
     /// <summary>Records that a replica's data is lost from its disk.</summary>
-    public void Lose(ulong shardId, ulong id) => With(shardId, (group, now) => group.Lose(id, now));
+    public void LoseDisk(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.LoseDisk(workerId, now));
 
     /// <summary>A shard's group; null before its first start.</summary>
-    public GroupView? View(ulong shardId) => With<GroupView?>(
+    public GroupView? GetView(ulong shardId) => WithGroup<GroupView?>(
         shardId,
         (group, _) => new GroupView(group.Leader, group.Members, group.ConfigChangeId, group.LastIndex));
 
     /// <summary>The health of a shard's group; null before its first start.</summary>
-    public GroupHealth? Health(ulong shardId) => With<GroupHealth?>(shardId, (group, _) => group.Health);
+    public GroupHealth? GetHealth(ulong shardId) => WithGroup<GroupHealth?>(shardId, (group, _) => group.Health);
 
     /// <summary>The leader as known to a replica, or 0.</summary>
-    public ulong LeaderSeenBy(ulong shardId, ulong id) => With(shardId, (group, _) => group.LeaderSeenBy(id));
+    public ulong GetLeaderKnownTo(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.GetLeaderKnownTo(workerId));
 
     /// <summary>Records that a driver acknowledged a heartbeat that reported the leaders of these shards.</summary>
     public void RecordLeadersReported(IEnumerable<ulong> shardIds)
     {
-        foreach (var id in shardIds)
+        foreach (var shardId in shardIds)
         {
-            With(id, (group, _) => group.LeaderReported = true);
+            WithGroup(shardId, (group, _) => group.WasLeaderReported = true);
         }
     }
 
     /// <summary>The last index that a replica has applied; 0 while it catches up.</summary>
-    public ulong IndexOf(ulong shardId, ulong id) =>
-        With(shardId, (group, _) => group.IndexOf(id));
+    public ulong GetAppliedIndex(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.GetAppliedIndex(workerId));
 
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
-    public ulong IndexOnDisk(ulong shardId, ulong id) => With(shardId, (group, _) => group.IndexOnDisk(id));
+    public ulong GetIndexOnDisk(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.GetIndexOnDisk(workerId));
 
     /// <summary>Whether a worker's copy of a shard is still needed: its group has formed, and the worker is a member.</summary>
-    public bool IsNeeded(ulong shardId, ulong id) =>
-        With(shardId, (group, _) => group.Formed && group.Members.ContainsKey(id) && !group.IsRedundant && !deleted.Contains(shardId));
+    public bool IsNeeded(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.HasFormed && group.Members.ContainsKey(workerId) && !group.IsRedundant && !deletedShardIds.Contains(shardId));
 
     /// <summary>
     /// Records that a collection is being deleted, so its data is no longer needed. This applies to the given shards
@@ -113,8 +113,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         lock (gate)
         {
             deletedCollections.Add(collection);
-            deleted.UnionWith(shards);
-            deleted.UnionWith(groups.Where(group => group.Value.Collection == collection).Select(group => group.Key));
+            deletedShardIds.UnionWith(shards);
+            deletedShardIds.UnionWith(groups.Where(group => group.Value.Collection == collection).Select(group => group.Key));
         }
     }
 
@@ -131,14 +131,14 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>
     /// Records that a collection exists, possibly under the name of a deleted collection. The data of its new groups
-    /// must not be lost, but the retired shards may be deleted.
+    /// must not be lost, but the given shards of the deleted collection are no longer needed.
     /// </summary>
-    public void CollectionExists(string collection, IEnumerable<ulong> retired)
+    public void RecordCollectionExists(string collection, IEnumerable<ulong> formerShardIds)
     {
         lock (gate)
         {
             deletedCollections.Remove(collection);
-            deleted.UnionWith(retired);
+            deletedShardIds.UnionWith(formerShardIds);
         }
     }
 
@@ -146,56 +146,56 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// Marks a worker as cut off from the driver, or clears the mark. The driver is not blamed for removing such a
     /// worker's replicas, because the driver cannot know that those replicas are alive.
     /// </summary>
-    public void SetCutOff(ulong id, bool isCutOff)
+    public void SetCutOff(ulong workerId, bool isCutOff)
     {
         lock (gate)
         {
-            _ = isCutOff ? cutOffWorkers.Add(id) : cutOffWorkers.Remove(id);
+            _ = isCutOff ? cutOffWorkers.Add(workerId) : cutOffWorkers.Remove(workerId);
         }
     }
 
     /// <summary>Records when any worker first saw the given shard epoch in an assignment list.</summary>
-    public void RecordEpochSeen(ulong shardId, ulong epoch) => With(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
+    public void RecordEpochSeen(ulong shardId, ulong epoch) => WithGroup(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
 
     /// <summary>
     /// Adds a member through the leader. The epoch identifies the assignment list that requested the change; 0 for a
     /// request made just now.
     /// </summary>
-    public GroupChange TryAdd(ulong shardId, ulong leader, ulong id, string address, ulong epoch = 0) =>
-        AsLeader(shardId, leader, (group, now) => group.TryAdd(id, address, epoch, now));
+    public GroupChangeResult TryAddMember(ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
+        RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
 
     /// <summary>
     /// Removes a member through the leader. The epoch identifies the assignment list that requested the change; 0 for a
     /// request made just now.
     /// </summary>
-    public GroupChange TryRemove(ulong shardId, ulong leader, ulong id, ulong epoch = 0) =>
-        AsLeader(shardId, leader, (group, now) =>
+    public GroupChangeResult TryRemoveMember(ulong shardId, ulong leader, ulong workerId, ulong epoch = 0) =>
+        RunOnLeader(shardId, leader, (group, now) =>
         {
-            var change = group.TryRemove(id, epoch, now);
-            return cutOffWorkers.Contains(id) ? new GroupChange(change.Done) : change;
+            var change = group.TryRemoveMember(workerId, epoch, now);
+            return cutOffWorkers.Contains(workerId) ? new GroupChangeResult(change.IsCommitted) : change;
         });
 
-    /// <summary>Lets the leader transfer leadership.</summary>
-    public GroupChange TryTransfer(ulong shardId, ulong leader, ulong to) =>
-        AsLeader(shardId, leader, (group, now) => group.TryTransfer(to, now));
+    /// <summary>Transfers leadership from the current leader to another member.</summary>
+    public GroupChangeResult TryTransferLeadership(ulong shardId, ulong leader, ulong targetId) =>
+        RunOnLeader(shardId, leader, (group, now) => group.TryTransferLeadership(targetId, now));
 
     /// <summary>Makes a worker's leader replicas hang, or resumes all its replicas.</summary>
-    public void Hang(ulong id, bool hangs)
+    public void SetHanging(ulong workerId, bool isHanging)
     {
-        ulong[] all;
+        ulong[] shardIds;
         lock (gate)
         {
-            all = [.. groups.Keys.Order()];
+            shardIds = [.. groups.Keys.Order()];
         }
 
-        foreach (var shardId in all)
+        foreach (var shardId in shardIds)
         {
-            With(shardId, (group, _) => group.Hang(id, hangs));
+            WithGroup(shardId, (group, _) => group.SetHanging(workerId, isHanging));
         }
     }
 
     /// <summary>Whether a replica hangs.</summary>
-    public bool IsHanging(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsHanging(id));
+    public bool IsHanging(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.IsHanging(workerId));
 
     /// <summary>Sets the groups whose keys a new group takes over.</summary>
     public void SetOrigins(ulong shardId, ImmutableArray<ulong> origins, KeyRange range)
@@ -213,35 +213,38 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// Seals or reopens a group through its leader. Has no effect unless the epoch is newer than the current seal's
     /// epoch.
     /// </summary>
-    public void Seal(ulong shardId, ulong leader, ulong epoch, bool isSealed) => With(shardId, (group, _) =>
+    public void SetSealed(ulong shardId, ulong leader, ulong epoch, bool isSealed) => WithGroup(shardId, (group, _) =>
         group.Leader == leader && epoch > group.SealedEpoch && (isSealed || group.SealedEpoch != 0) && group.TrySeal(isSealed ? epoch : 0));
 
-    /// <summary>Whether a group has caught up with an origin, and the epoch at which the origin was sealed.</summary>
-    public (bool Following, ulong SealedEpoch) Following(ulong shardId, ulong originId) => With(shardId, (group, now) =>
+    /// <summary>
+    /// Copies an origin's new entries to a group. Returns whether the group has caught up and, if so, the epoch at
+    /// which the origin was sealed.
+    /// </summary>
+    public (bool IsCaughtUp, ulong SealedEpoch) CatchUpWithOrigin(ulong shardId, ulong originId) => WithGroup(shardId, (group, now) =>
     {
         if (!groups.TryGetValue(originId, out var origin))
         {
             return default;
         }
 
-        origin.Settle(now);
-        var follows = group.Follows(origin, now);
-        return (follows, follows ? origin.SealedEpoch : 0);
+        origin.ApplyDueEvents(now);
+        var isCaughtUp = group.CatchUpWithOrigin(origin, now);
+        return (isCaughtUp, isCaughtUp ? origin.SealedEpoch : 0);
     });
 
     /// <summary>Records that a worker deleted its replica because the shard was no longer assigned to it.</summary>
-    public void Dropped(ulong shardId, ulong id) => With(shardId, (group, _) => group.Dropped(id));
+    public void RecordReplicaDeleted(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.RecordReplicaDeleted(workerId));
 
-    private GroupChange AsLeader(ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChange> change) =>
-        With(shardId, (group, now) => group.Leader == leader && !group.IsHanging(leader) ? change(group, now) : new GroupChange(false));
+    private GroupChangeResult RunOnLeader(ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChangeResult> change) =>
+        WithGroup(shardId, (group, now) => group.Leader == leader && !group.IsHanging(leader) ? change(group, now) : new GroupChangeResult(false));
 
-    private void With(ulong shardId, Action<ShardGroup, DateTimeOffset> act) => With(shardId, (group, now) =>
+    private void WithGroup(ulong shardId, Action<ShardGroup, DateTimeOffset> action) => WithGroup(shardId, (group, now) =>
     {
-        act(group, now);
+        action(group, now);
         return true;
     });
 
-    private T? With<T>(ulong shardId, Func<ShardGroup, DateTimeOffset, T> ask)
+    private T? WithGroup<T>(ulong shardId, Func<ShardGroup, DateTimeOffset, T> query)
     {
         lock (gate)
         {
@@ -251,8 +254,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
             }
 
             var now = time.GetUtcNow();
-            group.Settle(now);
-            return ask(group, now);
+            group.ApplyDueEvents(now);
+            return query(group, now);
         }
     }
 }

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <summary>The finalizer of SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, 2014).</summary>
 internal static class SplitMix
 {
-    /// <summary>A number that looks random, and is always the same for the same value.</summary>
+    /// <summary>Returns a pseudorandom number that depends only on the given value.</summary>
     public static ulong Of(ulong value)
     {
         value += 0x9E3779B97F4A7C15;

@@ -2,13 +2,13 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
-/// <summary>How often each RPC ended in each status.</summary>
+/// <summary>Counts calls by RPC and status code.</summary>
 internal sealed class CallCounts
 {
     private readonly SortedDictionary<(string Method, StatusCode Status), int> counts = [];
 
     /// <summary>The number of retries after a node was unavailable.</summary>
-    public int Repetitions { get; private set; }
+    public int Retries { get; private set; }
 
     /// <summary>All counts, ordered by method and then by status.</summary>
     public IEnumerable<(string Method, StatusCode Status, int Count)> All =>
@@ -17,5 +17,5 @@ internal sealed class CallCounts
     public void Add(string method, StatusCode status) =>
         counts[(method, status)] = counts.GetValueOrDefault((method, status)) + 1;
 
-    public void AddRetry() => Repetitions++;
+    public void AddRetry() => Retries++;
 }

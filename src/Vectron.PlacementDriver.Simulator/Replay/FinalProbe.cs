@@ -13,15 +13,15 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
 {
     private const string Source = "final probe";
 
-    /// <summary>Asks all nodes.</summary>
+    /// <summary>Queries all nodes.</summary>
     /// <returns>The nodes that were unavailable.</returns>
     public async Task<ImmutableArray<string>> RunAsync(CancellationToken cancellationToken)
     {
         var unavailableNodes = ImmutableArray.CreateBuilder<string>();
         foreach (var endpoint in caller.Endpoints)
         {
-            var first = await AskAsync(endpoint, "ListCollections", new ListCollectionsRequest(), cancellationToken);
-            if (ReplayCaller.IsRetryable(first.Status))
+            var firstExchange = await CallAndCheckAsync(endpoint, "ListCollections", new ListCollectionsRequest(), cancellationToken);
+            if (ReplayCaller.IsRetryable(firstExchange.Status))
             {
                 unavailableNodes.Add(endpoint.Address);
                 continue;
@@ -33,7 +33,7 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
         if (unavailableNodes.Count == caller.Endpoints.Length)
         {
             inspector.Report(new ContractBreach(
-                "available", "At least one node serves.", "no node answered", Source));
+                "available", "At least one node is available.", "no node answered", Source));
         }
 
         return unavailableNodes.ToImmutable();
@@ -41,35 +41,35 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
 
     private async Task ProbeAsync(DriverEndpoint endpoint, CancellationToken cancellationToken)
     {
-        await AskAsync(endpoint, "ListWorkers", new ListWorkersRequest(), cancellationToken);
+        await CallAndCheckAsync(endpoint, "ListWorkers", new ListWorkersRequest(), cancellationToken);
         foreach (var collection in inspector.Cluster.Collections.Values.ToArray())
         {
-            await AskAsync(
+            await CallAndCheckAsync(
                 endpoint,
                 "GetCollectionStatus",
                 new GetCollectionStatusRequest { Name = collection.Name },
                 cancellationToken);
-            for (var i = 0; i < (collection.Deleted ? 1 : options.Lookups); i++)
+            for (var i = 0; i < (collection.IsDeleted ? 1 : options.LookupsPerCollection); i++)
             {
                 // The first lookup uses an empty vector id, which selects the collection's lowest shard.
-                var vector = i == 0 ? "" : $"{collection.Name}-vector-{i}";
-                await AskAsync(
+                var vectorId = i == 0 ? "" : $"{collection.Name}-vector-{i}";
+                await CallAndCheckAsync(
                     endpoint,
                     "GetWorker",
-                    new GetWorkerRequest { Collection = collection.Name, VectorId = vector },
+                    new GetWorkerRequest { Collection = collection.Name, VectorId = vectorId },
                     cancellationToken);
             }
         }
     }
 
-    private async Task<Exchange> AskAsync(
+    private async Task<Exchange> CallAndCheckAsync(
         DriverEndpoint endpoint, string method, IMessage request, CancellationToken cancellationToken)
     {
         var exchange = await caller
             .CallOnceAsync(endpoint, Source, PlacementMethod.Find(method)!, request, cancellationToken);
         if (exchange.Status != StatusCode.Unavailable)
         {
-            inspector.Examine(exchange);
+            inspector.Inspect(exchange);
         }
 
         return exchange;

@@ -7,19 +7,19 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 internal static class NodeStateCheck
 {
     /// <summary>Returns the differences between the nodes that answered. Nodes that are down are ignored.</summary>
-    public static IEnumerable<ContractBreach> Breaches(ImmutableArray<NodeState> states)
+    public static IEnumerable<ContractBreach> FindBreaches(ImmutableArray<NodeState> states)
     {
-        var answered = states.Where(state => state.Problem.Length == 0).ToArray();
-        if (answered.Select(state => state.Index).Distinct().Count() > 1)
+        var reachableStates = states.Where(state => state.Problem.Length == 0).ToArray();
+        if (reachableStates.Select(state => state.Index).Distinct().Count() > 1)
         {
             yield return new ContractBreach(
                 "state-index",
                 "Idle nodes reach the same log index.",
-                string.Join(", ", answered.Select(state => $"{state.HttpAddress} at {state.Index}")),
+                string.Join(", ", reachableStates.Select(state => $"{state.HttpAddress} at {state.Index}")),
                 "at the end");
         }
 
-        foreach (var sameIndex in answered.GroupBy(state => state.Index))
+        foreach (var sameIndex in reachableStates.GroupBy(state => state.Index))
         {
             if (sameIndex.Select(state => state.StateHash).Distinct(StringComparer.Ordinal).Count() > 1)
             {

@@ -6,27 +6,30 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 /// <summary>Polls the nodes for their state index and hash until all reachable nodes are at the same index.</summary>
 internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
 {
-    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ConvergenceTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Reads every node's state.</summary>
     /// <param name="addresses">host:port of each node's HTTP listener.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
-    /// <returns>One state per address, in the same order; all at the same index, unless the nodes did not settle in time.</returns>
+    /// <returns>
+    /// One state per address, in the same order. All states have the same index, unless the nodes did not converge in
+    /// time.
+    /// </returns>
     public async Task<ImmutableArray<NodeState>> ReadAsync(
         ImmutableArray<string> addresses, CancellationToken cancellationToken)
     {
-        var start = time.GetTimestamp();
+        var startTimestamp = time.GetTimestamp();
         while (true)
         {
             var states = await Task.WhenAll(addresses.Select(address => ReadAsync(address, cancellationToken)));
             var indexes = states.Where(state => state.Problem.Length == 0).Select(state => state.Index).Distinct();
-            if (indexes.Count() <= 1 || time.GetElapsedTime(start) > SettleTimeout)
+            if (indexes.Count() <= 1 || time.GetElapsedTime(startTimestamp) > ConvergenceTimeout)
             {
                 return [.. states];
             }
 
-            await Task.Delay(Pause, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 

@@ -6,10 +6,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
-/// <summary>One RPC of the service, callable with messages whose type is known at run time only.</summary>
+/// <summary>One RPC of the service, callable with messages whose type is known only at run time.</summary>
 internal sealed class PlacementMethod
 {
-    private static readonly FrozenSet<string> Reads = FrozenSet.Create(
+    private static readonly FrozenSet<string> ReadOnlyMethodNames = FrozenSet.Create(
         StringComparer.Ordinal,
         "GetWorker",
         "ListWorkers",
@@ -32,15 +32,15 @@ internal sealed class PlacementMethod
             MethodType.Unary,
             descriptor.Service.FullName,
             descriptor.Name,
-            MarshallerOf(descriptor.InputType),
-            MarshallerOf(descriptor.OutputType));
+            CreateMarshaller(descriptor.InputType),
+            CreateMarshaller(descriptor.OutputType));
     }
 
     /// <summary>The name, as in the service definition.</summary>
     public string Name => descriptor.Name;
 
     /// <summary>Whether the RPC is read-only, so that it can be sent to every node.</summary>
-    public bool IsRead => Reads.Contains(Name);
+    public bool IsReadOnly => ReadOnlyMethodNames.Contains(Name);
 
     /// <summary>The gRPC method, for use with a call invoker.</summary>
     public Method<IMessage, IMessage> Rpc { get; }
@@ -56,6 +56,6 @@ internal sealed class PlacementMethod
     /// <exception cref="InvalidProtocolBufferException">The text is not a response of this RPC.</exception>
     public IMessage ParseResponse(string json) => JsonParser.Default.Parse(json, descriptor.OutputType);
 
-    private static Marshaller<IMessage> MarshallerOf(MessageDescriptor type) =>
+    private static Marshaller<IMessage> CreateMarshaller(MessageDescriptor type) =>
         Marshallers.Create(message => message.ToByteArray(), bytes => type.Parser.ParseFrom(bytes));
 }

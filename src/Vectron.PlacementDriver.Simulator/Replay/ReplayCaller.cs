@@ -10,7 +10,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
 {
     private static readonly TimeSpan PauseBetweenRounds = TimeSpan.FromMilliseconds(100);
 
-    private readonly long start = time.GetTimestamp();
+    private readonly long startTimestamp = time.GetTimestamp();
     private int nodeIndex;
 
     /// <summary>The nodes, in the order of the options.</summary>
@@ -21,7 +21,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     public CallCounts Counts { get; } = new();
 
     /// <summary>Time since the run began.</summary>
-    public TimeSpan Elapsed => time.GetElapsedTime(start);
+    public TimeSpan Elapsed => time.GetElapsedTime(startTimestamp);
 
     /// <summary>
     /// Sends a call to the current node. Retries on the other nodes until a node answers or the timeout expires.
@@ -30,7 +30,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
         string source,
         PlacementMethod method,
         IMessage request,
-        IMessage? recorded,
+        IMessage? recordedResponse,
         CancellationToken cancellationToken)
     {
         if (options.Route != ReplayRoute.First)
@@ -41,8 +41,8 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
         var deadline = Elapsed + options.RetryTimeout;
         for (var attempt = 1; ; attempt++)
         {
-            var answer = await CallOnceAsync(Endpoints[nodeIndex], source, method, request, cancellationToken);
-            var exchange = answer with { Attempts = attempt, Recorded = recorded };
+            var attemptResult = await CallOnceAsync(Endpoints[nodeIndex], source, method, request, cancellationToken);
+            var exchange = attemptResult with { Attempts = attempt, RecordedResponse = recordedResponse };
             if (!IsRetryable(exchange.Status) || Elapsed > deadline)
             {
                 return exchange;
@@ -75,8 +75,8 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
             Request = request,
             Response = response,
             Status = status.StatusCode,
-            Detail = status.Detail,
-            At = Elapsed,
+            ErrorDetail = status.Detail,
+            CompletedAt = Elapsed,
         };
     }
 

@@ -2,20 +2,20 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
-/// <summary>How a recording is played.</summary>
+/// <summary>Options for replaying a recording.</summary>
 internal sealed record ReplayOptions
 {
-    /// <summary>The driver's nodes.</summary>
+    /// <summary>The addresses of the driver's nodes.</summary>
     public required ImmutableArray<string> Addresses { get; init; }
 
     /// <summary>The speed relative to the recording, or null for no pauses between calls.</summary>
     public double? Speed { get; init; } = 1;
 
-    /// <summary>Which node gets which call.</summary>
+    /// <summary>How calls are distributed among the nodes.</summary>
     public ReplayRoute Route { get; init; }
 
-    /// <summary>RPCs that may answer UNIMPLEMENTED.</summary>
-    public ImmutableArray<string> UnimplementedAllowed { get; init; } = [];
+    /// <summary>RPCs that may return UNIMPLEMENTED.</summary>
+    public ImmutableArray<string> OptionalMethods { get; init; } = [];
 
     /// <summary>How long a call is retried while no node is available.</summary>
     public TimeSpan RetryTimeout { get; init; } = TimeSpan.FromSeconds(20);
@@ -24,5 +24,5 @@ internal sealed record ReplayOptions
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The number of lookups per collection and node in the final probe.</summary>
-    public int Lookups { get; init; } = 200;
+    public int LookupsPerCollection { get; init; } = 200;
 }

@@ -8,23 +8,23 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 internal sealed record ReplayReport
 {
     /// <summary>The number of recorded calls that were played.</summary>
-    public required int Played { get; init; }
+    public required int PlayedCalls { get; init; }
 
     /// <summary>The number of retries after a node was unavailable.</summary>
-    public required int Repetitions { get; init; }
+    public required int Retries { get; init; }
 
-    /// <summary>How long it took.</summary>
+    /// <summary>How long the replay took.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Every status received, by method.</summary>
+    /// <summary>The number of calls by method and status.</summary>
     public required ImmutableArray<(string Method, StatusCode Status, int Count)> Calls { get; init; }
 
     /// <summary>The nodes that were unavailable at the end.</summary>
     public required ImmutableArray<string> UnavailableNodes { get; init; }
 
-    /// <summary>Every breach, in order.</summary>
+    /// <summary>Every contract breach, in order.</summary>
     public required ImmutableArray<ContractBreach> Breaches { get; init; }
 
-    /// <summary>Index and hash of each node, if requested.</summary>
-    public required ImmutableArray<NodeState> States { get; init; }
+    /// <summary>Each node's log index and state hash, if they were requested.</summary>
+    public required ImmutableArray<NodeState> NodeStates { get; init; }
 }

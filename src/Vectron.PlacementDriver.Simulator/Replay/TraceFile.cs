@@ -29,7 +29,7 @@ internal static class TraceFile
                 line++;
                 if (text.Length > 0)
                 {
-                    calls.Add(RequireInOrder(ReadCall(path, line, text), calls, path));
+                    calls.Add(EnsureChronological(ReadCall(path, line, text), calls, path));
                 }
             }
 
@@ -43,11 +43,11 @@ internal static class TraceFile
         }
     }
 
-    private static TraceCall RequireInOrder(TraceCall call, ImmutableArray<TraceCall>.Builder earlierCalls, string path) =>
+    private static TraceCall EnsureChronological(TraceCall call, ImmutableArray<TraceCall>.Builder earlierCalls, string path) =>
         earlierCalls.Count == 0 || earlierCalls[^1].At <= call.At
             ? call
             : throw new TraceFormatException(
-                $"{path}, line {call.Line}: ms {call.At.TotalMilliseconds} is earlier than on the previous line");
+                $"{path}, line {call.Line}: the timestamp {call.At.TotalMilliseconds} ms is earlier than that of the previous line");
 
     private static TraceCall ReadCall(string path, int line, string text)
     {

@@ -6,14 +6,14 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
 /// Maps the worker ids in a recording to the ids that the driver under test assigned to the same workers. Each pair
-/// comes from the recorded and the actual answer to the same registration.
+/// comes from the recorded and the actual response to the same registration.
 /// </summary>
 internal sealed class WorkerIdMap
 {
     private readonly Dictionary<ulong, ulong> currentByRecorded = [];
 
     /// <summary>Records a worker's id in the recording and its id in this run.</summary>
-    public void Learn(RegisterWorkerResponse? recorded, RegisterWorkerResponse? current)
+    public void AddMapping(RegisterWorkerResponse? recorded, RegisterWorkerResponse? current)
     {
         if (TryParse(recorded?.WorkerId, out var recordedId) && TryParse(current?.WorkerId, out var currentId))
         {

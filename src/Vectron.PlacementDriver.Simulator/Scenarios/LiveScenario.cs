@@ -13,11 +13,11 @@ internal static class LiveScenario
 
     /// <summary>Plays a scenario until it ends.</summary>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="addresses">The driver's nodes.</param>
+    /// <param name="addresses">The addresses of the driver's nodes.</param>
     /// <param name="time">The clock.</param>
     /// <param name="log">Receives the events, line by line.</param>
-    /// <param name="cancellationToken">Ends the run as failed.</param>
-    /// <exception cref="UsedDriverException">The driver already knows workers.</exception>
+    /// <param name="cancellationToken">Cancels the run, which then counts as failed.</param>
+    /// <exception cref="DriverNotEmptyException">The driver already has workers.</exception>
     public static async Task<ScenarioReport> PlayAsync(
         Scenario scenario,
         ImmutableArray<string> addresses,
@@ -26,7 +26,7 @@ internal static class LiveScenario
         CancellationToken cancellationToken)
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = addresses }, time);
-        await RefuseUsedDriverAsync(client, cancellationToken);
+        await EnsureDriverIsEmptyAsync(client, cancellationToken);
         var driver = new RemoteDriver(client, log);
         var timeline = new Timeline(time.GetUtcNow());
         var quality = NetworkQuality.Perfect with { LossPerMille = scenario.LossPerMille };
@@ -37,7 +37,7 @@ internal static class LiveScenario
 
     // Require an empty driver. Otherwise shards could be placed on workers that this run does not simulate, or whose
     // simulated disks are gone.
-    private static async Task RefuseUsedDriverAsync(PlacementDriverClient client, CancellationToken cancellationToken)
+    private static async Task EnsureDriverIsEmptyAsync(PlacementDriverClient client, CancellationToken cancellationToken)
     {
         int workerCount;
         try
@@ -52,7 +52,7 @@ internal static class LiveScenario
 
         if (workerCount > 0)
         {
-            throw new UsedDriverException($"the driver already has {workerCount} worker(s); a scenario needs an empty driver");
+            throw new DriverNotEmptyException($"the driver already has {workerCount} worker(s); a scenario needs an empty driver");
         }
     }
 
@@ -64,35 +64,35 @@ internal static class LiveScenario
         Action<string> log,
         CancellationToken cancellationToken)
     {
-        var start = time.GetTimestamp();
-        var logged = 0;
+        var startTimestamp = time.GetTimestamp();
+        var loggedCount = 0;
         while (run.Report is null)
         {
-            var wait = (timeline.Next ?? MaxWait) - time.GetElapsedTime(start);
-            if (wait > TimeSpan.Zero && !driver.Inbox.TryPeek(out _))
+            var wait = (timeline.NextEventTime ?? MaxWait) - time.GetElapsedTime(startTimestamp);
+            if (wait > TimeSpan.Zero && !driver.PendingCallbacks.TryPeek(out _))
             {
                 await WaitAsync(driver, wait, time, cancellationToken);
             }
 
-            timeline.RunUntil(time.GetElapsedTime(start));
-            while (driver.Inbox.TryRead(out var handleAnswer))
+            timeline.RunUntil(time.GetElapsedTime(startTimestamp));
+            while (driver.PendingCallbacks.TryRead(out var handleResponse))
             {
-                handleAnswer();
+                handleResponse();
             }
 
-            for (; logged < run.Cluster.Narration.Count; logged++)
+            for (; loggedCount < run.Cluster.EventLog.Count; loggedCount++)
             {
-                log(run.Cluster.Narration[logged]);
+                log(run.Cluster.EventLog[loggedCount]);
             }
 
             if (cancellationToken.IsCancellationRequested)
             {
-                run.Fail("cancelled before the end");
+                run.Fail("the run was cancelled");
             }
         }
     }
 
-    // Waits until the next event is due or an answer has arrived.
+    // Waits until the next event is due or a response has arrived.
     private static async Task WaitAsync(
         RemoteDriver driver, TimeSpan wait, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -100,7 +100,7 @@ internal static class LiveScenario
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await driver.Inbox.WaitToReadAsync(linked.Token);
+            await driver.PendingCallbacks.WaitToReadAsync(linked.Token);
         }
         catch (OperationCanceledException)
         {

@@ -14,32 +14,32 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="step">Specifies the workers and how long each one is down.</param>
-/// <param name="ask">Sends a request, and retries until the callback accepts the answer.</param>
-/// <param name="startTime">How long a worker takes to start.</param>
+/// <param name="sendWithRetry">Sends a request, and retries until the callback accepts the response.</param>
+/// <param name="getStartupTime">How long a worker takes to start.</param>
 internal sealed class RollingRestart(
-    SimulatedCluster cluster, ScenarioStep step, Action<IMessage, Func<DriverAnswer, bool>> ask, Func<WorkerProcess, TimeSpan> startTime)
+    SimulatedCluster cluster, ScenarioStep step, Action<IMessage, Func<DriverCallResult, bool>> sendWithRetry, Func<WorkerProcess, TimeSpan> getStartupTime)
 {
-    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaintenanceMargin = TimeSpan.FromMinutes(10);
 
-    private readonly Queue<int> waiting = new(cluster.Scenario.Select(step.Workers));
+    private readonly Queue<int> pendingWorkers = new(cluster.Scenario.SelectWorkers(step.Workers));
 
     /// <summary>Whether the last worker's maintenance has ended.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Continues with the next worker.</summary>
-    public void Next()
+    public void RestartNextWorker()
     {
-        IsDone = !waiting.TryDequeue(out var number);
+        IsDone = !pendingWorkers.TryDequeue(out var number);
         if (!IsDone)
         {
-            StartMaintenance(cluster.Process(number));
+            StartMaintenance(cluster.GetProcess(number));
         }
     }
 
     private void StartMaintenance(WorkerProcess process) => SetMaintenance(
         process,
-        (cluster.Timeline.GetUtcNow() + step.For + Margin).ToUnixTimeMilliseconds(),
-        () => cluster.Timeline.After(CachedRoutes.Kept, () => CheckRoutes(process, [.. cluster.Collections])));
+        (cluster.Timeline.GetUtcNow() + step.For + MaintenanceMargin).ToUnixTimeMilliseconds(),
+        () => cluster.Timeline.Schedule(RouteCache.TimeToLive, () => CheckRoutes(process, [.. cluster.Collections])));
 
     private void CheckRoutes(WorkerProcess process, string[] collections)
     {
@@ -49,21 +49,21 @@ internal sealed class RollingRestart(
             return;
         }
 
-        ask(new GetCollectionStatusRequest { Name = collections[0] }, answer =>
+        sendWithRetry(new GetCollectionStatusRequest { Name = collections[0] }, result =>
         {
             var address = process.Worker.Profile.GrpcAddress;
-            if (answer.Response is GetCollectionStatusResponse status
+            if (result.Response is GetCollectionStatusResponse status
                 && status.Shards.Any(shard => shard.LeaderGrpcAddress == address || shard.ReplicaGrpcAddresses.Contains(address)))
             {
                 cluster.Log($"worker {process.Id} is still in a route of '{status.Name}'");
                 StartMaintenance(process);
             }
-            else if (answer.Status is StatusCode.OK or StatusCode.NotFound)
+            else if (result.Status is StatusCode.OK or StatusCode.NotFound)
             {
                 CheckRoutes(process, collections[1..]);
             }
 
-            return answer.Status is StatusCode.OK or StatusCode.NotFound;
+            return result.Status is StatusCode.OK or StatusCode.NotFound;
         });
     }
 
@@ -71,22 +71,22 @@ internal sealed class RollingRestart(
     {
         cluster.Log($"worker {process.Id} restarts in maintenance");
         process.Kill();
-        cluster.Timeline.After(step.For, () =>
+        cluster.Timeline.Schedule(step.For, () =>
         {
-            process.Start(startTime(process));
-            SetMaintenance(process, 0, Next);
+            process.Start(getStartupTime(process));
+            SetMaintenance(process, 0, RestartNextWorker);
         });
     }
 
-    private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action onAccepted) => ask(
+    private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action onAccepted) => sendWithRetry(
         new SetMaintenanceRequest { WorkerId = process.Id.ToString(CultureInfo.InvariantCulture), UntilUnixMs = untilUnixMs },
-        answer =>
+        result =>
         {
-            if (answer.Status == StatusCode.OK)
+            if (result.Status == StatusCode.OK)
             {
                 onAccepted();
             }
 
-            return answer.Status == StatusCode.OK;
+            return result.Status == StatusCode.OK;
         });
 }

@@ -22,7 +22,7 @@ internal sealed record Scenario
     public int Spare { get; init; }
 
     /// <summary>
-    /// The number of search-only workers, 0 to 10,000. They start at the beginning and get the highest numbers.
+    /// The number of search-only workers, 0 to 10,000. They start at the beginning and get the highest worker numbers.
     /// </summary>
     public int SearchOnly { get; init; }
 
@@ -40,8 +40,8 @@ internal sealed record Scenario
     public bool CanSplit { get; init; }
 
     /// <summary>
-    /// Whether snapshots of shard groups contain vectors, and workers announce this. Snapshots of today's workers
-    /// contain no vectors, so a replica that joins after the log was compacted is empty.
+    /// Whether the workers' snapshots contain vectors. If so, the workers report this capability. Snapshots of today's
+    /// workers contain no vectors, so a replica that joins after the log was compacted is empty.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool FullSnapshots { get; init; } = true;
@@ -51,7 +51,7 @@ internal sealed record Scenario
     /// </summary>
     public bool SpecificationOnly { get; init; }
 
-    /// <summary>The kind of the scenario's workers. Search-only workers are always of today's kind.</summary>
+    /// <summary>The kind of the scenario's workers. Search-only workers always use <see cref="WorkerKind.Today"/>.</summary>
     public WorkerKind Kind => SpecificationOnly ? WorkerKind.Specification : FullSnapshots ? WorkerKind.FullSnapshots : WorkerKind.Today;
 
     /// <summary>The number of vectors written to each initial shard before the steps begin, 0 to 10,000.</summary>
@@ -65,14 +65,14 @@ internal sealed record Scenario
     public ImmutableArray<ScenarioStep> Steps { get; init; } = [];
 
     /// <summary>The required final state.</summary>
-    public ScenarioEnd End { get; init; } = new();
+    public ScenarioEndState End { get; init; } = new();
 
     /// <summary>When the last step ends, on the same time scale as <see cref="ScenarioStep.At"/>.</summary>
     public TimeSpan LastStepEnd => Steps.Select(step => step.At + (step.Every * (step.Times - 1)) + step.For)
         .DefaultIfEmpty().Max();
 
     /// <summary>The prefix of all names in a run, so that runs against the same driver do not collide.</summary>
-    public string Prefix => string.Create(CultureInfo.InvariantCulture, $"scenario-{Seed}");
+    public string NamePrefix => string.Create(CultureInfo.InvariantCulture, $"scenario-{Seed}");
 
     /// <summary>The collections that are created at the beginning.</summary>
     [JsonIgnore]
@@ -82,13 +82,13 @@ internal sealed record Scenario
     /// <summary>Returns the profile of one of the scenario's workers.</summary>
     /// <param name="number">The worker's 1-based number.</param>
     /// <param name="addressChanges">The number of times its gRPC address has changed.</param>
-    public WorkerProfile ProfileOf(int number, int addressChanges = 0) => new(
-        string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:{6201 + addressChanges}"),
-        string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:7201"))
+    public WorkerProfile GetWorkerProfile(int number, int addressChanges = 0) => new(
+        string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}-worker-{number}.simulated:{6201 + addressChanges}"),
+        string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}-worker-{number}.simulated:7201"))
     {
         Kind = number > Workers + Spare ? WorkerKind.Today : Kind,
         IsSearchOnly = number > Workers + Spare,
-        Splits = CanSplit && number <= Workers + Spare,
+        SupportsSplits = CanSplit && number <= Workers + Spare,
         Zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length],
         ReportsDiskId = ReportsDiskIds,
         MemoryBytes = (Kind == WorkerKind.Today ? 12L + (number % 3) : 13L) << 20,
@@ -96,14 +96,14 @@ internal sealed record Scenario
     };
 
     /// <summary>The same scenario with another kind of worker.</summary>
-    public Scenario With(WorkerKind kind) => kind == WorkerKind.Specification
+    public Scenario WithWorkerKind(WorkerKind kind) => kind == WorkerKind.Specification
         ? this with { SpecificationOnly = true, ReportsDiskIds = false, CanSplit = false }
         : this with { SpecificationOnly = false, FullSnapshots = kind == WorkerKind.FullSnapshots };
 
     /// <summary>Returns the numbers of the workers that a step selects.</summary>
     /// <exception cref="FormatException">The scenario has no such workers.</exception>
-    public ImmutableArray<int> Select(string workers) => WorkerSelection.Of(this, workers);
+    public ImmutableArray<int> SelectWorkers(string workers) => WorkerSelection.Parse(this, workers);
 
     /// <summary>The network quality between workers and driver when the scenario runs in virtual time.</summary>
-    public NetworkQuality Quality => new(TimeSpan.FromMilliseconds(200), LossPerMille);
+    public NetworkQuality VirtualTimeNetworkQuality => new(TimeSpan.FromMilliseconds(200), LossPerMille);
 }

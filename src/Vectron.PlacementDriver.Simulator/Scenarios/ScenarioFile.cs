@@ -7,7 +7,7 @@ internal static class ScenarioFile
 {
     private const int MaxWorkers = 10_000;
     private const int MaxCollections = 1_000;
-    private const int MaxTimes = 10_000;
+    private const int MaxStepRepetitions = 10_000;
     private const int MaxVectors = 10_000;
 
     /// <summary>Reads a file.</summary>
@@ -31,9 +31,9 @@ internal static class ScenarioFile
         try
         {
             var root = JsonSerializer.Deserialize<JsonElement>(text, ScenarioJson.Options);
-            ScenarioShape.Check(root);
+            ScenarioSchema.Check(root);
             var scenario = root.Deserialize<Scenario>(ScenarioJson.Options)!;
-            Check(scenario);
+            Validate(scenario);
             return scenario;
         }
         catch (Exception failure) when (failure is JsonException or FormatException)
@@ -43,19 +43,19 @@ internal static class ScenarioFile
     }
 
     /// <summary>Serializes a scenario so that it can be read again.</summary>
-    public static string Write(Scenario scenario) => JsonSerializer.Serialize(scenario, ScenarioJson.Options);
+    public static string Serialize(Scenario scenario) => JsonSerializer.Serialize(scenario, ScenarioJson.Options);
 
-    private static void Check(Scenario scenario)
+    private static void Validate(Scenario scenario)
     {
-        Require("workers", scenario.Workers, 1, MaxWorkers);
-        Require("spare", scenario.Spare, 0, MaxWorkers);
-        Require("search_only", scenario.SearchOnly, 0, MaxWorkers);
-        Require("collections", scenario.Collections, 0, MaxCollections);
-        Require("vectors", scenario.Vectors, 0, MaxVectors);
-        Require("loss_per_mille", scenario.LossPerMille, 0, 900);
-        Require("end.replicas", scenario.End.Replicas, 1, 7);
-        Require("end.refusals", scenario.End.Refusals ?? 0, 0, int.MaxValue);
-        Require("end.spread", scenario.End.Spread, 0, int.MaxValue);
+        EnsureInRange("workers", scenario.Workers, 1, MaxWorkers);
+        EnsureInRange("spare", scenario.Spare, 0, MaxWorkers);
+        EnsureInRange("search_only", scenario.SearchOnly, 0, MaxWorkers);
+        EnsureInRange("collections", scenario.Collections, 0, MaxCollections);
+        EnsureInRange("vectors", scenario.Vectors, 0, MaxVectors);
+        EnsureInRange("loss_per_mille", scenario.LossPerMille, 0, 900);
+        EnsureInRange("end.replicas", scenario.End.Replicas, 1, 7);
+        EnsureInRange("end.refusals", scenario.End.Refusals ?? 0, 0, int.MaxValue);
+        EnsureInRange("end.spread", scenario.End.Spread, 0, int.MaxValue);
         if (scenario.SpecificationOnly && (scenario.ReportsDiskIds || scenario.CanSplit))
         {
             throw new FormatException("specification_only is true, so names_disks and can_split must be false");
@@ -63,29 +63,29 @@ internal static class ScenarioFile
 
         foreach (var step in scenario.Steps)
         {
-            Require("times", step.Times, 1, MaxTimes);
+            EnsureInRange("times", step.Times, 1, MaxStepRepetitions);
             if ((step.Do is StepKind.Create or StepKind.Delete) != (step.Collection.Length > 0))
             {
-                throw new FormatException($"{step}: collection is '{step.Collection}', but must be given for create and delete steps, and only for them");
+                throw new FormatException($"{step}: collection is '{step.Collection}', but it is required for create and delete steps and not allowed for other steps");
             }
 
             if ((step.Do == StepKind.Set) != (step.Setting.Length > 0))
             {
-                throw new FormatException($"{step}: setting is '{step.Setting}', but must be given for set steps, and only for them");
+                throw new FormatException($"{step}: setting is '{step.Setting}', but it is required for set steps and not allowed for other steps");
             }
 
             if (step.Do is not (StepKind.Create or StepKind.Delete or StepKind.Rebalance or StepKind.Set or StepKind.Driver))
             {
-                scenario.Select(step.Workers);
+                scenario.SelectWorkers(step.Workers);
             }
         }
     }
 
-    private static void Require(string field, int value, int lowest, int highest)
+    private static void EnsureInRange(string field, int value, int min, int max)
     {
-        if (value < lowest || value > highest)
+        if (value < min || value > max)
         {
-            throw new FormatException($"{field} is {value}, must be {lowest} to {highest}");
+            throw new FormatException($"{field} is {value}, must be {min} to {max}");
         }
     }
 }

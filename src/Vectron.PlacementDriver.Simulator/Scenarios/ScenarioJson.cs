@@ -20,7 +20,7 @@ internal static class ScenarioJson
         WriteIndented = true,
         Converters =
         {
-            new DurationJson(),
+            new DurationJsonConverter(),
             new JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false),
         },
     };

@@ -11,13 +11,13 @@ internal sealed record ScenarioReport
     /// <summary>The scenario that was played.</summary>
     public required Scenario Scenario { get; init; }
 
-    /// <summary>Why the scenario failed, one sentence per reason; empty if it passed.</summary>
-    public required ImmutableArray<string> Missed { get; init; }
+    /// <summary>Why the scenario failed, one message per reason; empty if it passed.</summary>
+    public required ImmutableArray<string> MissedGoals { get; init; }
 
-    /// <summary>Whether the failure is permanent: lost data, an unreadable vector or a broken contract.</summary>
-    public required bool Broke { get; init; }
+    /// <summary>Whether the failure is permanent: lost data, an unreadable vector or a contract breach.</summary>
+    public required bool IsPermanentFailure { get; init; }
 
-    /// <summary>Simulated time from the first start to the end.</summary>
+    /// <summary>Simulated time from the start of the run to its end.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>When the initial collections were ready and the steps began; zero if that never happened.</summary>
@@ -33,7 +33,7 @@ internal sealed record ScenarioReport
     public required int Moves { get; init; }
 
     /// <summary>The minimum number of moves needed to reach an equally complete and even placement.</summary>
-    public required int LeastMoves { get; init; }
+    public required int MinimumMoves { get; init; }
 
     /// <summary>Counts of the workers' actions.</summary>
     public required WorkerTally Tally { get; init; }
@@ -45,14 +45,14 @@ internal sealed record ScenarioReport
     public required RequestTally Searches { get; init; }
 
     /// <summary>The outcomes of the gateway's fan-out searches.</summary>
-    public required RequestTally FanOuts { get; init; }
+    public required RequestTally FanOutSearches { get; init; }
 
     /// <summary>Invalid instructions from the driver.</summary>
-    public required ImmutableArray<string> Problems { get; init; }
+    public required ImmutableArray<string> InvalidInstructions { get; init; }
 
-    /// <summary>Answers that broke the contract.</summary>
+    /// <summary>Responses that broke the contract.</summary>
     public required ImmutableArray<ContractBreach> Breaches { get; init; }
 
     /// <summary>The event log, with timestamps.</summary>
-    public required ImmutableArray<string> Narration { get; init; }
+    public required ImmutableArray<string> EventLog { get; init; }
 }

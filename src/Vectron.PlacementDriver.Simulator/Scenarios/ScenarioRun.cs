@@ -17,13 +17,13 @@ internal sealed class ScenarioRun
 
     private readonly Scenario scenario;
     private readonly Timeline timeline;
-    private readonly ClusterCheck check;
-    private readonly StepPlayer player;
+    private readonly ClusterCheck clusterCheck;
+    private readonly StepPlayer stepPlayer;
     private ImmutableSortedDictionary<int, int> initialReplicas = ImmutableSortedDictionary<int, int>.Empty;
     private TimeSpan? readyAt;
     private TimeSpan? healedAt;
-    private int addedBeforeSteps;
-    private int addedWhenHealed;
+    private int membersAddedBeforeSteps;
+    private int membersAddedWhenHealed;
 
     /// <summary>Creates a run and schedules its start on the timeline.</summary>
     public ScenarioRun(Scenario scenario, Timeline timeline, IDriver driver, NetworkQuality quality)
@@ -31,9 +31,9 @@ internal sealed class ScenarioRun
         this.scenario = scenario;
         this.timeline = timeline;
         Cluster = new SimulatedCluster(scenario, timeline, driver, quality);
-        check = new ClusterCheck(Cluster, driver);
-        player = new StepPlayer(Cluster);
-        timeline.After(TimeSpan.Zero, Begin);
+        clusterCheck = new ClusterCheck(Cluster, driver);
+        stepPlayer = new StepPlayer(Cluster);
+        timeline.Schedule(TimeSpan.Zero, Begin);
     }
 
     /// <summary>The simulated cluster.</summary>
@@ -43,79 +43,79 @@ internal sealed class ScenarioRun
     public ScenarioReport? Report { get; private set; }
 
     /// <summary>Fails the run because a safety rule was violated.</summary>
-    public void Fail(string reason) => Finish([reason], null, broke: true);
+    public void Fail(string reason) => Finish([reason], null, isPermanentFailure: true);
 
     // The workers that start at the beginning.
     private IEnumerable<WorkerProcess> InitialWorkers =>
         Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
 
-    private TimeSpan StepsEnd => (readyAt ?? TimeSpan.Zero) + scenario.LastStepEnd;
+    private TimeSpan StepsEndAt => (readyAt ?? TimeSpan.Zero) + scenario.LastStepEnd;
 
     private void Begin()
     {
-        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{scenario.Workers} workers start"));
+        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"starting {scenario.Workers} workers"));
         foreach (var process in InitialWorkers)
         {
             process.Start(HeartbeatInterval * process.Number / (scenario.Workers + scenario.SearchOnly));
         }
 
-        AwaitWorkers();
+        WaitForWorkers();
     }
 
-    private void AwaitWorkers()
+    private void WaitForWorkers()
     {
-        if (InitialWorkers.Any(process => process.Beats == 0))
+        if (InitialWorkers.Any(process => process.HeartbeatCount == 0))
         {
-            RetryStartup(AwaitWorkers);
+            RetryStartup(WaitForWorkers);
             return;
         }
 
         foreach (var collection in scenario.InitialCollections)
         {
-            player.Create(collection);
+            stepPlayer.CreateCollection(collection);
         }
 
-        AwaitCollections();
+        WaitForCollections();
     }
 
-    private void AwaitCollections() => check.Run(scenario.End with { Spread = int.MaxValue }, result =>
+    private void WaitForCollections() => clusterCheck.Run(scenario.End with { Spread = int.MaxValue }, result =>
     {
-        if (Cluster.Collections.Count < scenario.Collections || !result.Faults.IsEmpty)
+        if (Cluster.Collections.Count < scenario.Collections || !result.Problems.IsEmpty)
         {
-            RetryStartup(AwaitCollections, result);
+            RetryStartup(WaitForCollections, result);
             return;
         }
 
-        Fill([.. Cluster.Collections], 0, () => PlaySteps(result));
+        FillCollections([.. Cluster.Collections], 0, () => PlaySteps(result));
     });
 
-    private void Fill(ImmutableArray<string> names, int next, Action done)
+    private void FillCollections(ImmutableArray<string> collections, int index, Action onCompleted)
     {
-        if (next == names.Length || scenario.Vectors == 0)
+        if (index == collections.Length || scenario.Vectors == 0)
         {
-            done();
+            onCompleted();
         }
         else
         {
-            Cluster.Gateway.Fill(names[next], scenario.Vectors, () => Fill(names, next + 1, done));
+            Cluster.Gateway.Fill(collections[index], scenario.Vectors, () => FillCollections(collections, index + 1, onCompleted));
         }
     }
 
     private void PlaySteps(ClusterCheckResult result)
     {
         readyAt = timeline.Elapsed;
-        initialReplicas = result.Replicas;
-        addedBeforeSteps = Cluster.Tally.Added;
-        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{result.Shards} shards are ready"));
+        initialReplicas = result.ReplicaCountsByWorker;
+        membersAddedBeforeSteps = Cluster.Tally.AddedMembers;
+        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{result.ShardCount} shards are ready"));
         foreach (var step in scenario.Steps)
         {
             for (var i = 0; i < step.Times; i++)
             {
-                timeline.After(step.At + (step.Every * i), () => player.Play(step));
+                timeline.Schedule(step.At + (step.Every * i), () => stepPlayer.Play(step));
             }
         }
 
-        Cluster.Gateway.Run();
+        Cluster.Gateway.GenerateLoad();
         Poll();
     }
 
@@ -123,11 +123,11 @@ internal sealed class ScenarioRun
     {
         if (timeline.Elapsed > StartupTimeout)
         {
-            Finish([.. result?.Faults ?? [], "the initial workers and collections never became ready"], result);
+            Finish([.. result?.Problems ?? [], "the initial workers and collections never became ready"], result);
         }
         else if (Report is null)
         {
-            timeline.After(TimeSpan.FromSeconds(1), () => action());
+            timeline.Schedule(TimeSpan.FromSeconds(1), () => action());
         }
     }
 
@@ -144,112 +144,112 @@ internal sealed class ScenarioRun
             return;
         }
 
-        if (timeline.Elapsed <= StepsEnd)
+        if (timeline.Elapsed <= StepsEndAt)
         {
-            timeline.After(PollInterval, Poll);
+            timeline.Schedule(PollInterval, Poll);
             return;
         }
 
-        check.Run(scenario.End, CheckResult);
+        clusterCheck.Run(scenario.End, EvaluateCheckResult);
     }
 
-    private void CheckResult(ClusterCheckResult result)
+    private void EvaluateCheckResult(ClusterCheckResult result)
     {
-        if ((FindShardCountProblem(result) ?? player.Unfinished) is { } problem)
+        if ((FindShardCountProblem(result) ?? stepPlayer.UnfinishedAction) is { } problem)
         {
-            result = result with { Faults = result.Faults.Add(problem) };
+            result = result with { Problems = result.Problems.Add(problem) };
         }
 
-        if (!result.Faults.IsEmpty || Cluster.Tally.Added != addedWhenHealed)
+        if (!result.Problems.IsEmpty || Cluster.Tally.AddedMembers != membersAddedWhenHealed)
         {
             healedAt = null;
         }
 
-        if (result.Faults.IsEmpty && healedAt is null)
+        if (result.Problems.IsEmpty && healedAt is null)
         {
             healedAt = timeline.Elapsed;
-            addedWhenHealed = Cluster.Tally.Added;
+            membersAddedWhenHealed = Cluster.Tally.AddedMembers;
         }
 
         if (healedAt is { } since && timeline.Elapsed - since >= scenario.End.Quiet)
         {
-            End([], result);
+            VerifyDataAndFinish([], result);
         }
-        else if (timeline.Elapsed > StepsEnd + scenario.End.Within)
+        else if (timeline.Elapsed > StepsEndAt + scenario.End.Within)
         {
-            End(result.Faults.IsEmpty ? ["replicas kept moving"] : result.Faults, result);
+            VerifyDataAndFinish(result.Problems.IsEmpty ? ["replicas kept moving"] : result.Problems, result);
         }
         else
         {
-            timeline.After(PollInterval, Poll);
+            timeline.Schedule(PollInterval, Poll);
         }
     }
 
     // Every acknowledged vector must still be readable, whether or not the scenario reached its goal.
-    private void End(ImmutableArray<string> missed, ClusterCheckResult result) => Cluster.Gateway.ReadAll((missing, all) => Finish(
-        missing == 0
-            ? missed
-            : missed.Add(string.Create(CultureInfo.InvariantCulture, $"{missing} of {all} acknowledged vectors cannot be read at the end")),
+    private void VerifyDataAndFinish(ImmutableArray<string> missedGoals, ClusterCheckResult result) => Cluster.Gateway.ReadAll((unreadableCount, totalCount) => Finish(
+        unreadableCount == 0
+            ? missedGoals
+            : missedGoals.Add(string.Create(CultureInfo.InvariantCulture, $"{unreadableCount} of {totalCount} acknowledged vectors cannot be read at the end")),
         result,
-        broke: missing > 0));
+        isPermanentFailure: unreadableCount > 0));
 
     private string? FindShardCountProblem(ClusterCheckResult result) =>
-        result.Shards < scenario.End.LeastShards || result.Shards > scenario.End.MostShards
-            ? string.Create(CultureInfo.InvariantCulture, $"there are {result.Shards} shards, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")
+        result.ShardCount < scenario.End.LeastShards || result.ShardCount > scenario.End.MostShards
+            ? string.Create(CultureInfo.InvariantCulture, $"there are {result.ShardCount} shards, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")
             : null;
 
     private string? FindSafetyViolation() => Cluster switch
     {
         { Tally.UnsafeDeletions: > 0 } => "a worker deleted data that was still needed",
         { Tally.DoubleBootstraps: > 0 } => "the driver asked to bootstrap a shard group twice",
-        _ when Cluster.Gateway.Requests.Of(RequestOutcome.WrongAnswer) > 0 => "a written vector was not found on the worker that the driver routed to",
+        _ when Cluster.Gateway.Requests.GetCount(RequestOutcome.WrongAnswer) > 0 => "a written vector was not found on the worker that the driver routed to",
         { Problems.Count: > 0 } => "the driver gave a worker an invalid instruction",
-        { Inspector.Count: > 0 } => "the driver broke its contract",
-        _ when Cluster.Groups.Lost is [var first, ..] => string.Create(
-            CultureInfo.InvariantCulture, $"shard {first} has lost vectors: no member of its group holds them"),
+        { Inspector.BreachCount: > 0 } => "the driver broke its contract",
+        _ when Cluster.Groups.ShardsWithDataLoss is [var firstShardId, ..] => string.Create(
+            CultureInfo.InvariantCulture, $"shard {firstShardId} has lost vectors: no member of its group holds them"),
         _ => null,
     };
 
-    private void Finish(ImmutableArray<string> missed, ClusterCheckResult? result, bool broke = false)
+    private void Finish(ImmutableArray<string> missedGoals, ClusterCheckResult? result, bool isPermanentFailure = false)
     {
         if (Report is not null)
         {
             return;
         }
 
-        var moves = Cluster.Tally.Added - addedBeforeSteps;
+        var moves = Cluster.Tally.AddedMembers - membersAddedBeforeSteps;
         if (scenario.End.Moves is { } maxMoves && moves > maxMoves)
         {
-            missed = missed.Add(string.Create(
+            missedGoals = missedGoals.Add(string.Create(
                 CultureInfo.InvariantCulture, $"{moves} replicas were added, expected at most {maxMoves}"));
         }
 
-        if (missed.IsEmpty && scenario.End.Refusals is { } refusals && Cluster.Refusals != refusals)
+        if (missedGoals.IsEmpty && scenario.End.Refusals is { } refusals && Cluster.RefusalCount != refusals)
         {
-            missed = [string.Create(
+            missedGoals = [string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Cluster.Refusals} requests were refused as impossible, expected {refusals}")];
+                $"{Cluster.RefusalCount} requests were refused as impossible, expected {refusals}")];
         }
 
         Report = new ScenarioReport
         {
             Scenario = scenario,
-            Missed = missed,
-            Broke = broke,
+            MissedGoals = missedGoals,
+            IsPermanentFailure = isPermanentFailure,
             Duration = timeline.Elapsed,
             ReadyAt = readyAt ?? TimeSpan.Zero,
-            TimeToHeal = missed.IsEmpty && healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEnd).Ticks)) : null,
-            Shards = result?.Shards ?? 0,
+            TimeToHeal = missedGoals.IsEmpty && healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEndAt).Ticks)) : null,
+            Shards = result?.ShardCount ?? 0,
             Moves = moves,
-            LeastMoves = LeastMoves.Between(
+            MinimumMoves = MinimumMoves.Compute(
                 initialReplicas, [.. Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number)]),
             Tally = Cluster.Tally,
             Requests = Cluster.Gateway.Requests,
             Searches = Cluster.Gateway.Searches,
-            FanOuts = Cluster.Gateway.FanOuts,
-            Problems = [.. Cluster.Problems],
+            FanOutSearches = Cluster.Gateway.FanOutSearches,
+            InvalidInstructions = [.. Cluster.Problems],
             Breaches = Cluster.Inspector.Breaches,
-            Narration = [.. Cluster.Narration],
+            EventLog = [.. Cluster.EventLog],
         };
     }
 }

@@ -4,14 +4,14 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>Something that happens in a scenario.</summary>
+/// <summary>One timed action of a scenario, as written in the scenario file.</summary>
 internal sealed record ScenarioStep
 {
     /// <summary>When the step starts, measured from the moment the initial workers and collections are ready.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required TimeSpan At { get; init; }
 
-    /// <summary>The action.</summary>
+    /// <summary>The action to perform.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required StepKind Do { get; init; }
 

@@ -20,13 +20,13 @@ internal enum StepKind
     /// <summary>Kills workers, erases their disks, and starts them again after the duration <c>for</c>.</summary>
     Wipe,
 
-    /// <summary>Cuts workers off from the driver but not from each other, forever or for the duration <c>for</c>.</summary>
+    /// <summary>Disconnects workers from the driver but not from each other, forever or for the duration <c>for</c>.</summary>
     Cut,
 
     /// <summary>Makes workers send false reports, forever or for the duration <c>for</c>.</summary>
     Lie,
 
-    /// <summary>Keeps workers from starting any replica, forever or for the duration <c>for</c>.</summary>
+    /// <summary>Prevents workers from starting any replica, forever or for the duration <c>for</c>.</summary>
     Stall,
 
     /// <summary>
@@ -35,7 +35,7 @@ internal enum StepKind
     /// </summary>
     Hang,
 
-    /// <summary>Restarts workers with another gRPC address.</summary>
+    /// <summary>Restarts workers with a new gRPC address.</summary>
     Readdress,
 
     /// <summary>Asks the driver to drain workers.</summary>

@@ -10,13 +10,13 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 internal sealed class StepPlayer(SimulatedCluster cluster)
 {
     private static readonly TimeSpan MinStartDelay = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<int, int> addressChanges = [];
-    private readonly List<RollingRestart> restarts = [];
+    private readonly Dictionary<int, int> addressChangeCounts = [];
+    private readonly List<RollingRestart> rollingRestarts = [];
 
     /// <summary>Describes an operator action that is still in progress; null if there is none.</summary>
-    public string? Unfinished => restarts.Exists(restart => !restart.IsDone) ? "not all workers were restarted in turn" : null;
+    public string? UnfinishedAction => rollingRestarts.Exists(restart => !restart.IsDone) ? "the rolling restart did not finish" : null;
 
     /// <summary>Starts a step now and schedules its end.</summary>
     public void Play(ScenarioStep step)
@@ -25,28 +25,28 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         switch (step.Do)
         {
             case StepKind.Create:
-                Create(step.Collection);
+                CreateCollection(step.Collection);
                 break;
             case StepKind.Delete:
-                Delete(step.Collection);
+                DeleteCollection(step.Collection);
                 break;
             case StepKind.Rebalance:
                 SendWithRetries(new RebalanceRequest());
                 break;
             case StepKind.Set:
-                cluster.Network.Set(step.Setting, step.Value);
+                cluster.Network.ChangeSetting(step.Setting, step.Value);
                 break;
             case StepKind.RestartInTurn:
-                restarts.Add(new RollingRestart(cluster, step, SendWithRetries, StartDelay));
-                restarts[^1].Next();
+                rollingRestarts.Add(new RollingRestart(cluster, step, SendWithRetries, GetStartDelay));
+                rollingRestarts[^1].RestartNextWorker();
                 break;
             case StepKind.Driver:
                 InjectFault(step);
                 break;
             default:
-                foreach (var number in cluster.Scenario.Select(step.Workers))
+                foreach (var number in cluster.Scenario.SelectWorkers(step.Workers))
                 {
-                    Play(step, cluster.Process(number));
+                    Play(step, cluster.GetProcess(number));
                 }
 
                 break;
@@ -54,21 +54,21 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     }
 
     /// <summary>Creates a collection, retrying until that succeeds.</summary>
-    public void Create(string collection)
+    public void CreateCollection(string collection)
     {
         var request = new CreateCollectionRequest
         {
-            Name = cluster.FullName(collection),
+            Name = cluster.GetFullName(collection),
             Dimension = 128,
             Distance = "cosine",
         };
         cluster.Inspector.Announce(request);
         cluster.Groups.AnnounceCreation(request.Name);
-        SendWithRetries(request, answer =>
+        SendWithRetries(request, result =>
         {
-            if (answer.Status is StatusCode.OK or StatusCode.AlreadyExists)
+            if (result.Status is StatusCode.OK or StatusCode.AlreadyExists)
             {
-                cluster.Created(request.Name);
+                cluster.RecordCreated(request.Name);
                 return true;
             }
 
@@ -76,27 +76,27 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         });
     }
 
-    // Workers may learn of the deletion before the operator gets the answer, so the data is marked as unneeded before
-    // the request is sent.
-    private void Delete(string collection)
+    // Workers may learn of the deletion before the operator gets the response. So the shards are marked as deleted
+    // before the request is sent.
+    private void DeleteCollection(string collection)
     {
-        var name = cluster.FullName(collection);
+        var name = cluster.GetFullName(collection);
         cluster.RecordDeleting(name);
-        SendWithRetries(new GetCollectionStatusRequest { Name = name }, answer =>
+        SendWithRetries(new GetCollectionStatusRequest { Name = name }, result =>
         {
-            if (answer.Response is not GetCollectionStatusResponse status)
+            if (result.Response is not GetCollectionStatusResponse status)
             {
-                return answer.Status == StatusCode.NotFound;
+                return result.Status == StatusCode.NotFound;
             }
 
             var request = new DeleteCollectionRequest { Name = name };
             cluster.Groups.RecordShardsDeleted(name, status.Shards.Select(shard => (ulong)shard.ShardId));
             cluster.Inspector.Announce(request);
-            SendWithRetries(request, deleted =>
+            SendWithRetries(request, deleteResult =>
             {
                 // A split may have created more shards in the meantime.
                 cluster.Groups.RecordShardsDeleted(name, []);
-                return deleted.Status is StatusCode.OK or StatusCode.NotFound;
+                return deleteResult.Status is StatusCode.OK or StatusCode.NotFound;
             });
             return true;
         });
@@ -111,38 +111,38 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case StepKind.Start:
                 process.IsLeaving = false;
-                process.Start(StartDelay(process));
+                process.Start(GetStartDelay(process));
                 break;
             case StepKind.Restart:
                 process.Kill();
-                cluster.Timeline.After(step.For, () => process.Start(StartDelay(process)));
+                cluster.Timeline.Schedule(step.For, () => process.Start(GetStartDelay(process)));
                 break;
             case StepKind.Wipe:
                 process.Kill();
                 process.Worker.LoseDisk();
-                cluster.Timeline.After(step.For, () => process.Start(StartDelay(process)));
+                cluster.Timeline.Schedule(step.For, () => process.Start(GetStartDelay(process)));
                 break;
             case StepKind.Cut:
-                ApplyForDuration(step, on => CutOff(process, on));
+                ApplyForDuration(step, isActive => SetCutOff(process, isActive));
                 break;
             case StepKind.Lie:
-                ApplyForDuration(step, on => process.Worker.Lie = on ? step.Lie : WorkerLie.None);
+                ApplyForDuration(step, isActive => process.Worker.Lie = isActive ? step.Lie : WorkerLie.None);
                 break;
             case StepKind.Stall:
-                ApplyForDuration(step, on => process.Worker.StartsReplicas = !on);
+                ApplyForDuration(step, isActive => process.Worker.CanStartReplicas = !isActive);
                 break;
             case StepKind.Hang:
-                ApplyForDuration(step, process.Worker.Hang);
+                ApplyForDuration(step, process.Worker.SetHanging);
                 break;
             case StepKind.Readdress:
-                Readdress(process);
+                ChangeAddress(process);
                 break;
             case StepKind.Drain:
                 Drain(process);
                 break;
             case StepKind.Remove:
                 process.IsLeaving = true;
-                SendWithRetries(new RemoveWorkerRequest { WorkerId = IdOf(process) });
+                SendWithRetries(new RemoveWorkerRequest { WorkerId = FormatWorkerId(process) });
                 break;
             default:
                 throw new InvalidOperationException($"{step.Do} does not apply to workers");
@@ -159,18 +159,18 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         cluster.Network.InjectFault(step.Fault, step.For);
     }
 
-    private void CutOff(WorkerProcess process, bool isCutOff)
+    private void SetCutOff(WorkerProcess process, bool isCutOff)
     {
         process.IsCutOff = isCutOff;
         cluster.Groups.SetCutOff(process.Id, isCutOff);
     }
 
-    private void ApplyForDuration(ScenarioStep step, Action<bool> set)
+    private void ApplyForDuration(ScenarioStep step, Action<bool> setActive)
     {
-        set(true);
+        setActive(true);
         if (step.For > TimeSpan.Zero)
         {
-            cluster.Timeline.After(step.For, () => set(false));
+            cluster.Timeline.Schedule(step.For, () => setActive(false));
         }
     }
 
@@ -178,42 +178,42 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private void Drain(WorkerProcess process)
     {
         process.IsLeaving = true;
-        SendWithRetries(new DrainWorkerRequest { WorkerId = IdOf(process) }, answer =>
+        SendWithRetries(new DrainWorkerRequest { WorkerId = FormatWorkerId(process) }, result =>
         {
-            if (answer.Status == StatusCode.FailedPrecondition)
+            if (result.Status == StatusCode.FailedPrecondition)
             {
-                cluster.Log($"refused: {answer.Detail}");
-                cluster.Refusals++;
+                cluster.Log($"refused: {result.Detail}");
+                cluster.RefusalCount++;
                 process.IsLeaving = false;
             }
 
-            return answer.Status is StatusCode.OK or StatusCode.FailedPrecondition;
+            return result.Status is StatusCode.OK or StatusCode.FailedPrecondition;
         });
     }
 
-    private void Readdress(WorkerProcess process)
+    private void ChangeAddress(WorkerProcess process)
     {
-        var changes = addressChanges.GetValueOrDefault(process.Number) + 1;
-        addressChanges[process.Number] = changes;
+        var changes = addressChangeCounts.GetValueOrDefault(process.Number) + 1;
+        addressChangeCounts[process.Number] = changes;
         process.Kill();
-        process.Worker.Profile = cluster.Scenario.ProfileOf(process.Number, changes);
-        process.Start(StartDelay(process));
+        process.Worker.Profile = cluster.Scenario.GetWorkerProfile(process.Number, changes);
+        process.Start(GetStartDelay(process));
     }
 
     // Staggers starts, so that processes started together do not send heartbeats in sync.
-    private static TimeSpan StartDelay(WorkerProcess process) => MinStartDelay + TimeSpan.FromMilliseconds(37 * process.Number % 5000);
+    private static TimeSpan GetStartDelay(WorkerProcess process) => MinStartDelay + TimeSpan.FromMilliseconds(37 * process.Number % 5000);
 
-    private static string IdOf(WorkerProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);
+    private static string FormatWorkerId(WorkerProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);
 
-    private void SendWithRetries(Google.Protobuf.IMessage request) => SendWithRetries(request, answer => answer.Status == StatusCode.OK);
+    private void SendWithRetries(Google.Protobuf.IMessage request) => SendWithRetries(request, result => result.Status == StatusCode.OK);
 
-    private void SendWithRetries(Google.Protobuf.IMessage request, Func<DriverAnswer, bool> isDone) =>
-        cluster.Network.Send("operator", request, () => false, answer =>
+    private void SendWithRetries(Google.Protobuf.IMessage request, Func<DriverCallResult, bool> isDone) =>
+        cluster.Network.Send("operator", request, () => false, result =>
         {
-            if (!isDone(answer))
+            if (!isDone(result))
             {
-                cluster.Log($"{request.Descriptor.Name} is retried after {answer.Status}: {answer.Detail}");
-                cluster.Timeline.After(RetryPause, () => SendWithRetries(request, isDone));
+                cluster.Log($"{request.Descriptor.Name} failed with {result.Status} and will be retried: {result.Detail}");
+                cluster.Timeline.Schedule(RetryDelay, () => SendWithRetries(request, isDone));
             }
         });
 }

@@ -3,36 +3,36 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>Parses which workers a step affects.</summary>
+/// <summary>Parses the <c>workers</c> field of a step, which selects the affected workers.</summary>
 internal static class WorkerSelection
 {
     private const string ZonePrefix = "zone:";
 
-    /// <summary>The numbers of the workers, ascending.</summary>
-    /// <exception cref="FormatException">The text is not a selection, or names workers that the scenario does not have.</exception>
-    public static ImmutableArray<int> Of(Scenario scenario, string text)
+    /// <summary>Returns the numbers of the selected workers in ascending order.</summary>
+    /// <exception cref="FormatException">The text is malformed, or selects workers that do not exist.</exception>
+    public static ImmutableArray<int> Parse(Scenario scenario, string text)
     {
-        var all = Enumerable.Range(1, scenario.Workers + scenario.Spare + scenario.SearchOnly);
-        ImmutableArray<int> chosen = text switch
+        var allNumbers = Enumerable.Range(1, scenario.Workers + scenario.Spare + scenario.SearchOnly);
+        ImmutableArray<int> selected = text switch
         {
             "all" => [.. Enumerable.Range(1, scenario.Workers)],
             "spare" => [.. Enumerable.Range(scenario.Workers + 1, scenario.Spare)],
             _ when text.StartsWith(ZonePrefix, StringComparison.Ordinal) =>
-                [.. all.Where(number => scenario.ProfileOf(number).Zone == text[ZonePrefix.Length..])],
-            _ => [.. text.Split(',', StringSplitOptions.TrimEntries).SelectMany(Range).Distinct().Order()],
+                [.. allNumbers.Where(number => scenario.GetWorkerProfile(number).Zone == text[ZonePrefix.Length..])],
+            _ => [.. text.Split(',', StringSplitOptions.TrimEntries).SelectMany(ParseRange).Distinct().Order()],
         };
-        return chosen.IsEmpty || chosen[0] < 1 || chosen[^1] > all.Count()
+        return selected.IsEmpty || selected[0] < 1 || selected[^1] > allNumbers.Count()
             ? throw new FormatException(
-                $"workers is '{text}', must be numbers from 1 to {all.Count()}, a zone, all or spare")
-            : chosen;
+                $"workers is '{text}', must be numbers from 1 to {allNumbers.Count()}, a zone, all or spare")
+            : selected;
     }
 
-    private static IEnumerable<int> Range(string part)
+    private static IEnumerable<int> ParseRange(string part)
     {
-        var ends = part.Split('-');
-        return ends.Length <= 2
-            && int.TryParse(ends[0], NumberStyles.None, CultureInfo.InvariantCulture, out var first)
-            && int.TryParse(ends[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last)
+        var bounds = part.Split('-');
+        return bounds.Length <= 2
+            && int.TryParse(bounds[0], NumberStyles.None, CultureInfo.InvariantCulture, out var first)
+            && int.TryParse(bounds[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last)
             && first <= last
                 ? Enumerable.Range(first, last - first + 1)
                 : throw new FormatException($"workers has '{part}', must be a number or a range like 3-5");

@@ -6,14 +6,14 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 public sealed class BackgroundLoop : IAsyncDisposable
 {
     private readonly CancellationTokenSource stopSource = new();
-    private readonly Task running;
-    private int rounds;
+    private readonly Task loopTask;
+    private int completedRounds;
 
-    /// <summary>Starts the loop. The first round runs after one pause.</summary>
-    internal BackgroundLoop(TimeSpan pause, Func<CancellationToken, Task> round) => running = RunAsync(pause, round, stopSource.Token);
+    /// <summary>Starts the loop. The action first runs after one interval.</summary>
+    internal BackgroundLoop(TimeSpan interval, Func<CancellationToken, Task> action) => loopTask = RunAsync(interval, action, stopSource.Token);
 
-    /// <summary>The number of completed rounds.</summary>
-    public int Rounds => Volatile.Read(ref rounds);
+    /// <summary>The number of times that the action has completed.</summary>
+    public int CompletedRounds => Volatile.Read(ref completedRounds);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -21,20 +21,20 @@ public sealed class BackgroundLoop : IAsyncDisposable
         if (!stopSource.IsCancellationRequested)
         {
             await stopSource.CancelAsync();
-            await running;
+            await loopTask;
             stopSource.Dispose();
         }
     }
 
-    private async Task RunAsync(TimeSpan pause, Func<CancellationToken, Task> round, CancellationToken cancellationToken)
+    private async Task RunAsync(TimeSpan interval, Func<CancellationToken, Task> action, CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
-                await Task.Delay(pause, cancellationToken);
-                await round(cancellationToken);
-                Interlocked.Increment(ref rounds);
+                await Task.Delay(interval, cancellationToken);
+                await action(cancellationToken);
+                Interlocked.Increment(ref completedRounds);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {

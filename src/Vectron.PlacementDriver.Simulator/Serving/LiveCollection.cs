@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// <summary>Writes and deletes the vectors of a collection, directly in the shard groups of its workers. Safe for concurrent callers.</summary>
 public sealed class LiveCollection
 {
-    private static readonly TimeSpan LoadPause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan LoadInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock gate = new();
     private readonly GetCollectionStatusResponse status;
@@ -17,16 +17,16 @@ public sealed class LiveCollection
     private readonly CollectionRoutes routes;
     private readonly Random random = new(1);
     private readonly List<string> ids = [];
-    private int written;
+    private int writeCount;
 
     internal LiveCollection(GetCollectionStatusResponse status, ShardGroups groups) =>
         (this.status, this.groups, routes) = (status, groups, CollectionRoutes.From(status));
 
-    /// <summary>Its name.</summary>
+    /// <summary>The collection's name.</summary>
     public string Name => status.Name;
 
-    /// <summary>The ids that were written and not deleted.</summary>
-    public string[] Ids
+    /// <summary>The ids of the vectors that were written and not deleted.</summary>
+    public string[] VectorIds
     {
         get
         {
@@ -38,34 +38,34 @@ public sealed class LiveCollection
     }
 
     /// <summary>Writes new vectors with random values.</summary>
-    /// <returns>Their ids.</returns>
-    /// <exception cref="InvalidOperationException">A shard has no majority.</exception>
+    /// <returns>The ids of the new vectors.</returns>
+    /// <exception cref="InvalidOperationException">Most workers of a shard are stopped.</exception>
     public string[] Write(int count)
     {
         lock (gate)
         {
-            return [.. Enumerable.Range(0, count).Select(_ => TryWrite() ?? throw NoMajority())];
+            return [.. Enumerable.Range(0, count).Select(_ => TryWrite() ?? throw CreateNoMajorityException())];
         }
     }
 
     /// <summary>Deletes vectors.</summary>
-    /// <exception cref="InvalidOperationException">A shard has no majority.</exception>
+    /// <exception cref="InvalidOperationException">Most workers of a shard are stopped.</exception>
     public void Delete(params IEnumerable<string> vectorIds)
     {
         lock (gate)
         {
             if (!vectorIds.All(TryDelete))
             {
-                throw NoMajority();
+                throw CreateNoMajorityException();
             }
         }
     }
 
     /// <summary>
     /// Starts a background load that writes two vectors and deletes a random vector every few milliseconds. Dispose the
-    /// result to stop it. Operations on a shard without a majority are skipped.
+    /// result to stop it. Operations are skipped if most workers of their shard are stopped.
     /// </summary>
-    public BackgroundLoop StartLoad() => new(LoadPause, _ =>
+    public BackgroundLoop StartLoad() => new(LoadInterval, _ =>
     {
         lock (gate)
         {
@@ -82,7 +82,7 @@ public sealed class LiveCollection
     private string? TryWrite()
     {
         // Scramble the counter, because ids that differ only in their last characters have similar hashes.
-        var id = string.Create(CultureInfo.InvariantCulture, $"{SplitMix.Of((ulong)++written):x16}");
+        var id = string.Create(CultureInfo.InvariantCulture, $"{SplitMix.Of((ulong)++writeCount):x16}");
         var vector = new StoredVector(id, [.. Enumerable.Range(0, status.Dimension).Select(_ => (random.NextSingle() * 2) - 1)]);
         if (!groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), vector)))
         {
@@ -95,7 +95,7 @@ public sealed class LiveCollection
 
     private bool TryDelete(string id)
     {
-        if (!groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), Deletes: true)))
+        if (!groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), IsDeletion: true)))
         {
             return false;
         }
@@ -104,5 +104,5 @@ public sealed class LiveCollection
         return true;
     }
 
-    private InvalidOperationException NoMajority() => new($"a shard of '{Name}' cannot commit: most of its workers are stopped");
+    private InvalidOperationException CreateNoMajorityException() => new($"a shard of '{Name}' cannot commit: most of its workers are stopped");
 }

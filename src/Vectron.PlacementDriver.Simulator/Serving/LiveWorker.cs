@@ -16,7 +16,7 @@ public sealed class LiveWorker : IAsyncDisposable
     private readonly TimeProvider time;
     private readonly WorkerEndpoint endpoint;
     private WorkerListener? listener;
-    private BackgroundLoop? heartbeats;
+    private BackgroundLoop? heartbeatLoop;
 
     /// <summary>Creates a worker that does not run yet. It gets its addresses when it first starts.</summary>
     internal LiveWorker(WorkerProfile profile, ShardGroups groups, PlacementDriverClient driver, TimeProvider time)
@@ -29,14 +29,14 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>The id that the driver assigned.</summary>
     public ulong Id { get; private set; }
 
-    /// <summary>Its gRPC address, which stays the same when it restarts.</summary>
+    /// <summary>The worker's gRPC address, which stays the same across restarts.</summary>
     public string Address => worker.Profile.GrpcAddress;
 
     /// <summary>Whether the worker is running.</summary>
-    public bool IsRunning => heartbeats is not null;
+    public bool IsRunning => heartbeatLoop is not null;
 
     /// <summary>The number of gRPC calls received.</summary>
-    public int Calls => endpoint.Calls;
+    public int CallCount => endpoint.CallCount;
 
     /// <summary>
     /// Registers the worker, starts its assigned replicas and reports them. Heartbeats then continue in the background.
@@ -50,16 +50,16 @@ public sealed class LiveWorker : IAsyncDisposable
             worker.Profile = worker.Profile with { GrpcAddress = listener.Address, RaftAddress = $"worker-{Guid.NewGuid():N}.simulated:7201" };
         }
 
-        var answer = await driver.RegisterWorkerAsync(worker.Registration(time.GetUtcNow()), cancellationToken: cancellationToken);
+        var response = await driver.RegisterWorkerAsync(worker.CreateRegistrationRequest(time.GetUtcNow()), cancellationToken: cancellationToken);
         lock (gate)
         {
-            Require(worker.Registered(answer.Value), $"cannot start under the id '{answer.Value.WorkerId}'");
+            Require(worker.TryAcceptRegistration(response.Value), $"cannot start with the assigned id '{response.Value.WorkerId}'");
             Id = worker.Id;
         }
 
-        await BeatAsync(cancellationToken);
-        await BeatAsync(cancellationToken);
-        heartbeats = new BackgroundLoop(worker.Profile.Beat, TrySendHeartbeatAsync);
+        await SendHeartbeatAsync(cancellationToken);
+        await SendHeartbeatAsync(cancellationToken);
+        heartbeatLoop = new BackgroundLoop(worker.Profile.HeartbeatInterval, TrySendHeartbeatAsync);
     }
 
     /// <summary>Stops the worker and keeps its disk. Calls fail with UNAVAILABLE from now on.</summary>
@@ -73,27 +73,27 @@ public sealed class LiveWorker : IAsyncDisposable
         }
 
         heartbeatLock.Release();
-        await EndHeartbeatsAsync();
+        await StopHeartbeatsAsync();
     }
 
     /// <summary>Sends a heartbeat now and applies the response. Does nothing if the worker is stopped.</summary>
-    public async Task BeatAsync(CancellationToken cancellationToken = default)
+    public async Task SendHeartbeatAsync(CancellationToken cancellationToken = default)
     {
         await heartbeatLock.WaitAsync(cancellationToken);
         try
         {
-            if (WithLock(() => worker.IsListening ? worker.NextHeartbeat(time.GetUtcNow()) : null) is not { } heartbeat)
+            if (WithLock(() => worker.IsListening ? worker.CreateHeartbeat(time.GetUtcNow()) : null) is not { } heartbeat)
             {
                 return;
             }
 
-            var answer = await driver.HeartbeatAsync(heartbeat, cancellationToken: cancellationToken);
+            var response = await driver.HeartbeatAsync(heartbeat, cancellationToken: cancellationToken);
             lock (gate)
             {
-                worker.Obey(answer.Value);
+                worker.ApplyHeartbeatResponse(response.Value);
             }
 
-            while (WithLock(() => worker.Work(time.GetUtcNow())) is { } busyTime)
+            while (WithLock(() => worker.ApplyPendingChanges(time.GetUtcNow())) is { } busyTime)
             {
                 await Task.Delay(busyTime, cancellationToken);
             }
@@ -105,20 +105,20 @@ public sealed class LiveWorker : IAsyncDisposable
     }
 
     /// <summary>
-    /// Replaces this worker's store with a copy of the donor's store. Shards that the donor lacks become empty. Both
-    /// workers must be stopped.
+    /// Replaces this worker's store with a copy of the source worker's store. Shards that the source lacks become
+    /// empty. Both workers must be stopped.
     /// </summary>
-    public void RefillFrom(LiveWorker donor)
+    public void CopyStoreFrom(LiveWorker source)
     {
-        Require(!IsRunning && !donor.IsRunning, $"and its donor {donor.Id} must both be stopped");
+        Require(!IsRunning && !source.IsRunning, $"and source worker {source.Id} must both be stopped");
         foreach (var shardId in worker.Disk.Directories.Keys)
         {
-            groups.Refill(shardId, Id, donor.Id);
+            groups.CopyStoreFromDonor(shardId, Id, source.Id);
         }
     }
 
     /// <summary>Drops one vector from the store, as happens when a worker stops before flushing.</summary>
-    public void Lose(string vectorId)
+    public void LoseVector(string vectorId)
     {
         lock (gate)
         {
@@ -130,16 +130,16 @@ public sealed class LiveWorker : IAsyncDisposable
     }
 
     /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
-    public string[] IdsOf(string collection) => WithLock(() => worker.RunningShards
-        .Where(shardId => worker.AssignmentOf(shardId)!.Collection == collection)
-        .SelectMany(shardId => worker.IndexOf(shardId) ?? [])
+    public string[] GetVectorIds(string collection) => WithLock(() => worker.RunningShards
+        .Where(shardId => worker.FindAssignment(shardId)!.Collection == collection)
+        .SelectMany(shardId => worker.FindSearchableVectors(shardId) ?? [])
         .Select(vector => vector.Id)
         .ToArray());
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await EndHeartbeatsAsync();
+        await StopHeartbeatsAsync();
         if (listener is not null)
         {
             await listener.DisposeAsync();
@@ -148,17 +148,17 @@ public sealed class LiveWorker : IAsyncDisposable
         heartbeatLock.Dispose();
     }
 
-    private ValueTask EndHeartbeatsAsync() => Interlocked.Exchange(ref heartbeats, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+    private ValueTask StopHeartbeatsAsync() => Interlocked.Exchange(ref heartbeatLoop, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private async Task TrySendHeartbeatAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await BeatAsync(cancellationToken);
+            await SendHeartbeatAsync(cancellationToken);
         }
         catch (PlacementDriverException)
         {
-            // The next heartbeat reports everything again.
+            // Ignore the failure: the next heartbeat reports the full state again.
         }
     }
 

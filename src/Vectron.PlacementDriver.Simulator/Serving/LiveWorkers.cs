@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// </summary>
 public sealed class LiveWorkers : IAsyncDisposable
 {
-    private const int MaxRounds = 20;
+    private const int MaxHeartbeatRounds = 20;
 
     private readonly List<LiveWorker> workers = [];
     private readonly TimeProvider time;
@@ -21,7 +21,7 @@ public sealed class LiveWorkers : IAsyncDisposable
 
     /// <summary>Creates an empty set of workers.</summary>
     /// <param name="addresses">The driver's nodes, as host:port.</param>
-    /// <param name="time">The workers' clock; the system's by default. Heartbeats are always paced in real time.</param>
+    /// <param name="time">The workers' clock; the system clock by default. Heartbeats are always paced in real time.</param>
     public LiveWorkers(IEnumerable<string> addresses, TimeProvider? time = null)
     {
         this.time = time ?? TimeProvider.System;
@@ -30,7 +30,7 @@ public sealed class LiveWorkers : IAsyncDisposable
     }
 
     /// <summary>The time between the heartbeats of each worker.</summary>
-    public TimeSpan Beat { get; init; } = TimeSpan.FromMilliseconds(250);
+    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The workers in the order in which they were added.</summary>
     public IReadOnlyList<LiveWorker> All => workers;
@@ -62,26 +62,26 @@ public sealed class LiveWorkers : IAsyncDisposable
     {
         await driver.CreateCollectionAsync(
             new CreateCollectionRequest { Name = name, Dimension = dimension, Distance = distance }, cancellationToken: cancellationToken);
-        for (var round = 0; round < MaxRounds; round++)
+        for (var round = 0; round < MaxHeartbeatRounds; round++)
         {
-            await BeatAsync(cancellationToken);
+            await SendHeartbeatsAsync(cancellationToken);
             var status = (await driver.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, cancellationToken: cancellationToken)).Value;
             if (status.Shards.All(shard => shard.Ready))
             {
-                await BeatAsync(cancellationToken);
+                await SendHeartbeatsAsync(cancellationToken);
                 return new LiveCollection(status, groups);
             }
         }
 
-        throw new InvalidOperationException($"some shards of '{name}' have no leader after {MaxRounds} heartbeats of each worker");
+        throw new InvalidOperationException($"some shards of '{name}' have no leader after {MaxHeartbeatRounds} heartbeats of each worker");
     }
 
-    /// <summary>Sends a heartbeat from each running worker now, so that the driver knows what they have applied.</summary>
-    public async Task BeatAsync(CancellationToken cancellationToken = default)
+    /// <summary>Sends a heartbeat from each running worker now, so that the driver knows their progress.</summary>
+    public async Task SendHeartbeatsAsync(CancellationToken cancellationToken = default)
     {
         foreach (var worker in workers)
         {
-            await worker.BeatAsync(cancellationToken);
+            await worker.SendHeartbeatAsync(cancellationToken);
         }
     }
 
@@ -98,7 +98,7 @@ public sealed class LiveWorkers : IAsyncDisposable
 
     private async Task<LiveWorker> AddAsync(WorkerProfile profile, CancellationToken cancellationToken)
     {
-        var worker = new LiveWorker(profile with { Beat = Beat }, groups, driver, time);
+        var worker = new LiveWorker(profile with { HeartbeatInterval = HeartbeatInterval }, groups, driver, time);
         workers.Add(worker);
         await worker.StartAsync(cancellationToken);
         return worker;

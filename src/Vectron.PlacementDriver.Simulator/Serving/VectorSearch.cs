@@ -7,47 +7,47 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// <summary>Imitates a search in a worker's index, which is approximate and works segment by segment.</summary>
 internal static class VectorSearch
 {
-    // The worker's settings MaxVectors and EfSearch.
+    // These mirror the real worker's MaxVectors and EfSearch settings.
     private const int SegmentSize = 100_000;
     private const int MaxResultsPerSegment = 100;
 
-    // In a segment that is too large to scan fully, a search misses one in this many vectors. The rate is chosen, not
-    // measured.
-    private const ulong MissOneIn = 50;
+    // In a segment that is too large to scan fully, a search misses one in this many vectors. The rate is an
+    // assumption, not a measurement.
+    private const ulong VectorsPerMiss = 50;
 
     /// <summary>Finds the nearest vectors. The same query on the same worker always misses the same vectors.</summary>
     /// <param name="index">The vectors to search.</param>
-    /// <param name="query">A vector of the same dimension.</param>
-    /// <param name="distance">The collection's distance metric.</param>
+    /// <param name="query">The query vector. It has the same dimension as the indexed vectors.</param>
+    /// <param name="metric">The collection's distance metric.</param>
     /// <param name="workerId">
     /// The worker's id. Each worker builds its own index, so each misses different vectors.
     /// </param>
     /// <returns>Ids with their distances, unordered.</returns>
-    public static IEnumerable<(string Id, double Distance)> Find(StoredVector[] index, float[] query, string distance, ulong workerId)
+    public static IEnumerable<(string Id, double Distance)> FindNearest(StoredVector[] index, float[] query, string metric, ulong workerId)
     {
         var querySeed = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {string.Join(' ', query)}"));
         return index.Chunk(SegmentSize).SelectMany(segment => segment
-            .Where(vector => segment.Length <= MaxResultsPerSegment || SplitMix.Of(querySeed ^ KeyHash.Of(vector.Id)) % MissOneIn != 0)
-            .Select(vector => (vector.Id, Distance: ComputeDistance(query, vector.Values.AsSpan(), distance)))
-            .OrderBy(found => found.Distance)
+            .Where(vector => segment.Length <= MaxResultsPerSegment || SplitMix.Of(querySeed ^ KeyHash.Of(vector.Id)) % VectorsPerMiss != 0)
+            .Select(vector => (vector.Id, Distance: ComputeDistance(query, vector.Values.AsSpan(), metric)))
+            .OrderBy(result => result.Distance)
             .Take(MaxResultsPerSegment));
     }
 
-    private static double ComputeDistance(ReadOnlySpan<float> one, ReadOnlySpan<float> other, string distance)
+    private static double ComputeDistance(ReadOnlySpan<float> left, ReadOnlySpan<float> right, string metric)
     {
-        double dot = 0, oneSquared = 0, otherSquared = 0;
-        for (var i = 0; i < one.Length; i++)
+        double dot = 0, leftNormSquared = 0, rightNormSquared = 0;
+        for (var i = 0; i < left.Length; i++)
         {
-            dot += (double)one[i] * other[i];
-            oneSquared += (double)one[i] * one[i];
-            otherSquared += (double)other[i] * other[i];
+            dot += (double)left[i] * right[i];
+            leftNormSquared += (double)left[i] * left[i];
+            rightNormSquared += (double)right[i] * right[i];
         }
 
-        return distance switch
+        return metric switch
         {
             "dot" => -dot,
-            "euclidean" => oneSquared + otherSquared - (2 * dot),
-            _ => dot == 0 ? 1 : 1 - (dot / Math.Sqrt(oneSquared * otherSquared)),
+            "euclidean" => leftNormSquared + rightNormSquared - (2 * dot),
+            _ => dot == 0 ? 1 : 1 - (dot / Math.Sqrt(leftNormSquared * rightNormSquared)),
         };
     }
 }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
-/// <summary>A plain-text gRPC server for one worker, on a loopback port that the system chooses.</summary>
+/// <summary>A gRPC server without TLS for one worker, on a loopback port that the system chooses.</summary>
 internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
 {
     /// <summary>The listening address, as host:port.</summary>

@@ -6,18 +6,18 @@ using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
-/// <summary>A simulated gateway: creates collections, watches them, looks up vectors and checks the answers.</summary>
+/// <summary>A simulated gateway: creates collections, polls them, looks up vectors and checks the responses.</summary>
 internal sealed class GatewayLoop(
-    DriverCalls calls,
+    CheckedDriverClient driver,
     SimulationOptions options,
     KnownRoutes known,
     ShardGroups groups,
     RunCounters counters,
     ContractInspector inspector,
-    CollectionInquiry inquiry,
+    CollectionVerifier collectionVerifier,
     TimeProvider time)
 {
-    private static readonly TimeSpan WatchPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Creates the run's collections, one after the other.</summary>
     public async Task CreateCollectionsAsync(CancellationToken cancellationToken)
@@ -26,64 +26,64 @@ internal sealed class GatewayLoop(
         {
             var request = new CreateCollectionRequest
             {
-                Name = options.CollectionOf(i),
+                Name = options.GetCollectionName(i),
                 Dimension = options.Dimension,
                 Distance = "cosine",
             };
             // Workers may learn of the collection before this call returns.
             inspector.Announce(request);
-            var created = await calls.CallAsync(
-                "CreateCollection", request, calls.Client.CreateCollectionAsync, cancellationToken);
+            var created = await driver.CallAsync(
+                "CreateCollection", request, driver.Client.CreateCollectionAsync, cancellationToken);
             if (created is not null)
             {
                 counters.CountCollection();
-                await FetchAsync(request.Name, cancellationToken);
+                await FetchRoutesAsync(request.Name, cancellationToken);
             }
         }
     }
 
     /// <summary>Polls the status of all collections, including those of other clients, until cancelled.</summary>
-    public async Task WatchAsync(CancellationToken cancellationToken)
+    public async Task PollCollectionsAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            var listResult = await calls.CallAsync(
-                "ListCollections", new ListCollectionsRequest(), calls.Client.ListCollectionsAsync, cancellationToken);
+            var listResult = await driver.CallAsync(
+                "ListCollections", new ListCollectionsRequest(), driver.Client.ListCollectionsAsync, cancellationToken);
             foreach (var name in known.All.Select(routes => routes.Collection).Union(listResult?.Response.Collections ?? []))
             {
-                await FetchAsync(name, cancellationToken);
+                await FetchRoutesAsync(name, cancellationToken);
             }
 
             counters.SetShardsWithLeader(known.ShardsWithLeader);
-            await Task.Delay(WatchPause, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 
     /// <summary>Looks up vectors at regular intervals until cancelled.</summary>
     /// <param name="random">Chooses collections and vectors.</param>
-    /// <param name="pause">The time from one lookup to the next.</param>
-    /// <param name="cancellationToken">Ends the gateway.</param>
-    public async Task LookUpAsync(Random random, TimeSpan pause, CancellationToken cancellationToken)
+    /// <param name="interval">The time from one lookup to the next.</param>
+    /// <param name="cancellationToken">Stops the lookups.</param>
+    public async Task LookUpAsync(Random random, TimeSpan interval, CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(pause, time);
+        using var timer = new PeriodicTimer(interval, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             var routes = known.All;
             if (routes.Length > 0)
             {
-                var vector = $"vector-{random.NextInt64()}";
-                await LookUpAsync(routes[random.Next(routes.Length)].Collection, vector, cancellationToken);
+                var vectorId = $"vector-{random.NextInt64()}";
+                await LookUpAsync(routes[random.Next(routes.Length)].Collection, vectorId, cancellationToken);
             }
         }
     }
 
-    /// <summary>Fetches one collection's status and keeps its routes.</summary>
-    public async Task<CollectionRoutes?> FetchAsync(string collection, CancellationToken cancellationToken)
+    /// <summary>Fetches one collection's status and caches its routes.</summary>
+    public async Task<CollectionRoutes?> FetchRoutesAsync(string collection, CancellationToken cancellationToken)
     {
-        var (exists, response) = await inquiry.AskAsync(collection, seen: null, cancellationToken);
+        var (exists, response) = await collectionVerifier.VerifyAsync(collection, triggeringResponse: null, cancellationToken);
         if (exists == false)
         {
-            known.Forget(collection);
+            known.Remove(collection);
         }
 
         if (response is null)
@@ -94,7 +94,7 @@ internal sealed class GatewayLoop(
         try
         {
             var routes = CollectionRoutes.From(response);
-            known.Keep(routes);
+            known.Set(routes);
             return routes;
         }
         catch (ArgumentException failure)
@@ -105,18 +105,18 @@ internal sealed class GatewayLoop(
         }
     }
 
-    private async Task LookUpAsync(string collection, string vector, CancellationToken cancellationToken)
+    private async Task LookUpAsync(string collection, string vectorId, CancellationToken cancellationToken)
     {
         var cachedRoutes = known.Find(collection);
-        var (response, status, latency) = await calls.TryAsync(
+        var (response, status, latency) = await driver.TryCallAsync(
             "GetWorker",
-            new GetWorkerRequest { Collection = collection, VectorId = vector },
-            calls.Client.GetWorkerAsync,
+            new GetWorkerRequest { Collection = collection, VectorId = vectorId },
+            driver.Client.GetWorkerAsync,
             cancellationToken,
             allowedStatus: StatusCode.NotFound);
         if (status == StatusCode.NotFound)
         {
-            await CheckMissingAsync(collection, cachedRoutes, cancellationToken);
+            await CheckNotFoundAsync(collection, cachedRoutes, cancellationToken);
         }
 
         if (response is null || cachedRoutes is null)
@@ -127,23 +127,23 @@ internal sealed class GatewayLoop(
         counters.CountLookup(latency);
         groups.TryWrite(response.ShardId);
         // A replica may have moved since the routes were fetched: check against the current routes too.
-        if (RouteCheck.Problem(cachedRoutes, vector, response) is { } problem
-            && await FetchAsync(collection, cancellationToken) is { } currentRoutes
-            && RouteCheck.Problem(currentRoutes, vector, response) is not null)
+        if (RouteCheck.FindProblem(cachedRoutes, vectorId, response) is { } problem
+            && await FetchRoutesAsync(collection, cancellationToken) is { } currentRoutes
+            && RouteCheck.FindProblem(currentRoutes, vectorId, response) is not null)
         {
             counters.CountWrongLookup();
             inspector.Report(new ContractBreach(
                 "lookup",
-                "GetWorker names the shard that owns the vector and its leader or one of its replicas.",
+                "GetWorker returns the shard that owns the vector, and that shard's leader or another replica.",
                 problem,
                 collection));
         }
     }
 
     // NOT_FOUND is wrong if the collection still has the same shards. A recreated collection would have new shards.
-    private async Task CheckMissingAsync(string collection, CollectionRoutes? cachedRoutes, CancellationToken cancellationToken)
+    private async Task CheckNotFoundAsync(string collection, CollectionRoutes? cachedRoutes, CancellationToken cancellationToken)
     {
-        if (await FetchAsync(collection, cancellationToken) is { } currentRoutes
+        if (await FetchRoutesAsync(collection, cancellationToken) is { } currentRoutes
             && cachedRoutes is not null
             && currentRoutes.Shards.Any(shard => cachedRoutes.Shards.Any(known => known.Id == shard.Id)))
         {

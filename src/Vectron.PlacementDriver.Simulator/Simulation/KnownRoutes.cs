@@ -6,11 +6,11 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// <summary>The last fetched routes of each collection. Safe for concurrent callers.</summary>
 internal sealed class KnownRoutes
 {
-    private readonly ConcurrentDictionary<string, CollectionRoutes> byCollection = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, CollectionRoutes> routesByCollection = new(StringComparer.Ordinal);
 
-    /// <summary>Collections whose routes are known, in ordinal order.</summary>
+    /// <summary>The routes of all known collections, ordered by collection name.</summary>
     public CollectionRoutes[] All =>
-        [.. byCollection.OrderBy(route => route.Key, StringComparer.Ordinal).Select(route => route.Value)];
+        [.. routesByCollection.OrderBy(route => route.Key, StringComparer.Ordinal).Select(route => route.Value)];
 
     /// <summary>The number of shards that have a leader.</summary>
     public int ShardsWithLeader => All.Sum(CountShardsWithLeader);
@@ -19,11 +19,11 @@ internal sealed class KnownRoutes
     public static int CountShardsWithLeader(CollectionRoutes routes) => routes.Shards.Count(shard => shard.LeaderAddress.Length > 0);
 
     /// <summary>Stores the routes of a collection.</summary>
-    public void Keep(CollectionRoutes routes) => byCollection[routes.Collection] = routes;
+    public void Set(CollectionRoutes routes) => routesByCollection[routes.Collection] = routes;
 
-    /// <summary>Forgets a collection that no longer exists.</summary>
-    public void Forget(string collection) => byCollection.TryRemove(collection, out _);
+    /// <summary>Removes the routes of a collection that no longer exists.</summary>
+    public void Remove(string collection) => routesByCollection.TryRemove(collection, out _);
 
-    /// <summary>The routes of a collection; null before they were fetched.</summary>
-    public CollectionRoutes? Find(string collection) => byCollection.GetValueOrDefault(collection);
+    /// <summary>Returns the routes of a collection, or null if they have not been fetched.</summary>
+    public CollectionRoutes? Find(string collection) => routesByCollection.GetValueOrDefault(collection);
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// </summary>
 internal sealed class LatencyHistogram
 {
-    private const double Growth = 1.05;
+    private const double BucketGrowthFactor = 1.05;
     private const int BucketCount = 512;
 
     private readonly long[] buckets = new long[BucketCount];
@@ -16,22 +16,22 @@ internal sealed class LatencyHistogram
 
     public void Record(TimeSpan latency)
     {
-        var bucket = latency.TotalMicroseconds <= 1 ? 0 : (int)Math.Log(latency.TotalMicroseconds, Growth);
+        var bucket = latency.TotalMicroseconds <= 1 ? 0 : (int)Math.Log(latency.TotalMicroseconds, BucketGrowthFactor);
         Interlocked.Increment(ref buckets[Math.Min(bucket, BucketCount - 1)]);
     }
 
     /// <summary>Returns a latency percentile, or zero if nothing was recorded.</summary>
-    /// <param name="share">The percentile as a fraction: above 0 and at most 1.</param>
-    public TimeSpan Percentile(double share)
+    /// <param name="fraction">The percentile as a fraction: above 0 and at most 1.</param>
+    public TimeSpan GetPercentile(double fraction)
     {
-        var rank = Math.Ceiling(Count * share);
-        long seen = 0;
+        var rank = Math.Ceiling(Count * fraction);
+        long cumulativeCount = 0;
         for (var i = 0; i < BucketCount && rank > 0; i++)
         {
-            seen += buckets[i];
-            if (seen >= rank)
+            cumulativeCount += buckets[i];
+            if (cumulativeCount >= rank)
             {
-                return TimeSpan.FromMicroseconds(Math.Pow(Growth, i + 1));
+                return TimeSpan.FromMicroseconds(Math.Pow(BucketGrowthFactor, i + 1));
             }
         }
 

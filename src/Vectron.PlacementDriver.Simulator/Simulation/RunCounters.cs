@@ -7,33 +7,33 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 internal sealed class RunCounters
 {
     private readonly ConcurrentDictionary<(string Method, StatusCode Status), int> errors = new();
-    private int registered;
+    private int registeredWorkers;
     private int heartbeats;
     private int lookups;
     private int wrongLookups;
     private int retries;
-    private int collections;
+    private int createdCollections;
     private int shardsWithLeader;
 
-    /// <summary>Workers that got an id.</summary>
-    public int Registered => registered;
+    /// <summary>The number of workers that have registered.</summary>
+    public int RegisteredWorkers => registeredWorkers;
 
-    /// <summary>Heartbeats answered.</summary>
-    public int Beats => heartbeats;
+    /// <summary>The number of heartbeats that got a response.</summary>
+    public int Heartbeats => heartbeats;
 
-    /// <summary>Lookups answered.</summary>
+    /// <summary>The number of lookups that got a response.</summary>
     public int Lookups => lookups;
 
-    /// <summary>Lookups answered wrongly.</summary>
-    public int Wrong => wrongLookups;
+    /// <summary>The number of lookups that returned a wrong route.</summary>
+    public int WrongLookups => wrongLookups;
 
     /// <summary>The total number of retries.</summary>
     public int Retries => retries;
 
-    /// <summary>Collections created.</summary>
-    public int Collections => collections;
+    /// <summary>The number of collections created.</summary>
+    public int CreatedCollections => createdCollections;
 
-    /// <summary>Shards that had a leader when the driver was last asked.</summary>
+    /// <summary>The number of shards that had a leader at the last poll.</summary>
     public int ShardsWithLeader => shardsWithLeader;
 
     /// <summary>How long heartbeats took, retries included.</summary>
@@ -47,7 +47,7 @@ internal sealed class RunCounters
         .OrderBy(error => error.Key.Method, StringComparer.Ordinal).ThenBy(error => error.Key.Status)
         .Select(error => (error.Key.Method, error.Key.Status, error.Value));
 
-    public void CountRegistered() => Interlocked.Increment(ref registered);
+    public void CountRegisteredWorker() => Interlocked.Increment(ref registeredWorkers);
 
     public void CountHeartbeat(TimeSpan latency)
     {
@@ -65,7 +65,7 @@ internal sealed class RunCounters
 
     public void CountAttempts(int attempts) => Interlocked.Add(ref retries, Math.Max(0, attempts - 1));
 
-    public void CountCollection() => Interlocked.Increment(ref collections);
+    public void CountCollection() => Interlocked.Increment(ref createdCollections);
 
     public void SetShardsWithLeader(int count) => Volatile.Write(ref shardsWithLeader, count);
 

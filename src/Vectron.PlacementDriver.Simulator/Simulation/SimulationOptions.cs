@@ -6,17 +6,17 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// <summary>The settings of a simulation.</summary>
 internal sealed record SimulationOptions
 {
-    /// <summary>The driver's nodes.</summary>
+    /// <summary>The addresses of the driver's nodes.</summary>
     public required ImmutableArray<string> Addresses { get; init; }
 
-    /// <summary>Simulated workers, at least 1.</summary>
+    /// <summary>The number of simulated workers, at least 1.</summary>
     public int Workers { get; init; } = 3;
 
-    /// <summary>Collections that the first gateway creates.</summary>
+    /// <summary>The number of collections that the first gateway creates.</summary>
     public int Collections { get; init; } = 1;
 
     /// <summary>The expected number of shards per collection.</summary>
-    public int ShardsExpected { get; init; } = 16;
+    public int ExpectedShardsPerCollection { get; init; } = 16;
 
     /// <summary>The number of components in each vector.</summary>
     public int Dimension { get; init; } = 128;
@@ -24,13 +24,13 @@ internal sealed record SimulationOptions
     /// <summary>How long the run lasts, registration included.</summary>
     public TimeSpan Duration { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The same seed leads to the same names and elections.</summary>
+    /// <summary>The random seed. The same seed produces the same names and leader elections.</summary>
     public int Seed { get; init; } = 1;
 
     /// <summary>The time between a worker's heartbeats.</summary>
-    public TimeSpan Beat { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gateways that look up vectors.</summary>
+    /// <summary>The number of gateways that look up vectors.</summary>
     public int Gateways { get; init; } = 1;
 
     /// <summary>The total lookups per second across all gateways.</summary>
@@ -46,10 +46,10 @@ internal sealed record SimulationOptions
     /// Returns a worker's profile. The addresses include the seed, so runs with different seeds do not collide.
     /// </summary>
     /// <param name="number">The worker's 1-based number.</param>
-    public WorkerProfile ProfileOf(int number) =>
+    public WorkerProfile CreateWorkerProfile(int number) =>
         new($"worker-{number}.seed-{Seed}.simulated:6201", $"worker-{number}.seed-{Seed}.simulated:7201");
 
     /// <summary>The name of one of this run's collections. Runs with different seeds do not collide.</summary>
     /// <param name="number">The collection's 0-based number.</param>
-    public string CollectionOf(int number) => $"simulated-{Seed}-{number}";
+    public string GetCollectionName(int number) => $"simulated-{Seed}-{number}";
 }

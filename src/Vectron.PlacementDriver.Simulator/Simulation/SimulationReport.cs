@@ -31,30 +31,30 @@ internal sealed record SimulationReport
     /// <summary>Counts of the workers' actions.</summary>
     public required WorkerTally Tally { get; init; }
 
-    /// <summary>Every breach, in order.</summary>
+    /// <summary>All contract violations, in the order in which they were found.</summary>
     public required ImmutableArray<ContractBreach> Breaches { get; init; }
 
-    /// <summary>Goals that were missed, each a sentence; empty when the run passed.</summary>
-    public ImmutableArray<string> Missed
+    /// <summary>One message for each goal that was missed; empty if the run passed.</summary>
+    public ImmutableArray<string> MissedGoals
     {
         get
         {
             var missed = ImmutableArray.CreateBuilder<string>();
-            var expected = (Options.Collections - CollectionsDeleted) * Options.ShardsExpected;
-            Expect(Counters.Registered >= Options.Workers, $"only {Counters.Registered} workers registered");
-            Expect(Counters.Collections == Options.Collections, $"only {Counters.Collections} collections created");
-            Expect(Shards == expected, $"there are {Shards} shards, expected {expected}");
+            var expectedShards = (Options.Collections - CollectionsDeleted) * Options.ExpectedShardsPerCollection;
+            Expect(Counters.RegisteredWorkers >= Options.Workers, $"only {Counters.RegisteredWorkers} workers registered");
+            Expect(Counters.CreatedCollections == Options.Collections, $"only {Counters.CreatedCollections} collections created");
+            Expect(Shards == expectedShards, $"there are {Shards} shards, expected {expectedShards}");
             Expect(ShardsWithLeader == Shards, $"only {ShardsWithLeader} of {Shards} shards have a leader");
             Expect(Counters.Lookups > 0 || Options.LookupsPerSecond == 0, "no lookup was answered");
-            Expect(Counters.Wrong == 0, $"{Counters.Wrong} lookups were answered wrongly");
-            Expect(Breaches.IsEmpty, $"the contract was broken {Breaches.Length} time(s)");
+            Expect(Counters.WrongLookups == 0, $"{Counters.WrongLookups} lookups returned a wrong route");
+            Expect(Breaches.IsEmpty, $"the driver violated its contract {Breaches.Length} time(s)");
             return missed.ToImmutable();
 
-            void Expect(bool holds, string sentence)
+            void Expect(bool condition, string message)
             {
-                if (!holds)
+                if (!condition)
                 {
-                    missed.Add(sentence);
+                    missed.Add(message);
                 }
             }
         }

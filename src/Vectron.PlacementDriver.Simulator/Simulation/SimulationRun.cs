@@ -13,7 +13,7 @@ internal sealed class SimulationRun : IAsyncDisposable
 {
     private readonly SimulationOptions options;
     private readonly TimeProvider time;
-    private readonly long start;
+    private readonly long startTimestamp;
     private readonly ImmutableArray<PlacementDriverClient> clients;
     private readonly ImmutableArray<SimulatedWorker> workers;
     private readonly ShardGroups groups;
@@ -27,23 +27,23 @@ internal sealed class SimulationRun : IAsyncDisposable
     {
         this.options = options;
         this.time = time;
-        start = time.GetTimestamp();
+        startTimestamp = time.GetTimestamp();
         groups = new ShardGroups((ulong)options.Seed, time);
         // Create one client per node, each starting at a different address. This spreads the load over all nodes with
         // few connections.
         clients =
         [
-            .. options.Addresses.Select((_, first) => new PlacementDriverClient(
+            .. options.Addresses.Select((_, firstIndex) => new PlacementDriverClient(
                 new PlacementDriverClientOptions
                 {
-                    Addresses = [.. options.Addresses.Skip(first), .. options.Addresses.Take(first)],
+                    Addresses = [.. options.Addresses.Skip(firstIndex), .. options.Addresses.Take(firstIndex)],
                 },
                 time)),
         ];
         workers =
         [
             .. Enumerable.Range(1, options.Workers).Select(number => new SimulatedWorker(
-                options.ProfileOf(number),
+                options.CreateWorkerProfile(number),
                 new WorkerDisk(),
                 groups,
                 Tally)),
@@ -56,37 +56,37 @@ internal sealed class SimulationRun : IAsyncDisposable
     /// <summary>Counts of the workers' actions so far.</summary>
     public WorkerTally Tally { get; } = new();
 
-    /// <summary>The number of contract breaches so far.</summary>
-    public int BreachCount => inspector.Count;
+    /// <summary>The number of contract violations so far.</summary>
+    public int BreachCount => inspector.BreachCount;
 
     /// <summary>Time since the run began.</summary>
-    public TimeSpan Elapsed => time.GetElapsedTime(start);
+    public TimeSpan Elapsed => time.GetElapsedTime(startTimestamp);
 
     /// <summary>Restarts every worker's process; disks are kept.</summary>
     public async Task RestartWorkersAsync()
     {
         // Do not dispose the old source: loops may still link to its token, and it holds no timer.
-        var old = Interlocked.Exchange(ref processLifetime, new CancellationTokenSource());
-        await old.CancelAsync();
+        var oldLifetime = Interlocked.Exchange(ref processLifetime, new CancellationTokenSource());
+        await oldLifetime.CancelAsync();
     }
 
     /// <summary>Runs for the whole duration, or until cancelled, and returns the report.</summary>
-    /// <exception cref="UsedDriverException">The driver knows workers of an earlier run with this seed.</exception>
+    /// <exception cref="DriverNotEmptyException">The driver knows workers of an earlier run with this seed.</exception>
     public async Task<SimulationReport> RunAsync(CancellationToken cancellationToken)
     {
-        await RefuseUsedDriverAsync(cancellationToken);
+        await EnsureDriverIsUnusedAsync(cancellationToken);
         using var timeout = new CancellationTokenSource(options.Duration, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var stopToken = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await Task.WhenAll(
         [
-            .. workers.Select((worker, i) => RunWorkerAsync(worker, i, stop.Token)),
-            RunUntilStoppedAsync(RunGatewaysAsync, stop.Token),
-            RunUntilStoppedAsync(RestartAtScheduledTimeAsync, stop.Token),
+            .. workers.Select((worker, i) => RunWorkerAsync(worker, i, stopToken.Token)),
+            RunUntilStoppedAsync(RunGatewaysAsync, stopToken.Token),
+            RunUntilStoppedAsync(RestartAtScheduledTimeAsync, stopToken.Token),
         ]);
         return new SimulationReport
         {
             Options = options,
-            CollectionsDeleted = OwnCollections.Count(name => inspector.Cluster.Collections.GetValueOrDefault(name) is { Deleted: true }),
+            CollectionsDeleted = OwnCollections.Count(name => inspector.Cluster.Collections.GetValueOrDefault(name) is { IsDeleted: true }),
             Shards = OwnRoutes.Sum(collection => collection.Shards.Length),
             ShardsWithLeader = OwnRoutes.Sum(KnownRoutes.CountShardsWithLeader),
             TimeToAllLeaders = timeToAllLeaders,
@@ -108,50 +108,51 @@ internal sealed class SimulationRun : IAsyncDisposable
         processLifetime.Dispose();
     }
 
-    private static async Task RunUntilStoppedAsync(Func<CancellationToken, Task> work, CancellationToken stop)
+    private static async Task RunUntilStoppedAsync(Func<CancellationToken, Task> work, CancellationToken stopToken)
     {
         try
         {
-            await work(stop);
+            await work(stopToken);
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (stopToken.IsCancellationRequested)
         {
             // The run is over.
         }
     }
 
-    // The simulated disks of earlier runs are gone, so the workers of those runs would seem to have lost all data.
-    private async Task RefuseUsedDriverAsync(CancellationToken cancellationToken)
+    // Simulated disks do not outlive a run. If a run reused the workers of an earlier run, those workers would appear
+    // to have lost all their data.
+    private async Task EnsureDriverIsUnusedAsync(CancellationToken cancellationToken)
     {
-        var calls = CreateCalls("before the run", 0);
-        var listed = await calls.CallAsync(
-            "ListWorkers", new ListWorkersRequest(), calls.Client.ListWorkersAsync, cancellationToken);
+        var driver = CreateCheckedClient("before the run", 0);
+        var listResult = await driver.CallAsync(
+            "ListWorkers", new ListWorkersRequest(), driver.Client.ListWorkersAsync, cancellationToken);
         var firstWorkerAddress = workers[0].Profile.RaftAddress;
-        if (listed is not { Response: var response })
+        if (listResult is not { Response: var response })
         {
             return;
         }
 
         if (response.Workers.Any(worker => worker.RaftAddress == firstWorkerAddress))
         {
-            throw new UsedDriverException(
+            throw new DriverNotEmptyException(
                 $"the driver already knows {firstWorkerAddress} from an earlier run: choose another --seed or an empty driver");
         }
 
         if (response.Workers.Count(worker => worker.Healthy) is > 0 and var liveWorkerCount)
         {
-            throw new UsedDriverException(
+            throw new DriverNotEmptyException(
                 $"the driver has {liveWorkerCount} live worker(s) of its own: simulated workers cannot form shard groups with them");
         }
     }
 
-    private async Task RunWorkerAsync(SimulatedWorker worker, int number, CancellationToken stop)
+    private async Task RunWorkerAsync(SimulatedWorker worker, int number, CancellationToken stopToken)
     {
-        var calls = CreateCalls(worker.Profile.RaftAddress, number);
-        var loop = new WorkerLoop(worker, calls, options, Counters, inspector, CreateInquiry(calls), time);
-        // Spread the workers over one interval, so that heartbeats are not in sync.
-        var delay = options.Beat * number / options.Workers;
-        using var workerLifetime = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var driver = CreateCheckedClient(worker.Profile.RaftAddress, number);
+        var loop = new WorkerLoop(worker, driver, options, Counters, inspector, CreateCollectionVerifier(driver), time);
+        // Stagger the starts over one heartbeat interval, so that heartbeats are not in sync.
+        var delay = options.HeartbeatInterval * number / options.Workers;
+        using var workerLifetime = CancellationTokenSource.CreateLinkedTokenSource(stopToken);
         if (options.KillWorkerAt is { } killAt && number == options.Seed % options.Workers)
         {
             workerLifetime.CancelAfter(killAt > Elapsed ? killAt - Elapsed : TimeSpan.Zero);
@@ -164,65 +165,65 @@ internal sealed class SimulationRun : IAsyncDisposable
         }
     }
 
-    private async Task RestartAtScheduledTimeAsync(CancellationToken stop)
+    private async Task RestartAtScheduledTimeAsync(CancellationToken stopToken)
     {
-        if (options.RestartWorkersAt is { } moment)
+        if (options.RestartWorkersAt is { } restartAt)
         {
-            await Task.Delay(moment > Elapsed ? moment - Elapsed : TimeSpan.Zero, time, stop);
+            await Task.Delay(restartAt > Elapsed ? restartAt - Elapsed : TimeSpan.Zero, time, stopToken);
             await RestartWorkersAsync();
         }
     }
 
-    private async Task RunGatewaysAsync(CancellationToken stop)
+    private async Task RunGatewaysAsync(CancellationToken stopToken)
     {
         var gateways = Enumerable.Range(0, options.Gateways)
-            .Select(number => CreateCalls($"gateway-{number + 1}", number))
-            .Select(calls => new GatewayLoop(calls, options, routes, groups, Counters, inspector, CreateInquiry(calls), time))
+            .Select(number => CreateCheckedClient($"gateway-{number + 1}", number))
+            .Select(driver => new GatewayLoop(driver, options, routes, groups, Counters, inspector, CreateCollectionVerifier(driver), time))
             .ToArray();
-        await WaitForWorkersAsync(stop);
-        await gateways[0].CreateCollectionsAsync(stop);
+        await WaitForWorkersAsync(stopToken);
+        await gateways[0].CreateCollectionsAsync(stopToken);
         await Task.WhenAll(
         [
-            gateways[0].WatchAsync(stop),
-            RecordTimeToLeadersAsync(stop),
-            .. gateways.Select((gateway, number) => LookUpAsync(gateway, number, stop)),
+            gateways[0].PollCollectionsAsync(stopToken),
+            RecordTimeToLeadersAsync(stopToken),
+            .. gateways.Select((gateway, number) => LookUpAsync(gateway, number, stopToken)),
         ]);
     }
 
-    private Task LookUpAsync(GatewayLoop gateway, int number, CancellationToken stop) =>
+    private Task LookUpAsync(GatewayLoop gateway, int number, CancellationToken stopToken) =>
         options.LookupsPerSecond == 0
             ? Task.CompletedTask
             : gateway.LookUpAsync(
                 new Random(options.Seed + number),
                 TimeSpan.FromSeconds((double)options.Gateways / options.LookupsPerSecond),
-                stop);
+                stopToken);
 
     // The driver places shards on a worker only after its first heartbeat.
-    private async Task WaitForWorkersAsync(CancellationToken stop)
+    private async Task WaitForWorkersAsync(CancellationToken stopToken)
     {
-        while (Counters.Registered < options.Workers || Counters.Beats < options.Workers)
+        while (Counters.RegisteredWorkers < options.Workers || Counters.Heartbeats < options.Workers)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), time, stop);
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time, stopToken);
         }
     }
 
-    private async Task RecordTimeToLeadersAsync(CancellationToken stop)
+    private async Task RecordTimeToLeadersAsync(CancellationToken stopToken)
     {
-        while (Counters.ShardsWithLeader < options.Collections * options.ShardsExpected)
+        while (Counters.ShardsWithLeader < options.Collections * options.ExpectedShardsPerCollection)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), time, stop);
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time, stopToken);
         }
 
         timeToAllLeaders = Elapsed;
     }
 
     // The collections of this run. Other clients may create and delete other collections at the same time.
-    private IEnumerable<string> OwnCollections => Enumerable.Range(0, options.Collections).Select(options.CollectionOf);
+    private IEnumerable<string> OwnCollections => Enumerable.Range(0, options.Collections).Select(options.GetCollectionName);
 
     private IEnumerable<CollectionRoutes> OwnRoutes => OwnCollections.Select(routes.Find).OfType<CollectionRoutes>();
 
-    private CollectionInquiry CreateInquiry(DriverCalls calls) => new(calls, inspector, groups);
+    private CollectionVerifier CreateCollectionVerifier(CheckedDriverClient driver) => new(driver, inspector, groups);
 
-    private DriverCalls CreateCalls(string source, int number) =>
+    private CheckedDriverClient CreateCheckedClient(string source, int number) =>
         new(source, clients[number % clients.Length], Counters, inspector, time);
 }

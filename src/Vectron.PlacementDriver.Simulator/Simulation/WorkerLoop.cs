@@ -9,41 +9,41 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// </summary>
 internal sealed class WorkerLoop(
     SimulatedWorker worker,
-    DriverCalls calls,
+    CheckedDriverClient driver,
     SimulationOptions options,
     RunCounters counters,
     ContractInspector inspector,
-    CollectionInquiry collections,
+    CollectionVerifier collectionVerifier,
     TimeProvider time)
 {
     private const int MaxRefusedHeartbeats = 3;
 
-    private static readonly TimeSpan RegisterPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RegisterRetryDelay = TimeSpan.FromSeconds(1);
 
-    private bool isCounted;
-    private int refusedHeartbeats;
+    private bool isRegistrationCounted;
+    private int consecutiveRefusals;
 
-    /// <summary>Runs until cancelled; the disk is kept.</summary>
-    /// <param name="delay">How long the process takes to start, so that workers do not send heartbeats in sync.</param>
+    /// <summary>Runs the worker until cancelled. The worker's disk is retained.</summary>
+    /// <param name="startDelay">How long the process takes to start, so that workers do not send heartbeats in sync.</param>
     /// <param name="cancellationToken">Kills the process.</param>
-    public async Task RunAsync(TimeSpan delay, CancellationToken cancellationToken)
+    public async Task RunAsync(TimeSpan startDelay, CancellationToken cancellationToken)
     {
         try
         {
-            await Task.Delay(delay, time, cancellationToken);
+            await Task.Delay(startDelay, time, cancellationToken);
             await RegisterAsync(cancellationToken);
             while (true)
             {
-                var began = time.GetTimestamp();
+                var startTimestamp = time.GetTimestamp();
                 await SendHeartbeatAsync(cancellationToken);
-                if (refusedHeartbeats >= MaxRefusedHeartbeats)
+                if (consecutiveRefusals >= MaxRefusedHeartbeats)
                 {
-                    refusedHeartbeats = 0;
+                    consecutiveRefusals = 0;
                     worker.Stop();
                     await RegisterAsync(cancellationToken);
                 }
 
-                var wait = options.Beat - time.GetElapsedTime(began);
+                var wait = options.HeartbeatInterval - time.GetElapsedTime(startTimestamp);
                 await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, time, cancellationToken);
             }
         }
@@ -57,50 +57,50 @@ internal sealed class WorkerLoop(
     {
         while (true)
         {
-            var answer = await calls.CallAsync(
+            var result = await driver.CallAsync(
                 "RegisterWorker",
-                worker.Registration(time.GetUtcNow()),
-                calls.Client.RegisterWorkerAsync,
+                worker.CreateRegistrationRequest(time.GetUtcNow()),
+                driver.Client.RegisterWorkerAsync,
                 cancellationToken);
-            if (answer is { Response: var response } && worker.Registered(response))
+            if (result is { Response: var response } && worker.TryAcceptRegistration(response))
             {
-                if (!isCounted)
+                if (!isRegistrationCounted)
                 {
-                    counters.CountRegistered();
-                    isCounted = true;
+                    counters.CountRegisteredWorker();
+                    isRegistrationCounted = true;
                 }
 
                 return;
             }
 
-            await Task.Delay(RegisterPause, time, cancellationToken);
+            await Task.Delay(RegisterRetryDelay, time, cancellationToken);
         }
     }
 
     private async Task SendHeartbeatAsync(CancellationToken cancellationToken)
     {
-        var heartbeat = worker.NextHeartbeat(time.GetUtcNow());
-        var (response, _, latency) = await calls.TryAsync(
+        var heartbeat = worker.CreateHeartbeat(time.GetUtcNow());
+        var (response, _, latency) = await driver.TryCallAsync(
             "Heartbeat",
             heartbeat,
-            calls.Client.HeartbeatAsync,
+            driver.Client.HeartbeatAsync,
             cancellationToken,
-            settle: answer => collections.SettleAsync(heartbeat, answer, cancellationToken));
+            beforeCheck: received => collectionVerifier.VerifyUnexpectedCollectionsAsync(heartbeat, received, cancellationToken));
         if (response is null)
         {
-            // The next heartbeat reports everything again.
+            // Ignore the failure: the next heartbeat reports the full state again.
             return;
         }
 
         counters.CountHeartbeat(latency);
-        refusedHeartbeats = response.Ok ? 0 : refusedHeartbeats + 1;
-        worker.Obey(response);
-        while (worker.Work(time.GetUtcNow()) is { } busyTime)
+        consecutiveRefusals = response.Ok ? 0 : consecutiveRefusals + 1;
+        worker.ApplyHeartbeatResponse(response);
+        while (worker.ApplyPendingChanges(time.GetUtcNow()) is { } busyTime)
         {
             await Task.Delay(busyTime, time, cancellationToken);
         }
 
-        foreach (var problem in worker.DrainProblems())
+        foreach (var problem in worker.TakeProblems())
         {
             inspector.Report(new ContractBreach(
                 "worker-orders",

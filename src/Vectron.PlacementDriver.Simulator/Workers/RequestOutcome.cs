@@ -20,12 +20,12 @@ internal enum RequestOutcome
     /// <summary>The worker cannot commit: the shard has no leader, the worker is not a member, or its replica hangs.</summary>
     NoLeader,
 
-    /// <summary>A search was answered from a copy that lacks vectors, although a running replica has them all.</summary>
+    /// <summary>A search was served from a copy that lacks vectors, although another running replica has them all.</summary>
     Incomplete,
 
     /// <summary>
-    /// A search was answered by an initial member that is still catching up. The driver cannot tell this from
-    /// the member's heartbeats.
+    /// A search was served by an initial group member that is still catching up. The driver cannot detect this state
+    /// from the member's heartbeats.
     /// </summary>
     Behind,
 }

@@ -9,14 +9,14 @@ internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
     public Assignment Assignment { get; set; } = assignment;
 
     /// <summary>
-    /// The last index on disk when this process started the replica. The worker reports progress only after passing
-    /// this index.
+    /// The last log index on disk when this process started the replica. The worker reports progress only once it has
+    /// applied a later index.
     /// </summary>
     public ulong IndexAtStart { get; } = indexAtStart;
 
     /// <summary>
-    /// The position of the first log entry that a search-only worker received. Null before it connects, and for all
-    /// other workers.
+    /// The position of the first log entry that a search-only worker received. Null until the worker connects to
+    /// the shard's leader, and always null for other kinds of workers.
     /// </summary>
     public int? FirstCopiedPosition { get; set; }
 }

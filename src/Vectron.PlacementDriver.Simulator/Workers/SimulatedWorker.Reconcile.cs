@@ -14,117 +14,117 @@ internal sealed partial class SimulatedWorker
     // How long the worker waits for a group to commit a change.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ChangeDuration = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly Queue<Assignment> toReconcile = [];
+    private readonly Queue<Assignment> assignmentsToReconcile = [];
     private readonly HashSet<ulong> failedTargets = [];
-    private PendingChange? change;
+    private PendingChange? currentChange;
 
     /// <summary>Carries out as many of the pending changes as are possible now.</summary>
     /// <returns>How long to wait before calling again; null when the next heartbeat may be sent.</returns>
-    public TimeSpan? Work(DateTimeOffset now)
+    public TimeSpan? ApplyPendingChanges(DateTimeOffset now)
     {
-        while (toReconcile.TryPeek(out var item))
+        while (assignmentsToReconcile.TryPeek(out var assignment))
         {
-            change ??= NextChange(item, now);
-            if (change is null)
+            currentChange ??= FindNextChange(assignment, now);
+            if (currentChange is null)
             {
-                toReconcile.Dequeue();
+                assignmentsToReconcile.Dequeue();
                 failedTargets.Clear();
                 continue;
             }
 
-            if (TryChange(item, change))
+            if (TryApplyChange(assignment, currentChange))
             {
-                change = null;
+                currentChange = null;
                 return ChangeDuration;
             }
 
-            if (now < change.Deadline)
+            if (now < currentChange.Deadline)
             {
-                return now + RetryPause < change.Deadline ? RetryPause : change.Deadline - now;
+                return now + RetryDelay < currentChange.Deadline ? RetryDelay : currentChange.Deadline - now;
             }
 
             // Abort the change. The next assignment list will request the change again.
             tally.CountFailedChange();
-            failedTargets.Add(change.Target);
-            change = null;
+            failedTargets.Add(currentChange.TargetId);
+            currentChange = null;
         }
 
         return null;
     }
 
-    private PendingChange? NextChange(Assignment item, DateTimeOffset now)
+    private PendingChange? FindNextChange(Assignment assignment, DateTimeOffset now)
     {
-        if (item.Replicas.IsEmpty || groups.View(item.ShardId) is not { } group || group.Leader != Id)
+        if (assignment.Replicas.IsEmpty || groups.GetView(assignment.ShardId) is not { } group || group.Leader != Id)
         {
             return null;
         }
 
-        if (!item.Replicas.Contains(Id))
+        if (!assignment.Replicas.Contains(Id))
         {
-            var newLeader = item.Replicas.FirstOrDefault(id => group.Members.ContainsKey(id) && !failedTargets.Contains(id));
-            return newLeader == 0 ? null : Pending(PendingChangeKind.Transfer, newLeader, "");
+            var newLeader = assignment.Replicas.FirstOrDefault(id => group.Members.ContainsKey(id) && !failedTargets.Contains(id));
+            return newLeader == 0 ? null : CreateChange(PendingChangeKind.Transfer, newLeader, "");
         }
 
-        foreach (var missing in item.Replicas)
+        foreach (var replicaId in assignment.Replicas)
         {
-            // Without an address, the addition is skipped.
-            if (!group.Members.ContainsKey(missing)
-                && !failedTargets.Contains(missing)
-                && item.InitialMembers.TryGetValue(missing, out var address))
+            // A replica whose address is not in the assignment cannot be added, so it is skipped.
+            if (!group.Members.ContainsKey(replicaId)
+                && !failedTargets.Contains(replicaId)
+                && assignment.InitialMembers.TryGetValue(replicaId, out var address))
             {
-                return Pending(PendingChangeKind.Add, missing, address);
+                return CreateChange(PendingChangeKind.Add, replicaId, address);
             }
         }
 
-        var extra = group.Members.Keys.FirstOrDefault(id => !item.Replicas.Contains(id) && !failedTargets.Contains(id));
-        return extra == 0 ? null : Pending(PendingChangeKind.Remove, extra, "");
+        var extraMemberId = group.Members.Keys.FirstOrDefault(id => !assignment.Replicas.Contains(id) && !failedTargets.Contains(id));
+        return extraMemberId == 0 ? null : CreateChange(PendingChangeKind.Remove, extraMemberId, "");
 
-        PendingChange Pending(PendingChangeKind kind, ulong target, string address) =>
+        PendingChange CreateChange(PendingChangeKind kind, ulong target, string address) =>
             new(kind, target, address, now + ChangeTimeout);
     }
 
-    private bool TryChange(Assignment item, PendingChange pending)
+    private bool TryApplyChange(Assignment assignment, PendingChange pending)
     {
         var outcome = pending.Kind switch
         {
-            PendingChangeKind.Add => groups.TryAdd(item.ShardId, Id, pending.Target, pending.Address, item.Epoch),
-            PendingChangeKind.Remove => groups.TryRemove(item.ShardId, Id, pending.Target, item.Epoch),
-            _ => groups.TryTransfer(item.ShardId, Id, pending.Target),
+            PendingChangeKind.Add => groups.TryAddMember(assignment.ShardId, Id, pending.TargetId, pending.RaftAddress, assignment.Epoch),
+            PendingChangeKind.Remove => groups.TryRemoveMember(assignment.ShardId, Id, pending.TargetId, assignment.Epoch),
+            _ => groups.TryTransferLeadership(assignment.ShardId, Id, pending.TargetId),
         };
         RecordProblem(outcome);
-        if (outcome.Done)
+        if (outcome.IsCommitted)
         {
-            RecordCompleted(item, pending);
+            RecordCompleted(assignment, pending);
         }
 
-        return outcome.Done;
+        return outcome.IsCommitted;
     }
 
-    private void RecordCompleted(Assignment item, PendingChange completed)
+    private void RecordCompleted(Assignment assignment, PendingChange completed)
     {
         switch (completed.Kind)
         {
             case PendingChangeKind.Add:
-                tally.CountAdded();
+                tally.CountAddedMember();
                 break;
             case PendingChangeKind.Remove:
-                tally.CountRemoved();
+                tally.CountRemovedMember();
                 break;
             default:
                 unsentAcks.Add(new ShardLeaderTransferAck
                 {
-                    ShardId = item.ShardId,
+                    ShardId = assignment.ShardId,
                     FromNodeId = Id,
-                    ToNodeId = completed.Target,
-                    ShardEpoch = item.Epoch,
+                    ToNodeId = completed.TargetId,
+                    ShardEpoch = assignment.Epoch,
                 });
                 break;
         }
     }
 
-    private void RecordProblem(GroupChange outcome)
+    private void RecordProblem(GroupChangeResult outcome)
     {
         if (outcome.Problem is { } problem && !problems.Contains(problem))
         {

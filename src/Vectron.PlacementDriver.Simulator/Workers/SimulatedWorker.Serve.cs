@@ -9,11 +9,11 @@ internal sealed partial class SimulatedWorker
     /// <summary>Whether the worker accepts calls. It opens its gRPC port only after registering.</summary>
     public bool IsListening => Id != 0;
 
-    /// <summary>Whether a request has exactly the epoch that this worker knows for a shard.</summary>
-    public bool Accepts(ulong shardId, ulong epoch) => !Profile.KnowsNewerFields || (epoch != 0 && epochs.GetValueOrDefault(shardId) == epoch);
+    /// <summary>Whether an epoch equals the latest one that this worker knows for a shard. Basic workers accept any.</summary>
+    public bool AcceptsEpoch(ulong shardId, ulong epoch) => !Profile.SupportsNewerFields || (epoch != 0 && epochsByShardId.GetValueOrDefault(shardId) == epoch);
 
     /// <summary>The latest assignment for a shard, or null if the worker does not run the shard.</summary>
-    public Assignment? AssignmentOf(ulong shardId) => running.GetValueOrDefault(shardId)?.Assignment;
+    public Assignment? FindAssignment(ulong shardId) => runningReplicas.GetValueOrDefault(shardId)?.Assignment;
 
     /// <summary>
     /// Serves a write or a linearizable read. This works on any member: a follower forwards writes to the leader, and
@@ -21,11 +21,11 @@ internal sealed partial class SimulatedWorker
     /// </summary>
     /// <param name="shardId">The shard.</param>
     /// <param name="epoch">The epoch that the gateway knows.</param>
-    /// <param name="key">The hash of the vector.</param>
+    /// <param name="keyHash">The hash of the vector's id.</param>
     /// <param name="isWrite">Whether to write the vector; otherwise it is read.</param>
-    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong key, bool isWrite) => FindRefusal(shardId, epoch) ?? (isWrite
-        ? groups.TryWrite(shardId, Id, key) ? RequestOutcome.Served : RequestOutcome.NoLeader
-        : groups.TryRead(shardId, Id, key) switch
+    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong keyHash, bool isWrite) => FindRefusal(shardId, epoch) ?? (isWrite
+        ? groups.TryWrite(shardId, Id, keyHash) ? RequestOutcome.Served : RequestOutcome.NoLeader
+        : groups.TryRead(shardId, Id, keyHash) switch
         {
             true => RequestOutcome.Served,
             false => RequestOutcome.WrongAnswer,
@@ -38,19 +38,19 @@ internal sealed partial class SimulatedWorker
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
     public bool HasCompleteCopyOf(ulong shardId) =>
-        running.TryGetValue(shardId, out var replica) ? replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id) : groups.Entries(shardId) == 0;
+        runningReplicas.TryGetValue(shardId, out var replica) ? replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id) : groups.GetEntryCount(shardId) == 0;
 
     /// <summary>
     /// The searchable vectors of a shard. Null if the worker does not run the shard, or is search-only and not yet
     /// connected.
     /// </summary>
-    public StoredVector[]? IndexOf(ulong shardId) => running.GetValueOrDefault(shardId) switch
+    public StoredVector[]? FindSearchableVectors(ulong shardId) => runningReplicas.GetValueOrDefault(shardId) switch
     {
-        { FirstCopiedPosition: { } position } => groups.StoreFrom(shardId, position),
-        not null when !Profile.IsSearchOnly => groups.StoreOf(shardId, Id),
+        { FirstCopiedPosition: { } position } => groups.GetVectorsWrittenSince(shardId, position),
+        not null when !Profile.IsSearchOnly => groups.GetStoredVectors(shardId, Id),
         _ => null,
     };
 
     private RequestOutcome? FindRefusal(ulong shardId, ulong epoch) =>
-        !Accepts(shardId, epoch) ? RequestOutcome.StaleEpoch : running.ContainsKey(shardId) ? null : RequestOutcome.NotHere;
+        !AcceptsEpoch(shardId, epoch) ? RequestOutcome.StaleEpoch : runningReplicas.ContainsKey(shardId) ? null : RequestOutcome.NotHere;
 }

@@ -13,16 +13,16 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal sealed partial class SimulatedWorker(
     WorkerProfile profile, WorkerDisk disk, ShardGroups groups, WorkerTally tally)
 {
-    private readonly SortedDictionary<ulong, RunningReplica> running = [];
+    private readonly SortedDictionary<ulong, RunningReplica> runningReplicas = [];
 
     // The highest epoch that this process has seen for each shard, including shards that it has stopped.
-    private readonly Dictionary<ulong, ulong> epochs = [];
+    private readonly Dictionary<ulong, ulong> epochsByShardId = [];
     private readonly List<ShardLeaderTransferAck> unsentAcks = [];
     private readonly List<string> problems = [];
     private readonly List<ulong> shardsWithReportedLeader = [];
     private ImmutableArray<ShardMembershipInfo> delayedMemberships = [];
-    private ulong highestEpoch;
-    private DateTimeOffset? lastMembershipAt;
+    private ulong highestAssignmentsEpoch;
+    private DateTimeOffset? lastMembershipReportAt;
 
     /// <summary>The worker's addresses and behaviour. They may change when the process restarts.</summary>
     public WorkerProfile Profile { get; set; } = profile;
@@ -37,10 +37,10 @@ internal sealed partial class SimulatedWorker(
     public WorkerLie Lie { get; set; }
 
     /// <summary>Shards with a running replica, in ascending order.</summary>
-    public IEnumerable<ulong> RunningShards => running.Keys;
+    public IEnumerable<ulong> RunningShards => runningReplicas.Keys;
 
     /// <summary>Creates the registration request, which is the worker's first call after a start.</summary>
-    public RegisterWorkerRequest Registration(DateTimeOffset now) => StripUnknownFields(new RegisterWorkerRequest
+    public RegisterWorkerRequest CreateRegistrationRequest(DateTimeOffset now) => StripUnknownFields(new RegisterWorkerRequest
     {
         GrpcAddress = Profile.GrpcAddress,
         RaftAddress = Profile.RaftAddress,
@@ -54,8 +54,8 @@ internal sealed partial class SimulatedWorker(
     });
 
     /// <summary>Accepts the id that the driver assigned.</summary>
-    /// <returns>False if the answer is unusable.</returns>
-    public bool Registered(RegisterWorkerResponse response)
+    /// <returns>False if the registration failed, or if the id is invalid or differs from the id on disk.</returns>
+    public bool TryAcceptRegistration(RegisterWorkerResponse response)
     {
         if (!response.Success || !ObservedCluster.TryParseId(response.WorkerId, out var id))
         {
@@ -73,106 +73,106 @@ internal sealed partial class SimulatedWorker(
     }
 
     /// <summary>Creates the next heartbeat: running shards, their leaders, members and progress.</summary>
-    public HeartbeatRequest NextHeartbeat(DateTimeOffset now)
+    public HeartbeatRequest CreateHeartbeat(DateTimeOffset now)
     {
         var heartbeat = new HeartbeatRequest
         {
             WorkerId = Id.ToString(CultureInfo.InvariantCulture),
             Timestamp = now.ToUnixTimeSeconds(),
-            ActiveShards = running.Count,
+            ActiveShards = runningReplicas.Count,
             CpuUsagePercent = 50,
             MemoryUsagePercent = 10,
             DiskUsagePercent = 50,
         };
         ReportMembership(heartbeat, now);
         shardsWithReportedLeader.Clear();
-        foreach (var (shardId, replica) in running)
+        foreach (var (shardId, replica) in runningReplicas)
         {
-            var leader = groups.LeaderSeenBy(shardId, Id);
+            var leader = groups.GetLeaderKnownTo(shardId, Id);
             heartbeat.RunningShards.Add(shardId);
             heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shardId, LeaderId = leader });
-            heartbeat.ShardProgress.Add(Progress(shardId, replica));
+            heartbeat.ShardProgress.Add(CreateProgress(shardId, replica));
             if (leader != 0 && Lie == WorkerLie.None)
             {
                 shardsWithReportedLeader.Add(shardId);
             }
 
-            if (Profile.Splits)
+            if (Profile.SupportsSplits)
             {
-                ReportSplit(heartbeat, shardId, replica);
+                ReportSplitProgress(heartbeat, shardId, replica);
             }
         }
 
         heartbeat.LeaderTransferAcks.AddRange(unsentAcks);
-        // Sent only once, even if the heartbeat is lost.
+        // Each acknowledgement is sent only once, even if the heartbeat is lost.
         unsentAcks.Clear();
-        Lies.Distort(heartbeat, Lie);
-        return Profile.KnowsNewerFields ? heartbeat : SpecifiedFields.Of(heartbeat);
+        HeartbeatFalsifier.Falsify(heartbeat, Lie);
+        return Profile.SupportsNewerFields ? heartbeat : BasicWorkerRequests.From(heartbeat);
     }
 
     /// <summary>
     /// Hangs the replicas that this worker leads, as in a deadlock, or resumes them. A restart also ends the hang.
     /// </summary>
-    public void Hang(bool hangs) => groups.Hang(Id, hangs);
+    public void SetHanging(bool isHanging) => groups.SetHanging(Id, isHanging);
 
-    /// <summary>Ends the process; the disk is kept.</summary>
+    /// <summary>Stops the process. The disk is retained.</summary>
     public void Stop()
     {
-        foreach (var shardId in running.Keys)
+        foreach (var shardId in runningReplicas.Keys)
         {
             groups.Stop(shardId, Id);
         }
 
-        running.Clear();
-        epochs.Clear();
+        runningReplicas.Clear();
+        epochsByShardId.Clear();
         unsentAcks.Clear();
-        toReconcile.Clear();
+        assignmentsToReconcile.Clear();
         failedTargets.Clear();
-        change = null;
+        currentChange = null;
         delayedMemberships = [];
-        highestEpoch = 0;
-        lastMembershipAt = null;
+        highestAssignmentsEpoch = 0;
+        lastMembershipReportAt = null;
         Id = 0;
     }
 
-    /// <summary>Replaces the disk with an empty one. Only for a stopped worker.</summary>
+    /// <summary>Replaces the disk with an empty one. The worker must be stopped.</summary>
     public void LoseDisk()
     {
         foreach (var shardId in disk.Directories.Keys)
         {
-            groups.Lose(shardId, disk.OwnerId);
+            groups.LoseDisk(shardId, disk.OwnerId);
         }
 
         disk.Replace();
     }
 
     /// <summary>Returns and clears the descriptions of invalid instructions from the driver.</summary>
-    public ImmutableArray<string> DrainProblems()
+    public ImmutableArray<string> TakeProblems()
     {
         if (problems.Count == 0)
         {
             return [];
         }
 
-        ImmutableArray<string> drained = [.. problems];
+        ImmutableArray<string> result = [.. problems];
         problems.Clear();
-        return drained;
+        return result;
     }
 
-    private RegisterWorkerRequest StripUnknownFields(RegisterWorkerRequest request) => Profile.KnowsNewerFields ? request : SpecifiedFields.Of(request);
+    private RegisterWorkerRequest StripUnknownFields(RegisterWorkerRequest request) => Profile.SupportsNewerFields ? request : BasicWorkerRequests.From(request);
 
     private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
     {
         var previousMemberships = delayedMemberships;
         delayedMemberships = [];
-        if (lastMembershipAt is { } last && now - last < Profile.Beat * 3)
+        if (lastMembershipReportAt is { } last && now - last < Profile.HeartbeatInterval * 3)
         {
             heartbeat.ShardMembership.AddRange(previousMemberships);
             return;
         }
 
         var memberships = CollectMembership();
-        lastMembershipAt = memberships.IsEmpty ? lastMembershipAt : now;
+        lastMembershipReportAt = memberships.IsEmpty ? lastMembershipReportAt : now;
         if (Profile.ReportsMembershipLate)
         {
             delayedMemberships = memberships;
@@ -186,9 +186,9 @@ internal sealed partial class SimulatedWorker(
     private ImmutableArray<ShardMembershipInfo> CollectMembership()
     {
         var memberships = ImmutableArray.CreateBuilder<ShardMembershipInfo>();
-        foreach (var shardId in running.Keys)
+        foreach (var shardId in runningReplicas.Keys)
         {
-            if (groups.View(shardId) is { } group && group.Leader == Id && !groups.IsHanging(shardId, Id))
+            if (groups.GetView(shardId) is { } group && group.Leader == Id && !groups.IsHanging(shardId, Id))
             {
                 memberships.Add(new ShardMembershipInfo
                 {
@@ -202,17 +202,17 @@ internal sealed partial class SimulatedWorker(
         return memberships.ToImmutable();
     }
 
-    private void ReportSplit(HeartbeatRequest heartbeat, ulong shardId, RunningReplica replica)
+    private void ReportSplitProgress(HeartbeatRequest heartbeat, ulong shardId, RunningReplica replica)
     {
-        heartbeat.ShardMetrics.Add(new ShardMetrics { ShardId = shardId, VectorCount = groups.VectorsOf(shardId, Id) });
-        if (groups.View(shardId)?.Leader != Id)
+        heartbeat.ShardMetrics.Add(new ShardMetrics { ShardId = shardId, VectorCount = groups.CountVectors(shardId, Id) });
+        if (groups.GetView(shardId)?.Leader != Id)
         {
             return;
         }
 
         foreach (var origin in replica.Assignment.Origins)
         {
-            var (following, sealedEpoch) = groups.Following(shardId, origin);
+            var (following, sealedEpoch) = groups.CatchUpWithOrigin(shardId, origin);
             heartbeat.ShardOrigins.Add(new ShardOriginInfo
             {
                 ShardId = shardId,
@@ -223,9 +223,9 @@ internal sealed partial class SimulatedWorker(
         }
     }
 
-    private ShardProgressInfo Progress(ulong shardId, RunningReplica replica)
+    private ShardProgressInfo CreateProgress(ulong shardId, RunningReplica replica)
     {
-        var index = groups.IndexOf(shardId, Id);
+        var index = groups.GetAppliedIndex(shardId, Id);
         return new()
         {
             ShardId = shardId,

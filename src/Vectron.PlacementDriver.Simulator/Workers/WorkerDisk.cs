@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal sealed class WorkerDisk
 {
     /// <summary>
-    /// One directory per shard. The value holds the group's initial members, and is empty if the replica joined later.
+    /// The replica directories by shard id. Each holds the Raft addresses of the group's initial members by worker id,
+    /// or is empty if the replica joined the group later.
     /// </summary>
     public SortedDictionary<ulong, ImmutableSortedDictionary<ulong, string>> Directories { get; } = [];
 
@@ -15,16 +16,16 @@ internal sealed class WorkerDisk
     public ulong OwnerId { get; set; }
 
     /// <summary>The number of times the disk was lost and replaced.</summary>
-    public int Replaced { get; private set; }
+    public int ReplacementCount { get; private set; }
 
     /// <summary>The disk's id, which changes each time the disk is replaced.</summary>
-    public string Incarnation => Replaced.ToString("x32", CultureInfo.InvariantCulture);
+    public string Incarnation => ReplacementCount.ToString("x32", CultureInfo.InvariantCulture);
 
     /// <summary>Replaces a lost disk with an empty one.</summary>
     public void Replace()
     {
         Directories.Clear();
         OwnerId = 0;
-        Replaced++;
+        ReplacementCount++;
     }
 }

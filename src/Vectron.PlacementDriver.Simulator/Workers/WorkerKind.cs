@@ -1,20 +1,20 @@
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>The worker programs that are simulated.</summary>
+/// <summary>The worker implementations that can be simulated.</summary>
 public enum WorkerKind
 {
-    /// <summary>Like today's worker, but its snapshots carry vectors. It announces the capability <c>full_snapshots</c>.</summary>
+    /// <summary>Like <see cref="Today"/>, but its snapshots carry vectors. It announces the capability <c>full_snapshots</c>.</summary>
     FullSnapshots,
 
     /// <summary>
-    /// Today's worker. Its snapshots carry no vectors, so a new replica never gets the vectors of compacted log
-    /// entries.
+    /// The current Vectron worker. Its snapshots carry no vectors, so a new replica never gets the vectors of compacted
+    /// log entries.
     /// </summary>
     Today,
 
     /// <summary>
-    /// A worker built from the specification alone. It reports only the leaders of its shards, and knows no epochs. Its
-    /// snapshots carry vectors, but the worker does not announce that capability.
+    /// A basic worker, which implements only the original specification. It reports only the leaders of its shards, and
+    /// ignores epochs. Its snapshots carry vectors, but it does not announce that capability.
     /// </summary>
     Specification,
 }

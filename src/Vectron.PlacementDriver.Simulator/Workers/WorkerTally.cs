@@ -7,11 +7,11 @@ internal sealed class WorkerTally
     private int joined;
     private int restarted;
     private int deleted;
-    private int droppedAnswers;
+    private int droppedResponses;
     private int refusedHeartbeats;
     private int failedChanges;
-    private int added;
-    private int removed;
+    private int addedMembers;
+    private int removedMembers;
     private int unsafeDeletions;
     private int doubleBootstraps;
 
@@ -27,8 +27,8 @@ internal sealed class WorkerTally
     /// <summary>Replicas that were stopped and deleted because they were missing from an assignment list.</summary>
     public int Deleted => deleted;
 
-    /// <summary>Answers dropped because their assignments_epoch went backwards.</summary>
-    public int DroppedAnswers => droppedAnswers;
+    /// <summary>Heartbeat responses that were ignored because their assignments_epoch went backwards.</summary>
+    public int DroppedResponses => droppedResponses;
 
     /// <summary>Heartbeats answered with ok = false.</summary>
     public int RefusedHeartbeats => refusedHeartbeats;
@@ -36,11 +36,11 @@ internal sealed class WorkerTally
     /// <summary>Changes of membership or leadership that a group did not commit.</summary>
     public int FailedChanges => failedChanges;
 
-    /// <summary>Members added to groups that had formed.</summary>
-    public int Added => added;
+    /// <summary>Members added to existing groups.</summary>
+    public int AddedMembers => addedMembers;
 
     /// <summary>Members removed from groups.</summary>
-    public int Removed => removed;
+    public int RemovedMembers => removedMembers;
 
     /// <summary>Replicas deleted although their group still needed them. Must be zero.</summary>
     public int UnsafeDeletions => unsafeDeletions;
@@ -56,15 +56,15 @@ internal sealed class WorkerTally
 
     public void CountDeleted() => Interlocked.Increment(ref deleted);
 
-    public void CountDroppedAnswer() => Interlocked.Increment(ref droppedAnswers);
+    public void CountDroppedResponse() => Interlocked.Increment(ref droppedResponses);
 
     public void CountRefusedHeartbeat() => Interlocked.Increment(ref refusedHeartbeats);
 
     public void CountFailedChange() => Interlocked.Increment(ref failedChanges);
 
-    public void CountAdded() => Interlocked.Increment(ref added);
+    public void CountAddedMember() => Interlocked.Increment(ref addedMembers);
 
-    public void CountRemoved() => Interlocked.Increment(ref removed);
+    public void CountRemovedMember() => Interlocked.Increment(ref removedMembers);
 
     public void CountUnsafeDeletion() => Interlocked.Increment(ref unsafeDeletions);
 

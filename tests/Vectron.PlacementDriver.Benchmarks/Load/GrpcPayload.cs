@@ -8,42 +8,42 @@ namespace Vectron.PlacementDriver.Benchmarks.Load;
 /// <param name="Message">The framed message: a zero byte, a four-byte length, then the message.</param>
 internal sealed record GrpcPayload(string Path, byte[] Message)
 {
-    private const int FrameBytes = 5;
+    private const int FrameHeaderBytes = 5;
 
-    /// <summary>A call of the placement service.</summary>
-    public static GrpcPayload Placement(string method, IMessage request) =>
-        new($"/vectron.placementdriver.v1.PlacementService/{method}", Frame(request.ToByteArray()));
+    /// <summary>Creates a request for a method of the placement service.</summary>
+    public static GrpcPayload ForPlacementService(string method, IMessage request) =>
+        new($"/vectron.placementdriver.v1.PlacementService/{method}", AddFrameHeader(request.ToByteArray()));
 
     /// <summary>
-    /// etcd's KV.Put request with a small value. Fields 1 and 2 of PutRequest are the key and the value.
+    /// Creates an etcd KV.Put request with a small value. Fields 1 and 2 of PutRequest are the key and the value.
     /// </summary>
-    public static GrpcPayload EtcdPut() => new("/etcdserverpb.KV/Put", Frame(Fields("key1"u8, "twenty-eight bytes of a value"u8)));
+    public static GrpcPayload EtcdPut() => new("/etcdserverpb.KV/Put", AddFrameHeader(EncodeKeyAndValue("key1"u8, "twenty-eight bytes of a value"u8)));
 
-    /// <summary>etcd's KV.Range of one key, linearizable by default.</summary>
-    public static GrpcPayload EtcdRange() => new("/etcdserverpb.KV/Range", Frame(Fields("key1"u8, default)));
+    /// <summary>Creates an etcd KV.Range request for one key. Such reads are linearizable by default.</summary>
+    public static GrpcPayload EtcdRange() => new("/etcdserverpb.KV/Range", AddFrameHeader(EncodeKeyAndValue("key1"u8, default)));
 
-    private static byte[] Fields(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    private static byte[] EncodeKeyAndValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         using var bytes = new MemoryStream();
         using (var output = new CodedOutputStream(bytes, leaveOpen: true))
         {
             output.WriteTag(1, WireFormat.WireType.LengthDelimited);
-            output.WriteBytes(ByteString.CopyFrom(first));
-            if (!second.IsEmpty)
+            output.WriteBytes(ByteString.CopyFrom(key));
+            if (!value.IsEmpty)
             {
                 output.WriteTag(2, WireFormat.WireType.LengthDelimited);
-                output.WriteBytes(ByteString.CopyFrom(second));
+                output.WriteBytes(ByteString.CopyFrom(value));
             }
         }
 
         return bytes.ToArray();
     }
 
-    private static byte[] Frame(byte[] message)
+    private static byte[] AddFrameHeader(byte[] message)
     {
-        var framed = new byte[FrameBytes + message.Length];
+        var framed = new byte[FrameHeaderBytes + message.Length];
         BinaryPrimitives.WriteInt32BigEndian(framed.AsSpan(1), message.Length);
-        message.CopyTo(framed, FrameBytes);
+        message.CopyTo(framed, FrameHeaderBytes);
         return framed;
     }
 }

@@ -10,8 +10,8 @@ internal static class LatencyLog
 {
     private const double MicrosecondsPerMillisecond = 1000;
 
-    /// <summary>Median and 99th percentile in milliseconds.</summary>
-    public static (double P50, double P99) Read(string path)
+    /// <summary>Returns the median and the 99th percentile of the durations, in milliseconds.</summary>
+    public static (double P50, double P99) ReadPercentiles(string path)
     {
         var durations = File.ReadLines(path)
             .Select(line => int.Parse(line.AsSpan(line.LastIndexOf('\t') + 1), CultureInfo.InvariantCulture))

@@ -7,52 +7,52 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 namespace Vectron.PlacementDriver.Benchmarks.Micro;
 
 /// <summary>
-/// Measures planning for 10,000 workers and 100,000 shards: the moves that may start now, which the leader plans every second,
-/// and all moves that are needed to reach the final placement.
+/// Measures move planning for 10,000 workers and 100,000 shards. <c>Plan</c>, which the leader runs every second, finds
+/// the moves that may start now. <c>PlanAll</c> finds all moves that are needed to reach the final placement.
 /// </summary>
 public class PlanBenchmarks
 {
     private const int Workers = 10_000;
 
-    private PlannedStates states = null!;
+    private PlanningStates states = null!;
 
     /// <summary>Builds the states.</summary>
     [GlobalSetup]
-    public void Grow() => states = new PlannedStates(Workers);
+    public void BuildStates() => states = new PlanningStates(Workers);
 
     /// <summary>Nothing has to move. The leader runs this check every second.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> Balanced() => MovePlanner.Plan(states.Balanced);
+    public ImmutableArray<MoveStart> PlanWhenBalanced() => MovePlanner.Plan(states.Balanced);
 
     /// <summary>Nothing has to move, and workers report loads. The leader runs this check every ten seconds.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> Weighed() => MovePlanner.Plan(states.Weighed);
+    public ImmutableArray<MoveStart> PlanWhenBalancedByLoad() => MovePlanner.Plan(states.BalancedWithLoads);
 
     /// <summary>Plans the moves that may start now when some shards are heavy.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredHeavy() => MovePlanner.Plan(states.HundredHeavy);
+    public ImmutableArray<MoveStart> PlanWithHeavyShards() => MovePlanner.Plan(states.EveryHundredthShardHeavy);
 
     /// <summary>Plans the moves that may start now after one worker has died.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> OneDead() => MovePlanner.Plan(states.OneDead);
+    public ImmutableArray<MoveStart> PlanWithOneDeadWorker() => MovePlanner.Plan(states.OneWorkerDead);
 
     /// <summary>Plans all moves after one worker has died.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> OneDeadWhole() => MovePlanner.PlanAll(states.OneDead);
+    public ImmutableArray<MoveStart> PlanAllWithOneDeadWorker() => MovePlanner.PlanAll(states.OneWorkerDead);
 
     /// <summary>Plans all moves after 100 workers with 3,000 replicas have died.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredDeadWhole() => MovePlanner.PlanAll(states.HundredDead);
+    public ImmutableArray<MoveStart> PlanAllWith100DeadWorkers() => MovePlanner.PlanAll(states.HundredWorkersDead);
 
     /// <summary>Plans all moves to drain 100 workers with 3,000 replicas.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredDrainingWhole() => MovePlanner.PlanAll(states.HundredDraining);
+    public ImmutableArray<MoveStart> PlanAllWith100DrainingWorkers() => MovePlanner.PlanAll(states.HundredWorkersDraining);
 
     /// <summary>Plans the moves that may start now to give 100 new workers their 2,970 replicas.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredNew() => MovePlanner.Plan(states.HundredNew);
+    public ImmutableArray<MoveStart> PlanWith100NewWorkers() => MovePlanner.Plan(states.HundredWorkersAdded);
 
     /// <summary>Plans all moves to give 100 new workers their 2,970 replicas.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredNewWhole() => MovePlanner.PlanAll(states.HundredNew);
+    public ImmutableArray<MoveStart> PlanAllWith100NewWorkers() => MovePlanner.PlanAll(states.HundredWorkersAdded);
 }

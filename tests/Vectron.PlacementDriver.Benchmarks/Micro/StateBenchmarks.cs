@@ -18,7 +18,7 @@ public class StateBenchmarks
     private const int HeartbeatsPerEntry = 64;
 
     private readonly ArrayBufferWriter<byte> output = new(1 << 20);
-    private GrownState state = null!;
+    private SyntheticState state = null!;
     private CommandBatch heartbeats = null!;
     private ReadOnlySequence<byte> heartbeatBytes;
     private RecordHeartbeat heartbeat = null!;
@@ -26,7 +26,7 @@ public class StateBenchmarks
     private PlacementSnapshot snapshot = null!;
     private Collection collection = null!;
     private byte[] snapshotBytes = [];
-    private ulong next;
+    private ulong registrationCount;
 
     /// <summary>The number of workers.</summary>
     [Params(10, 1_000, 100_000)]
@@ -34,14 +34,14 @@ public class StateBenchmarks
 
     /// <summary>Builds the state.</summary>
     [GlobalSetup]
-    public void Grow()
+    public void BuildState()
     {
-        state = GrownState.Of(Workers);
-        snapshot = state.Machine.Current;
+        state = SyntheticState.GetOrCreate(Workers);
+        snapshot = state.StateMachine.Current;
         worker = snapshot.Workers[(ulong)(Workers / 2)];
         collection = snapshot.Collections.Values.First();
-        heartbeat = state.Beat(worker.Id);
-        heartbeats = state.Entry(Enumerable.Range(0, HeartbeatsPerEntry).Select(i => state.Beat((ulong)((i * 7_919L % Workers) + 1))));
+        heartbeat = state.CreateHeartbeat(worker.Id);
+        heartbeats = state.CreateEntry(Enumerable.Range(0, HeartbeatsPerEntry).Select(i => state.CreateHeartbeat((ulong)((i * 7_919L % Workers) + 1))));
         CommandBatchCodec.Write(heartbeats, FeatureLevels.First, output);
         heartbeatBytes = new ReadOnlySequence<byte>(output.WrittenSpan.ToArray());
         using var stream = new MemoryStream();
@@ -51,19 +51,19 @@ public class StateBenchmarks
 
     /// <summary>Applies an entry with one heartbeat and publishes the new state.</summary>
     [Benchmark]
-    public void ApplyHeartbeat() => state.Apply(state.Entry([heartbeat]));
+    public void ApplyHeartbeat() => state.Apply(state.CreateEntry([heartbeat]));
 
     /// <summary>Applies an entry with 64 heartbeats.</summary>
     [Benchmark(OperationsPerInvoke = HeartbeatsPerEntry)]
-    public void ApplyHeartbeatOfMany() => state.Apply(heartbeats);
+    public void ApplyHeartbeatBatch() => state.Apply(heartbeats);
 
     /// <summary>Applies the registration of a known worker.</summary>
     [Benchmark]
-    public void ApplyRegisterWorker() => state.Apply(state.Entry([GrownState.Registration((next++ % (ulong)Workers) + 1)]));
+    public void ApplyRegisterWorker() => state.Apply(state.CreateEntry([SyntheticState.CreateRegistration((registrationCount++ % (ulong)Workers) + 1)]));
 
     /// <summary>Applies a command that is refused, which shows the fixed cost of an entry.</summary>
     [Benchmark]
-    public void ApplyRefusedCreateCollection() => state.Apply(state.Entry([new CreateCollection(collection.Name, 128, Distance.Cosine)]));
+    public void ApplyRefusedCreateCollection() => state.Apply(state.CreateEntry([new CreateCollection(collection.Name, 128, Distance.Cosine)]));
 
     /// <summary>Encodes an entry with 64 heartbeats.</summary>
     [Benchmark(OperationsPerInvoke = HeartbeatsPerEntry)]
@@ -80,11 +80,11 @@ public class StateBenchmarks
 
     /// <summary>Finds the worker for a vector's id.</summary>
     [Benchmark]
-    public object? Route() => ShardRouter.Find(snapshot, collection, "vector-4711").Worker;
+    public object? FindRoute() => ShardRouter.Find(snapshot, collection, "vector-4711").Worker;
 
     /// <summary>Builds the assignment list for a heartbeat's response.</summary>
     [Benchmark]
-    public int BuildList()
+    public int BuildAssignmentList()
     {
         output.ResetWrittenCount();
         AssignmentList.Write(snapshot, worker, output);

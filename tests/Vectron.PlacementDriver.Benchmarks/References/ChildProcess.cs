@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Benchmarks.References;
 /// </summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
-    private const int KeptLines = 20;
+    private const int MaxRetainedLines = 20;
 
     private readonly Queue<string> lastLines = [];
     private readonly Process process;
@@ -37,8 +37,8 @@ internal sealed class ChildProcess : IAsyncDisposable
             StartInfo = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true },
         };
         var child = new ChildProcess(process);
-        process.OutputDataReceived += (_, line) => child.Keep(line.Data);
-        process.ErrorDataReceived += (_, line) => child.Keep(line.Data);
+        process.OutputDataReceived += (_, line) => child.RecordLine(line.Data);
+        process.ErrorDataReceived += (_, line) => child.RecordLine(line.Data);
         process.Start();
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
@@ -57,7 +57,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         process.Dispose();
     }
 
-    private void Keep(string? line)
+    private void RecordLine(string? line)
     {
         if (line is null)
         {
@@ -67,7 +67,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         lock (lastLines)
         {
             lastLines.Enqueue(line);
-            if (lastLines.Count > KeptLines)
+            if (lastLines.Count > MaxRetainedLines)
             {
                 lastLines.Dequeue();
             }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 
-/// <summary>Runs <see cref="EmptyCall"/> in its own process, like a node.</summary>
+/// <summary>Runs <see cref="EmptyCallServer"/> in its own process, as a driver node would run.</summary>
 internal sealed class EmptyCallProcess : IAsyncDisposable
 {
     private readonly ChildProcess process;

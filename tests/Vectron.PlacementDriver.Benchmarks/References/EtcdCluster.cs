@@ -6,27 +6,27 @@ namespace Vectron.PlacementDriver.Benchmarks.References;
 /// <summary>Three etcd nodes with default settings, on the same disk as the driver's nodes.</summary>
 internal sealed class EtcdCluster : IAsyncDisposable
 {
-    private const int Size = 3;
+    private const int NodeCount = 3;
 
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(5) };
 
     private readonly string directory = Directory.CreateTempSubdirectory("vectron-etcd-").FullName;
     private readonly List<ChildProcess> nodes = [];
-    private readonly string[] clientAddresses = [.. Enumerable.Range(0, Size).Select(_ => $"127.0.0.1:{FreePorts.Take()}")];
-    private readonly string[] peerAddresses = [.. Enumerable.Range(0, Size).Select(_ => $"127.0.0.1:{FreePorts.Take()}")];
+    private readonly string[] clientAddresses = [.. Enumerable.Range(0, NodeCount).Select(_ => $"127.0.0.1:{FreePorts.Take()}")];
+    private readonly string[] peerAddresses = [.. Enumerable.Range(0, NodeCount).Select(_ => $"127.0.0.1:{FreePorts.Take()}")];
 
     /// <summary>The process ids of the nodes.</summary>
     public IReadOnlyList<int> ProcessIds => [.. nodes.Select(node => node.Id)];
 
     /// <summary>The leader's client address.</summary>
-    public string Leader { get; private set; } = "";
+    public string LeaderAddress { get; private set; } = "";
 
     /// <summary>Starts the nodes and waits until each passes its health check, which includes a read through the leader.</summary>
     public static async Task<EtcdCluster> StartAsync()
     {
         _ = Programs.Require("etcd", "install the Debian packages etcd-server and etcd-client");
         var cluster = new EtcdCluster();
-        for (var i = 0; i < Size; i++)
+        for (var i = 0; i < NodeCount; i++)
         {
             cluster.StartNode(i);
         }
@@ -34,7 +34,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
         try
         {
             await Task.WhenAll(cluster.clientAddresses.Select((address, i) => Eventually.TrueAsync(
-                () => cluster.CheckAsync(address), () => $"etcd should become healthy; it printed:\n{cluster.nodes[i].LastLines}")));
+                () => cluster.CheckHealthAsync(address), () => $"etcd should become healthy; it printed:\n{cluster.nodes[i].LastLines}")));
             return cluster;
         }
         catch
@@ -55,18 +55,18 @@ internal sealed class EtcdCluster : IAsyncDisposable
         Directory.Delete(directory, recursive: true);
     }
 
-    private void StartNode(int i)
+    private void StartNode(int index)
     {
         var members = string.Join(',', peerAddresses.Select((address, n) => $"e{n}=http://{address}"));
         nodes.Add(ChildProcess.Start(
-            "etcd", "--name", $"e{i}", "--data-dir", Path.Combine(directory, $"e{i}"),
-            "--listen-client-urls", $"http://{clientAddresses[i]}", "--advertise-client-urls", $"http://{clientAddresses[i]}",
-            "--listen-peer-urls", $"http://{peerAddresses[i]}", "--initial-advertise-peer-urls", $"http://{peerAddresses[i]}",
+            "etcd", "--name", $"e{index}", "--data-dir", Path.Combine(directory, $"e{index}"),
+            "--listen-client-urls", $"http://{clientAddresses[index]}", "--advertise-client-urls", $"http://{clientAddresses[index]}",
+            "--listen-peer-urls", $"http://{peerAddresses[index]}", "--initial-advertise-peer-urls", $"http://{peerAddresses[index]}",
             "--initial-cluster", members));
     }
 
     // Checks a node's health, and records its address if it is the leader.
-    private async Task<bool> CheckAsync(string address)
+    private async Task<bool> CheckHealthAsync(string address)
     {
         using var health = await Http.GetAsync(new Uri($"http://{address}/health"));
         if (!health.IsSuccessStatusCode)
@@ -74,11 +74,11 @@ internal sealed class EtcdCluster : IAsyncDisposable
             return false;
         }
 
-        using var answer = await Http.PostAsJsonAsync(new Uri($"http://{address}/v3/maintenance/status"), new object());
-        var status = await answer.Content.ReadFromJsonAsync<JsonElement>();
+        using var response = await Http.PostAsJsonAsync(new Uri($"http://{address}/v3/maintenance/status"), new object());
+        var status = await response.Content.ReadFromJsonAsync<JsonElement>();
         if (status.GetProperty("leader").GetString() == status.GetProperty("header").GetProperty("member_id").GetString())
         {
-            Leader = address;
+            LeaderAddress = address;
         }
 
         return true;

@@ -7,25 +7,25 @@ namespace Vectron.PlacementDriver.Benchmarks.References;
 /// <summary>Finds and runs the programs that the scenarios need.</summary>
 internal static class Programs
 {
-    /// <summary>Whether <c>VECTRON_BIN</c> names a folder with native programs.</summary>
+    /// <summary>Whether <c>VECTRON_BIN</c> points to a folder with natively compiled programs.</summary>
     public static bool AreNative => TestedPrograms.Folder is not null && !File.Exists(TestedPrograms.Server + ".dll");
 
     /// <summary>The path of <c>vectron-pd</c>.</summary>
-    public static string Cli => TestedPrograms.Folder is null
+    public static string CliPath => TestedPrograms.Folder is null
         ? Require("vectron-pd", "install it, or set VECTRON_BIN to the folder that .ci/native writes")
         : TestedPrograms.Cli;
 
     /// <summary>Checks that a program is on the PATH and returns its name.</summary>
     /// <exception cref="InvalidOperationException">The program is not installed. The message ends with
-    /// <paramref name="advice"/>.</exception>
-    public static string Require(string program, string advice) =>
-        IsInstalled(program) ? program : throw new InvalidOperationException($"{program} is not on the path: {advice}");
+    /// <paramref name="installHint"/>.</exception>
+    public static string Require(string program, string installHint) =>
+        IsInstalled(program) ? program : throw new InvalidOperationException($"{program} is not on the PATH: {installHint}");
 
     /// <summary>Describes the measured build, and the version of etcd if it is installed.</summary>
     public static async Task<string> DescribeAsync()
     {
-        var driver = $"{(AreNative ? "native" : "JIT-compiled")} programs ({RuntimeInformation.FrameworkDescription})";
-        return IsInstalled("etcd") ? $"{driver} and etcd {(await RunAsync(["etcd", "--version"])).Split('\n')[0].Split(' ')[^1]}" : driver;
+        var buildDescription = $"{(AreNative ? "native" : "JIT-compiled")} programs ({RuntimeInformation.FrameworkDescription})";
+        return IsInstalled("etcd") ? $"{buildDescription} and etcd {(await RunAsync(["etcd", "--version"])).Split('\n')[0].Split(' ')[^1]}" : buildDescription;
     }
 
     /// <summary>Runs a command to completion and returns its output.</summary>

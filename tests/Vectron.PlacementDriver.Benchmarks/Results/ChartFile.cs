@@ -5,28 +5,28 @@ using OxyPlot.Series;
 
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>Draws curves as SVG.</summary>
+/// <summary>Writes charts as SVG files.</summary>
 internal static class ChartFile
 {
     private const int Width = 760;
     private const int Height = 420;
 
-    /// <summary>Writes one file per curve into a folder.</summary>
-    public static void WriteAll(string folder, IEnumerable<Curve> curves)
+    /// <summary>Writes one file per chart into a folder.</summary>
+    public static void WriteAll(string folder, IEnumerable<Chart> curves)
     {
         foreach (var curve in curves)
         {
             using var file = File.Create(Path.Combine(folder, curve.Name + ".svg"));
-            new SvgExporter { Width = Width, Height = Height }.Export(Draw(curve), file);
+            new SvgExporter { Width = Width, Height = Height }.Export(CreatePlot(curve), file);
         }
     }
 
-    private static PlotModel Draw(Curve curve)
+    private static PlotModel CreatePlot(Chart curve)
     {
         var model = new PlotModel { Title = curve.Title, Background = OxyColors.White };
         model.Legends.Add(new Legend { LegendPosition = LegendPosition.LeftTop });
-        model.Axes.Add(Axis(AxisPosition.Bottom, curve.XTitle, curve.IsLogarithmic));
-        model.Axes.Add(Axis(AxisPosition.Left, curve.YTitle, curve.IsLogarithmic));
+        model.Axes.Add(CreateAxis(AxisPosition.Bottom, curve.XTitle, curve.IsLogarithmic));
+        model.Axes.Add(CreateAxis(AxisPosition.Left, curve.YTitle, curve.IsLogarithmic));
         foreach (var line in curve.Lines)
         {
             var series = new LineSeries { Title = line.Name, MarkerType = MarkerType.Circle };
@@ -37,7 +37,7 @@ internal static class ChartFile
         return model;
     }
 
-    private static Axis Axis(AxisPosition position, string title, bool isLogarithmic)
+    private static Axis CreateAxis(AxisPosition position, string title, bool isLogarithmic)
     {
         Axis axis = isLogarithmic ? new LogarithmicAxis() : new LinearAxis { Minimum = 0 };
         axis.Position = position;

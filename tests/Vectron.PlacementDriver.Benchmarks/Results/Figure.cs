@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>One measured quantity: a row of the table.</summary>
+/// <summary>One measured quantity: a row of the results table.</summary>
 /// <param name="Name">What was measured.</param>
 /// <param name="Values">The value of each round.</param>
 /// <param name="Unit">The unit; empty for a count or a rate that the name describes.</param>
@@ -21,11 +21,11 @@ internal sealed record Figure(string Name, IReadOnlyList<double> Values, string 
     /// <summary>The goal's upper limit; null for none.</summary>
     public double? AtMost { get; init; }
 
-    /// <summary>The quantile of the rounds that is reported: 0.5 is the median, and 1 the maximum.</summary>
+    /// <summary>Which quantile of <see cref="Values"/> is reported: 0.5 is the median, and 1 the maximum.</summary>
     public double Percentile { get; init; } = 0.5;
 
     /// <summary>The reported value.</summary>
-    public double Value => Quantile(Values, Percentile);
+    public double Value => GetQuantile(Values, Percentile);
 
     /// <summary>Whether the goal is met; null without a goal.</summary>
     [JsonIgnore]
@@ -33,34 +33,34 @@ internal sealed record Figure(string Name, IReadOnlyList<double> Values, string 
         ? null
         : (Ratio ?? Value) is var value && value >= (AtLeast ?? value) && value <= (AtMost ?? value);
 
-    private double? Ratio => Baseline is null ? null : Value / Quantile(Baseline.Values, Percentile);
+    private double? Ratio => Baseline is null ? null : Value / GetQuantile(Baseline.Values, Percentile);
 
-    /// <summary>The headings of <see cref="ToCells"/>.</summary>
+    /// <summary>The column headings for <see cref="ToCells"/>.</summary>
     public static IReadOnlyList<string> Headings { get; } = ["what", "driver", "etcd", "ratio", "goal", "met"];
 
-    /// <summary>Returns a quantile of some values; 0 if there are none.</summary>
-    public static double Quantile(IReadOnlyList<double> values, double part = 0.5)
+    /// <summary>Returns a quantile of the values; 0 if there are none.</summary>
+    public static double GetQuantile(IReadOnlyList<double> values, double fraction = 0.5)
     {
         double[] sorted = [.. values.Order()];
-        return sorted.Length == 0 ? 0 : sorted[Math.Max(0, (int)Math.Ceiling(sorted.Length * part) - 1)];
+        return sorted.Length == 0 ? 0 : sorted[Math.Max(0, (int)Math.Ceiling(sorted.Length * fraction) - 1)];
     }
 
     /// <summary>Adds etcd's values and makes them the baseline.</summary>
-    public Figure AgainstEtcd(IReadOnlyList<double> etcd) => this with { Etcd = etcd, Baseline = new Baseline("etcd", etcd) };
+    public Figure WithEtcdBaseline(IReadOnlyList<double> etcd) => this with { Etcd = etcd, Baseline = new Baseline("etcd", etcd) };
 
     /// <summary>Formats the row.</summary>
     public string[] ToCells() =>
     [
         Name,
-        WithUnit(Round(Value)),
-        Etcd.Count == 0 ? "" : WithUnit(Round(Quantile(Etcd, Percentile))),
+        WithUnit(FormatRounded(Value)),
+        Etcd.Count == 0 ? "" : WithUnit(FormatRounded(GetQuantile(Etcd, Percentile))),
         Ratio is { } ratio ? string.Create(CultureInfo.InvariantCulture, $"{ratio:F2} × {Baseline!.Name}") : "",
-        AtLeast is { } minimum ? Goal('≥', minimum) : AtMost is { } maximum ? Goal('≤', maximum) : "",
+        AtLeast is { } minimum ? FormatGoal('≥', minimum) : AtMost is { } maximum ? FormatGoal('≤', maximum) : "",
         IsMet switch { true => "yes", false => "no", null => "" },
     ];
 
     // Round to three significant digits, because further digits are only noise on a small machine.
-    private static string Round(double value)
+    private static string FormatRounded(double value)
     {
         var step = value == 0 ? 1 : Math.Pow(10, Math.Floor(Math.Log10(Math.Abs(value))) - 2);
         return Format(Math.Round(value / step) * step);
@@ -68,7 +68,7 @@ internal sealed record Figure(string Name, IReadOnlyList<double> Values, string 
 
     private static string Format(double value) => value.ToString("#,0.###", CultureInfo.InvariantCulture);
 
-    private string Goal(char sign, double limit) =>
+    private string FormatGoal(char sign, double limit) =>
         $"{sign} {(Baseline is null ? WithUnit(Format(limit)) : $"{Format(limit)} × {Baseline.Name}")}";
 
     private string WithUnit(string number) => $"{number} {Unit}".TrimEnd();

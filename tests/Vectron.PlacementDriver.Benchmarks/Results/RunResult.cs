@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
 /// <summary>The results of one run of the <c>scenario</c> command.</summary>
-/// <param name="StartedAt">When it started, UTC.</param>
+/// <param name="StartedAt">When the run started, in UTC.</param>
 /// <param name="Machine">The hardware and the operating system.</param>
 /// <param name="Programs">The kind of build that was measured, and the version of etcd.</param>
 /// <param name="LoadBefore">The machine's load average when the run started.</param>

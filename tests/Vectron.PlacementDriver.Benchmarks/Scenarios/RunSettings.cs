@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>How long and at what size the scenarios measure.</summary>
+/// <summary>The duration and the cluster size of a benchmark run.</summary>
 /// <param name="Rounds">The number of rounds.</param>
 /// <param name="Duration">The length of each measurement in a round.</param>
-/// <param name="WarmUp">How long a new node is loaded before it counts as warm.</param>
+/// <param name="WarmUp">How long a new node runs under load before it counts as warm.</param>
 /// <param name="MaxWorkers">The number of workers in the largest cluster.</param>
 internal sealed record RunSettings(int Rounds, TimeSpan Duration, TimeSpan WarmUp, int MaxWorkers);

@@ -1,14 +1,14 @@
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>An end-to-end measurement. <see cref="ScenarioCatalog"/> lists them all.</summary>
+/// <summary>An end-to-end benchmark. <see cref="ScenarioCatalog"/> lists all scenarios.</summary>
 /// <param name="name">The name on the command line.</param>
-/// <param name="description">One line for the list of scenarios.</param>
+/// <param name="description">A one-line description, shown in the list of scenarios.</param>
 internal abstract class Scenario(string name, string description)
 {
     /// <summary>The name on the command line.</summary>
     public string Name => name;
 
-    /// <summary>One line for the list of scenarios.</summary>
+    /// <summary>A one-line description, shown in the list of scenarios.</summary>
     public string Description => description;
 
     /// <summary>Runs the measurement and records its figures in <paramref name="run"/>.</summary>

@@ -5,42 +5,42 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <summary>Lists the scenarios in the order in which they run.</summary>
 internal static class ScenarioCatalog
 {
-    private static readonly LoadShape Concurrent = new(Connections: 8, Streams: 32);
-    private static readonly LoadShape Sequential = new(Connections: 1, Streams: 1);
+    private static readonly LoadShape ConcurrentLoad = new(Connections: 8, Streams: 32);
+    private static readonly LoadShape SequentialLoad = new(Connections: 1, Streams: 1);
 
-    /// <summary>The scenarios of the manual's table.</summary>
-    public static IReadOnlyList<Scenario> Table { get; } =
+    /// <summary>The scenarios whose results are published in the manual's performance table.</summary>
+    public static IReadOnlyList<Scenario> Published { get; } =
     [
-        new Start(),
-        new Idle(),
-        new Throughput("lookup", "lookups", new LoadShape(Connections: 32, Streams: 32), Lab.GetWorker, goal: 4)
+        new StartupScenario(),
+        new IdleScenario(),
+        new ThroughputScenario("lookup", "lookups", new LoadShape(Connections: 32, Streams: 32), BenchmarkFixture.LookupPayload, minRatioToEtcd: 4)
         {
             EtcdCall = GrpcPayload.EtcdRange(),
-            MeasuresCold = true,
+            ShouldMeasureColdStart = true,
         },
-        new Throughput("register", "registrations", Concurrent, Lab.Registration, goal: 1.3) { MeasuresCold = true },
-        new Throughput("register-alone", "registrations", Sequential, Lab.Registration, goal: 1),
-        new Throughput("heartbeat", "written heartbeats", Concurrent, Lab.Heartbeat, goal: 1.5),
-        new Throughput("heartbeat-alone", "written heartbeats", Sequential, Lab.Heartbeat, goal: 1.2),
-        new Throughput("steady-heartbeat", "steady heartbeats", Concurrent, lab => lab.ReportLeadingAllShardsAsync(), goal: 3),
-        new Failover(),
-        new Planning(),
+        new ThroughputScenario("register", "registrations", ConcurrentLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1.3) { ShouldMeasureColdStart = true },
+        new ThroughputScenario("register-alone", "registrations", SequentialLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1),
+        new ThroughputScenario("heartbeat", "written heartbeats", ConcurrentLoad, BenchmarkFixture.HeartbeatPayload, minRatioToEtcd: 1.5),
+        new ThroughputScenario("heartbeat-alone", "written heartbeats", SequentialLoad, BenchmarkFixture.HeartbeatPayload, minRatioToEtcd: 1.2),
+        new ThroughputScenario("steady-heartbeat", "steady heartbeats", ConcurrentLoad, cluster => cluster.ReportLeadingAllShardsAsync(), minRatioToEtcd: 3),
+        new FailoverScenario(),
+        new PlanningScenario(),
     ];
 
     /// <summary>All scenarios.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        .. Table,
-        new LargeRestart(),
-        new ReadOnLeader(), new ReadUnderWrites(), new ReadOnFollower(), new SteadyWorkers(), new HeartbeatGrowth(),
-        new SnapshotPause(), new HungNode(), new LogGrowth(), new RollingRestart(), new Overload(),
-        new Watchers(), new LocalRoutes(), new DistantNodes(), new Steady(),
+        .. Published,
+        new LargeRestartScenario(),
+        new ReadOnLeaderScenario(), new ReadUnderWritesScenario(), new ReadOnFollowerScenario(), new SteadyWorkersScenario(), new HeartbeatGrowthScenario(),
+        new SnapshotPauseScenario(), new HungNodeScenario(), new LogGrowthScenario(), new RollingRestartScenario(), new OverloadScenario(),
+        new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new SteadyLoadScenario(),
     ];
 
-    /// <summary>Finds scenarios by name. <c>table</c> selects <see cref="Table"/>, and <c>all</c> selects <see cref="All"/>.</summary>
+    /// <summary>Finds scenarios by name. <c>table</c> selects <see cref="Published"/>, and <c>all</c> selects <see cref="All"/>.</summary>
     public static IReadOnlyList<Scenario> Find(IReadOnlyList<string> names) =>
     [
         .. All.Where(scenario =>
-            names.Contains(scenario.Name) || names.Contains("all") || (names.Contains("table") && Table.Contains(scenario))),
+            names.Contains(scenario.Name) || names.Contains("all") || (names.Contains("table") && Published.Contains(scenario))),
     ];
 }

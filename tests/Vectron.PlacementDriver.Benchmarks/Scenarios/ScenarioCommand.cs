@@ -9,44 +9,44 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <summary><c>scenario NAME...</c>: runs scenarios, and prints and saves their results.</summary>
 internal static class ScenarioCommand
 {
-    private const double BusyLoad = 1.0;
+    private const double BusyLoadAverage = 1.0;
 
-    private static readonly Argument<string[]> Names = new Argument<string[]>("name")
+    private static readonly Argument<string[]> NamesArgument = new Argument<string[]>("name")
     {
         Arity = ArgumentArity.ZeroOrMore,
-        Description = "The scenarios to run; 'table' selects those of the manual's table. Without a name, lists them.",
+        Description = "The scenarios to run. 'table' selects the ones in the manual's table. Omit the name to list all scenarios.",
     }.AcceptOnlyFromAmong(["table", "all", .. ScenarioCatalog.All.Select(scenario => scenario.Name)]);
 
-    private static readonly Option<int> Rounds = new("--rounds")
+    private static readonly Option<int> RoundsOption = new("--rounds")
     {
         DefaultValueFactory = _ => 3,
-        Description = "The number of rounds. Each measures the driver and then its baseline.",
+        Description = "The number of rounds. Each round measures the driver and then its baseline.",
     };
 
-    private static readonly Option<double> Seconds = new("--seconds")
+    private static readonly Option<double> SecondsOption = new("--seconds")
     {
         DefaultValueFactory = _ => 3,
-        Description = "The length of each measurement in a round.",
+        Description = "The length of each measurement in a round, in seconds.",
     };
 
-    private static readonly Option<double> WarmUp = new("--warm-up")
+    private static readonly Option<double> WarmUpOption = new("--warm-up")
     {
         DefaultValueFactory = _ => Programs.AreNative ? 1 : 25,
         Description = "Seconds of load before a node counts as warm. The JIT compiler needs about 25.",
     };
 
-    private static readonly Option<int> Workers = new("--workers")
+    private static readonly Option<int> WorkersOption = new("--workers")
     {
         DefaultValueFactory = _ => 100_000,
-        Description = "The number of workers in the largest cluster, at least 10. It has ten times as many shards.",
+        Description = "The number of workers in the largest cluster, at least 10. The cluster has ten shards per worker.",
     };
 
-    private static readonly Option<string?> Output = new("--output")
+    private static readonly Option<string?> OutputOption = new("--output")
     {
-        Description = "The folder for results.json and the charts. Without it, they are not saved.",
+        Description = "The folder for results.json and the charts. If omitted, nothing is saved.",
     };
 
-    private static readonly Option<string?> Page = new("--page")
+    private static readonly Option<string?> PageOption = new("--page")
     {
         Description = "A page of the manual whose table is replaced with this run's results.",
     };
@@ -54,32 +54,32 @@ internal static class ScenarioCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new Command("scenario", "Measures real processes end to end.")
+        var command = new Command("scenario", "Runs end-to-end benchmarks against real processes.")
         {
-            Names, Rounds, Seconds, WarmUp, Workers, Output, Page,
+            NamesArgument, RoundsOption, SecondsOption, WarmUpOption, WorkersOption, OutputOption, PageOption,
         };
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(ParseResult parseResult, CancellationToken cancellationToken)
     {
         var console = AnsiConsole.Console;
-        var scenarios = ScenarioCatalog.Find(parsed.GetValue(Names) ?? []);
+        var scenarios = ScenarioCatalog.Find(parseResult.GetValue(NamesArgument) ?? []);
         if (scenarios.Count == 0)
         {
-            List(console);
+            PrintScenarios(console);
             return 0;
         }
 
         var settings = new RunSettings(
-            parsed.GetValue(Rounds),
-            TimeSpan.FromSeconds(parsed.GetValue(Seconds)),
-            TimeSpan.FromSeconds(parsed.GetValue(WarmUp)),
-            parsed.GetValue(Workers));
+            parseResult.GetValue(RoundsOption),
+            TimeSpan.FromSeconds(parseResult.GetValue(SecondsOption)),
+            TimeSpan.FromSeconds(parseResult.GetValue(WarmUpOption)),
+            parseResult.GetValue(WorkersOption));
         var results = new List<ScenarioResult>();
-        var run = new RunResult(DateTime.UtcNow, Machine.Describe(), await Programs.DescribeAsync(), Machine.Load(), results);
-        if (run.LoadBefore > BusyLoad)
+        var run = new RunResult(DateTime.UtcNow, Machine.Describe(), await Programs.DescribeAsync(), Machine.GetLoadAverage(), results);
+        if (run.LoadBefore > BusyLoadAverage)
         {
             console.WriteLine(FormattableString.Invariant($"warning: the machine is busy (load {run.LoadBefore:F1}), so the figures are unreliable"));
         }
@@ -91,11 +91,11 @@ internal static class ScenarioCommand
                 results.Add(await new ScenarioRun(scenario, settings, cancellationToken).RunAsync(console));
 
                 // Save after each scenario, so that an interrupted run keeps its results.
-                Save(run, parsed.GetValue(Output), parsed.GetValue(Page));
+                Save(run, parseResult.GetValue(OutputOption), parseResult.GetValue(PageOption));
             }
-            catch (Exception failure) when (failure is not OperationCanceledException)
+            catch (Exception exception) when (exception is not OperationCanceledException)
             {
-                console.WriteLine($"{scenario.Name} failed: {failure.Message}");
+                console.WriteLine($"{scenario.Name} failed: {exception.Message}");
             }
         }
 
@@ -103,27 +103,27 @@ internal static class ScenarioCommand
         return results.Count == scenarios.Count ? 0 : 1;
     }
 
-    private static void Save(RunResult run, string? output, string? page)
+    private static void Save(RunResult run, string? outputDirectory, string? pagePath)
     {
-        if (output is not null)
+        if (outputDirectory is not null)
         {
-            Directory.CreateDirectory(output);
-            File.WriteAllText(Path.Combine(output, "results.json"), JsonSerializer.Serialize(run, ResultsJson.Default.RunResult) + "\n");
-            ChartFile.WriteAll(output, run.Scenarios[^1].Curves);
+            Directory.CreateDirectory(outputDirectory);
+            File.WriteAllText(Path.Combine(outputDirectory, "results.json"), JsonSerializer.Serialize(run, ResultsJson.Default.RunResult) + "\n");
+            ChartFile.WriteAll(outputDirectory, run.Scenarios[^1].Curves);
         }
 
-        if (page is not null)
+        if (pagePath is not null)
         {
-            FigureTable.Write(page, run);
+            FigureTable.Write(pagePath, run);
         }
     }
 
-    private static void List(IAnsiConsole console)
+    private static void PrintScenarios(IAnsiConsole console)
     {
         var table = new Table().AddColumns("scenario", "in the table", "measures");
         foreach (var scenario in ScenarioCatalog.All)
         {
-            table.AddRow(scenario.Name, ScenarioCatalog.Table.Contains(scenario) ? "yes" : "", scenario.Description);
+            table.AddRow(scenario.Name, ScenarioCatalog.Published.Contains(scenario) ? "yes" : "", scenario.Description);
         }
 
         console.Write(table);

@@ -12,9 +12,9 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     private readonly List<Figure> figures = [];
     private readonly List<List<double>> series = [];
     private readonly List<string> notes = [];
-    private readonly List<Curve> curves = [];
+    private readonly List<Chart> curves = [];
     private Action<string> showProgress = _ => { };
-    private bool warmingUp;
+    private bool isWarmingUp;
 
     /// <summary>The number of rounds.</summary>
     public int Rounds => settings.Rounds;
@@ -22,7 +22,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     /// <summary>The length of each measurement in a round.</summary>
     public TimeSpan Duration => settings.Duration;
 
-    /// <summary>How long a new node is loaded before it counts as warm.</summary>
+    /// <summary>How long a new node runs under load before it counts as warm.</summary>
     public TimeSpan WarmUp => settings.WarmUp;
 
     /// <summary>The number of workers in the largest cluster.</summary>
@@ -31,8 +31,8 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     /// <summary>Cancels the run.</summary>
     public CancellationToken Cancellation => cancellationToken;
 
-    /// <summary>A load generator for the current round of <see cref="RoundsAsync"/>.</summary>
-    public H2Load Generator => new(RampUp, warmingUp && Duration < WarmUp ? WarmUp : Duration, cancellationToken);
+    /// <summary>A load generator for the current round of <see cref="RunRoundsAsync"/>.</summary>
+    public H2Load LoadGenerator => new(RampUp, isWarmingUp && Duration < WarmUp ? WarmUp : Duration, cancellationToken);
 
     /// <summary>Runs the scenario and shows its progress on a console.</summary>
     public async Task<ScenarioResult> RunAsync(IAnsiConsole console)
@@ -55,34 +55,34 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     }
 
     /// <summary>Shows a progress message.</summary>
-    public void Say(string text) => showProgress(text);
+    public void ReportProgress(string text) => showProgress(text);
 
-    /// <summary>Creates a series that gets one value per round of <see cref="RoundsAsync"/>.</summary>
-    public List<double> Series()
+    /// <summary>Creates a series that gets one value per round of <see cref="RunRoundsAsync"/>.</summary>
+    public List<double> CreateSeries()
     {
         series.Add([]);
         return series[^1];
     }
 
     /// <summary>Runs a warm-up round, discards its values, and then runs the measured rounds.</summary>
-    public async Task RoundsAsync(Func<Task<string>> round)
+    public async Task RunRoundsAsync(Func<Task<string>> runRound)
     {
-        warmingUp = true;
-        showProgress($"warming up: {await round()}");
-        warmingUp = false;
+        isWarmingUp = true;
+        showProgress($"warming up: {await runRound()}");
+        isWarmingUp = false;
         series.ForEach(values => values.Clear());
         for (var i = 1; i <= Rounds; i++)
         {
-            showProgress($"round {i} of {Rounds}: {await round()}");
+            showProgress($"round {i} of {Rounds}: {await runRound()}");
         }
     }
 
     /// <summary>Records a figure.</summary>
-    public void Keep(Figure figure) => figures.Add(figure);
+    public void Record(Figure figure) => figures.Add(figure);
 
-    /// <summary>Records something that may have distorted the figures.</summary>
-    public void Note(string note) => notes.Add(note);
+    /// <summary>Adds a note about an event that may have distorted the figures.</summary>
+    public void AddNote(string note) => notes.Add(note);
 
     /// <summary>Records a chart.</summary>
-    public void Keep(Curve curve) => curves.Add(curve);
+    public void Record(Chart curve) => curves.Add(curve);
 }

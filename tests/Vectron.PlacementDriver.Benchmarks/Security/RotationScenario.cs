@@ -15,30 +15,30 @@ namespace Vectron.PlacementDriver.Benchmarks.Security;
 /// </summary>
 internal static class RotationScenario
 {
-    private const int Clients = 8;
+    private const int ClientCount = 8;
 
     public static async Task RunAsync(int rotations)
     {
         await using var cluster = SecureCluster.Start();
         await Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilReadyAsync()));
         var seenSerials = new ConcurrentDictionary<(int Client, ulong Node), string>();
-        var (calls, failures) = (0, new ConcurrentQueue<string>());
+        var (callCount, failures) = (0, new ConcurrentQueue<string>());
         using var stop = new CancellationTokenSource();
-        var clients = Enumerable.Range(0, Clients).SelectMany(client => cluster.Nodes.Select(node => Task.Run(async () =>
+        var clients = Enumerable.Range(0, ClientCount).SelectMany(client => cluster.Nodes.Select(node => Task.Run(async () =>
         {
-            using var certificate = cluster.Authority.Sign("vectron://7/gateway/edge");
+            using var certificate = cluster.Authority.IssueCertificate("vectron://7/gateway/edge");
             using var channel = GrpcChannel.ForAddress($"https://{node.Addresses.Grpc}", new GrpcChannelOptions
             {
-                HttpHandler = cluster.Authority.Handler(certificate, presented => seenSerials[(client, node.NodeId)] = presented.SerialNumber),
+                HttpHandler = cluster.Authority.CreateHttpHandler(certificate, presented => seenSerials[(client, node.NodeId)] = presented.SerialNumber),
                 DisposeHttpClient = true,
             });
-            var placement = new PlacementService.PlacementServiceClient(channel);
+            var placementClient = new PlacementService.PlacementServiceClient(channel);
             while (!stop.IsCancellationRequested)
             {
                 try
                 {
-                    await placement.ListCollectionsAsync(new ListCollectionsRequest(), cancellationToken: CancellationToken.None);
-                    Interlocked.Increment(ref calls);
+                    await placementClient.ListCollectionsAsync(new ListCollectionsRequest(), cancellationToken: CancellationToken.None);
+                    Interlocked.Increment(ref callCount);
                 }
                 catch (RpcException failure)
                 {
@@ -49,20 +49,20 @@ internal static class RotationScenario
             }
         }))).ToList();
 
-        var times = new List<double>();
+        var rotationSeconds = new List<double>();
         for (var i = 0; i < rotations; i++)
         {
             var node = cluster.Nodes[i % cluster.Nodes.Count];
-            var (path, _) = cluster.Authority.Issue($"node-{node.NodeId}", $"vectron://7/peer/{node.NodeId}");
-            using var issued = X509CertificateLoader.LoadCertificateFromFile(path);
-            var start = Stopwatch.GetTimestamp();
+            var (path, _) = cluster.Authority.IssueCertificateFiles($"node-{node.NodeId}", $"vectron://7/peer/{node.NodeId}");
+            using var newCertificate = X509CertificateLoader.LoadCertificateFromFile(path);
+            var startTimestamp = Stopwatch.GetTimestamp();
             using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
-            while (!Enumerable.Range(0, Clients).All(client => seenSerials.GetValueOrDefault((client, node.NodeId)) == issued.SerialNumber))
+            while (!Enumerable.Range(0, ClientCount).All(client => seenSerials.GetValueOrDefault((client, node.NodeId)) == newCertificate.SerialNumber))
             {
                 await timer.WaitForNextTickAsync();
             }
 
-            times.Add(Stopwatch.GetElapsedTime(start).TotalSeconds);
+            rotationSeconds.Add(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
         }
 
         await stop.CancelAsync();
@@ -74,6 +74,6 @@ internal static class RotationScenario
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"S2 {rotations} rotations under load: all clients on the new certificate after {times.Average():F2} s, at most {times.Max():F2} s; {calls} calls, {failures.Count} failed"));
+            $"{rotations} rotations under load: all clients saw the new certificate after {rotationSeconds.Average():F2} s on average, at most {rotationSeconds.Max():F2} s; {callCount} calls, {failures.Count} failed"));
     }
 }

@@ -7,9 +7,9 @@ namespace Vectron.PlacementDriver.Client.Tests.Routes;
 public sealed class CollectionRoutesTests
 {
     [Fact]
-    public void ShardOf_AnyVector_IsTheOwnerOfItsHash()
+    public void ShardOf_AnyVectorId_ReturnsTheShardWhoseRangeContainsItsHash()
     {
-        var routes = CollectionRoutes.From(Status(KeyRange.SplitWhole(16)));
+        var routes = CollectionRoutes.From(CreateStatus(KeyRange.SplitWhole(16)));
 
         for (var i = 0; i < 1000; i++)
         {
@@ -20,10 +20,10 @@ public sealed class CollectionRoutesTests
     }
 
     [Fact]
-    public async Task GetRoutes_RangesWithGap_ThrowsNamingTheNode()
+    public async Task GetRoutes_RangesWithGap_ThrowsWithTheNodeAddress()
     {
-        await using var node = await FakeDriverNode.StartAsync(_ => Status(KeyRange.SplitWhole(4)[..3]));
-        await using var client = NewClient(node);
+        await using var node = await FakeDriverNode.StartAsync(_ => CreateStatus(KeyRange.SplitWhole(4)[..3]));
+        await using var client = CreateClient(node);
 
         var fetch = () => client.GetRoutesAsync("docs");
 
@@ -31,10 +31,10 @@ public sealed class CollectionRoutesTests
     }
 
     [Fact]
-    public async Task GetRoutes_ValidAnswer_IncludesLeaderAndEpoch()
+    public async Task GetRoutes_ValidResponse_IncludesLeaderAndEpoch()
     {
-        await using var node = await FakeDriverNode.StartAsync(_ => Status(KeyRange.SplitWhole(2)));
-        await using var client = NewClient(node);
+        await using var node = await FakeDriverNode.StartAsync(_ => CreateStatus(KeyRange.SplitWhole(2)));
+        await using var client = CreateClient(node);
 
         var shard = (await client.GetRoutesAsync("docs")).Value.Shards.First();
 
@@ -43,10 +43,10 @@ public sealed class CollectionRoutesTests
         shard.Epoch.Should().Be(7);
     }
 
-    private static PlacementDriverClient NewClient(FakeDriverNode node) =>
+    private static PlacementDriverClient CreateClient(FakeDriverNode node) =>
         new(new PlacementDriverClientOptions { Addresses = [node.Address] });
 
-    private static GetCollectionStatusResponse Status(KeyRange[] ranges)
+    private static GetCollectionStatusResponse CreateStatus(KeyRange[] ranges)
     {
         var status = new GetCollectionStatusResponse { Name = "docs", Dimension = 4, Distance = "cosine" };
         status.Shards.AddRange(ranges.Select((range, i) => new ShardStatus

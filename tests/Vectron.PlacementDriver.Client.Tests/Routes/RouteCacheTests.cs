@@ -20,7 +20,7 @@ public sealed class RouteCacheTests
     [Fact]
     public async Task WaitForRevision_WhenTheCacheIsDisposed_IsCancelled()
     {
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [FakeDriverNode.ClosedAddress()] });
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [FakeDriverNode.GetUnusedAddress()] });
         var cache = new RouteCache(client);
         var wait = cache.WaitForRevisionAsync(1);
 

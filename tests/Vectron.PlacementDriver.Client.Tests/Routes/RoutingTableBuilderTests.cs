@@ -7,34 +7,34 @@ namespace Vectron.PlacementDriver.Client.Tests.Routes;
 public sealed class RoutingTableBuilderTests
 {
     private readonly RoutingTableBuilder builder = new();
-    private ClusterPicture picture = ClusterPicture.Empty;
+    private ClusterPicture snapshot = ClusterPicture.Empty;
 
     [Fact]
     public void Find_PrefersTheLeaderThenAServingReplica()
     {
-        var table = Apply(WatchStep.Picture, 1, Cluster());
-        Address(table).Should().Be("w2:1", "worker 2 is the leader");
+        var table = Apply(WatchStep.Picture, 1, CreateClusterState());
+        GetServingAddress(table).Should().Be("w2:1", "worker 2 is the leader");
 
-        table = Apply(WatchStep.Changes, 2, new StateView { Workers = { Worker(2, serving: false) } });
-        Address(table).Should().Be("w1:1", "the leader is down");
+        table = Apply(WatchStep.Changes, 2, new StateView { Workers = { CreateWorker(2, isServing: false) } });
+        GetServingAddress(table).Should().Be("w1:1", "the leader is down");
 
-        table = Apply(WatchStep.Changes, 3, new StateView { Workers = { Worker(1, serving: false), Worker(3, serving: false) } });
-        Address(table).Should().BeEmpty("no replica is serving");
+        table = Apply(WatchStep.Changes, 3, new StateView { Workers = { CreateWorker(1, isServing: false), CreateWorker(3, isServing: false) } });
+        GetServingAddress(table).Should().BeEmpty("no replica is serving");
         table.Revision.Should().Be(3);
     }
 
     [Fact]
     public void Find_UnknownCollection_ReturnsFalse() =>
-        Apply(WatchStep.Picture, 1, Cluster()).TryFind("nothing", "v", out _).Should().BeFalse();
+        Apply(WatchStep.Picture, 1, CreateClusterState()).TryFind("nothing", "v", out _).Should().BeFalse();
 
     [Fact]
-    public void Update_CollectionDeletedAndRecreated_HasTheNewShards()
+    public void Apply_CollectionDeletedAndRecreated_RoutesToTheNewShards()
     {
-        Apply(WatchStep.Picture, 1, Cluster());
+        Apply(WatchStep.Picture, 1, CreateClusterState());
 
-        // A routes watch drops the shards of a deleted collection immediately.
+        // When a client watches only routes, a deleted collection and its shards are removed in the same message.
         var afterDelete = Apply(WatchStep.Changes, 2, new StateView { RemovedCollections = { "docs" }, RemovedShardIds = { 1 } });
-        var afterRecreate = Apply(WatchStep.Changes, 3, new StateView { Collections = { new CollectionView { Name = "docs" } }, Shards = { Shard(9, 3) } });
+        var afterRecreate = Apply(WatchStep.Changes, 3, new StateView { Collections = { new CollectionView { Name = "docs" } }, Shards = { CreateShard(9, 3) } });
 
         afterDelete.TryFind("docs", "v", out _).Should().BeFalse();
         afterRecreate.TryFind("docs", "v", out var shard).Should().BeTrue();
@@ -42,9 +42,9 @@ public sealed class RoutingTableBuilderTests
     }
 
     [Fact]
-    public void Update_ProgressMessage_KeepsRoutesAndAdvancesRevision()
+    public void Apply_ProgressMessage_KeepsRoutesAndAdvancesRevision()
     {
-        var before = Apply(WatchStep.Picture, 1, Cluster());
+        var before = Apply(WatchStep.Picture, 1, CreateClusterState());
 
         var after = Apply(WatchStep.Progress, 8, new StateView());
 
@@ -52,32 +52,32 @@ public sealed class RoutingTableBuilderTests
         after.Revision.Should().Be(8);
     }
 
-    private static StateView Cluster() => new()
+    private static StateView CreateClusterState() => new()
     {
-        Workers = { Worker(1, serving: true), Worker(2, serving: true), Worker(3, serving: true) },
+        Workers = { CreateWorker(1, isServing: true), CreateWorker(2, isServing: true), CreateWorker(3, isServing: true) },
         Collections = { new CollectionView { Name = "docs" } },
-        Shards = { Shard(1, 2) },
+        Shards = { CreateShard(1, 2) },
     };
 
-    private static WorkerView Worker(ulong id, bool serving) => new() { WorkerId = id, GrpcAddress = $"w{id}:1", Serving = serving };
+    private static WorkerView CreateWorker(ulong id, bool isServing) => new() { WorkerId = id, GrpcAddress = $"w{id}:1", Serving = isServing };
 
-    private static ShardView Shard(ulong id, ulong leader) => new()
+    private static ShardView CreateShard(ulong id, ulong leaderId) => new()
     {
         ShardId = id,
         Collection = "docs",
         KeyRangeEnd = ulong.MaxValue,
         Epoch = 1,
-        LeaderId = leader,
+        LeaderId = leaderId,
         Replicas = { 1, 2, 3 },
     };
 
-    private static string Address(RoutingTable table) =>
+    private static string GetServingAddress(RoutingTable table) =>
         table.TryFind("docs", "v", out var shard) ? shard.ServingAddress : "no collection";
 
     private RoutingTable Apply(WatchStep step, long revision, StateView changes)
     {
-        picture = (step == WatchStep.Picture ? ClusterPicture.Empty : picture).With(changes)
-            .At(new WatchResponse { Step = step, Revision = revision });
-        return builder.Apply(new PictureUpdate(step, picture, changes));
+        snapshot = (step == WatchStep.Picture ? ClusterPicture.Empty : snapshot).WithChanges(changes)
+            .WithRevisionFrom(new WatchResponse { Step = step, Revision = revision });
+        return builder.Apply(new PictureUpdate(step, snapshot, changes));
     }
 }

@@ -8,30 +8,30 @@ namespace Vectron.PlacementDriver.Client.Tests.Workers;
 
 public sealed class PlacementWorkerTests
 {
-    private const string OneShard = """
+    private const string SingleAssignmentJson = """
         [{"shard_info":{"shard_id":2,"collection":"docs","key_range_start":1152921504606846976,"key_range_end":18446744073709551615,
         "replicas":[2,3],"leader_id":3,"epoch":4,"dimension":8,"distance":"dot","bootstrapped":true,"bootstrap_members":null},
         "initial_members":{"2":"a:1","3":"b:1"},"bootstrap":true,"unknown":1}]
         """;
 
-    private readonly ConcurrentQueue<ImmutableArray<ShardAssignment>> appliedLists = [];
+    private readonly ConcurrentQueue<ImmutableArray<ShardAssignment>> appliedAssignmentLists = [];
     private readonly ConcurrentQueue<string> refusals = [];
     private readonly ConcurrentQueue<string> heartbeatWorkerIds = [];
 
     [Fact]
-    public async Task Run_AppliesEachNewListOnceAndSkipsEmptyOrOlderOnes()
+    public async Task Run_AppliesEachNewAssignmentListOnceAndSkipsEmptyOrOlderLists()
     {
-        var answers = new Queue<HeartbeatResponse>(
+        var responses = new Queue<HeartbeatResponse>(
         [
             new() { Ok = true, AssignmentsEpoch = 5, Message = "[]" },
-            new() { Ok = true, AssignmentsEpoch = 6, Message = OneShard },
-            new() { Ok = true, AssignmentsEpoch = 6, Message = OneShard },
-            new() { Ok = true, AssignmentsEpoch = 4, Message = OneShard.Replace("\"epoch\":4", "\"epoch\":3", StringComparison.Ordinal) },
+            new() { Ok = true, AssignmentsEpoch = 6, Message = SingleAssignmentJson },
+            new() { Ok = true, AssignmentsEpoch = 6, Message = SingleAssignmentJson },
+            new() { Ok = true, AssignmentsEpoch = 4, Message = SingleAssignmentJson.Replace("\"epoch\":4", "\"epoch\":3", StringComparison.Ordinal) },
             new() { Message = "worker '7' is unknown" },
             new() { Ok = true, AssignmentsEpoch = 7, Message = "not a list" },
-            new() { Ok = true, AssignmentsEpoch = 7, Message = OneShard.Replace("\"epoch\":4", "\"epoch\":5", StringComparison.Ordinal) },
+            new() { Ok = true, AssignmentsEpoch = 7, Message = SingleAssignmentJson.Replace("\"epoch\":4", "\"epoch\":5", StringComparison.Ordinal) },
         ]);
-        await using var node = await FakeDriverNode.StartAsync(request => Answer(request, answers));
+        await using var node = await FakeDriverNode.StartAsync(request => Respond(request, responses));
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [node.Address] });
         using var cancellation = new CancellationTokenSource();
         var worker = new PlacementWorker(
@@ -42,8 +42,8 @@ public sealed class PlacementWorkerTests
                 Report = () => new HeartbeatRequest { VectorCount = 5 },
                 Apply = (list, _) =>
                 {
-                    appliedLists.Enqueue(list);
-                    return appliedLists.Count == 2 ? cancellation.CancelAsync() : Task.CompletedTask;
+                    appliedAssignmentLists.Enqueue(list);
+                    return appliedAssignmentLists.Count == 2 ? cancellation.CancelAsync() : Task.CompletedTask;
                 },
                 Refused = refusals.Enqueue,
             },
@@ -52,8 +52,8 @@ public sealed class PlacementWorkerTests
         await FluentActions.Awaiting(() => worker.RunAsync(cancellation.Token)).Should().ThrowAsync<OperationCanceledException>();
 
         worker.WorkerId.Should().Be(7);
-        appliedLists.Select(list => list.Single().Epoch).Should().Equal(4, 5);
-        appliedLists.First().Single().Should().BeEquivalentTo(new ShardAssignment(
+        appliedAssignmentLists.Select(list => list.Single().Epoch).Should().Equal(4, 5);
+        appliedAssignmentLists.First().Single().Should().BeEquivalentTo(new ShardAssignment(
             2,
             "docs",
             new Routing.KeyRange(1152921504606846976, ulong.MaxValue),
@@ -70,7 +70,7 @@ public sealed class PlacementWorkerTests
         heartbeatWorkerIds.Should().OnlyContain(workerId => workerId == "7");
     }
 
-    private IMessage Answer(IMessage request, Queue<HeartbeatResponse> answers)
+    private IMessage Respond(IMessage request, Queue<HeartbeatResponse> responses)
     {
         if (request is RegisterWorkerRequest)
         {
@@ -78,6 +78,6 @@ public sealed class PlacementWorkerTests
         }
 
         heartbeatWorkerIds.Enqueue(((HeartbeatRequest)request).WorkerId);
-        return answers.Count > 1 ? answers.Dequeue() : answers.Peek();
+        return responses.Count > 1 ? responses.Dequeue() : responses.Peek();
     }
 }

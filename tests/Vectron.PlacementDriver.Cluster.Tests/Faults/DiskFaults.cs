@@ -4,31 +4,31 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 internal abstract class DiskFault : Fault
 {
     /// <summary>The exit code of a node whose log has failed.</summary>
-    public const int Broken = 70;
+    public const int LogFailedExitCode = 70;
 
     private const int DirectoryRefusedExitCode = 3;
 
-    private GroundNode? victim;
+    private FaultTestNode? victim;
 
-    public override string? WhyNot(FaultGround ground) => ground.Nodes[0].Disk is null ? "needs a mounted file system per node" : null;
+    public override string? GetSkipReason(FaultTestCluster cluster) => cluster.Nodes[0].Disk is null ? "needs a mounted file system per node" : null;
 
-    public sealed override async Task StartAsync(FaultGround ground, Random random)
+    public sealed override async Task InjectAsync(FaultTestCluster cluster, Random random)
     {
-        victim = await ground.LeaderAsync();
-        await HarmAsync(victim.Disk!);
+        victim = await cluster.GetLeaderAsync();
+        await InjectIntoDiskAsync(victim.Disk!);
     }
 
-    public sealed override Task HealAsync(FaultGround ground) => HealAsync(victim!, ground);
+    public sealed override Task HealAsync(FaultTestCluster cluster) => HealAsync(victim!, cluster);
 
-    protected abstract Task HarmAsync(LoopDisk disk);
+    protected abstract Task InjectIntoDiskAsync(LoopDisk disk);
 
-    protected abstract Task HealAsync(GroundNode victim, FaultGround ground);
+    protected abstract Task HealAsync(FaultTestNode victim, FaultTestCluster cluster);
 
     /// <summary>
     /// Stops the node, repairs its file system and restarts it. If the node then refuses its data directory, this
     /// method replaces the node, as an operator would.
     /// </summary>
-    protected static async Task RepairAndRestartAsync(GroundNode victim, FaultGround ground)
+    protected static async Task RepairAndRestartAsync(FaultTestNode victim, FaultTestCluster cluster)
     {
         if (victim.Process.IsRunning)
         {
@@ -38,82 +38,82 @@ internal abstract class DiskFault : Fault
         await victim.Disk!.RepairAsync();
         victim.Process.Start();
         await Eventually.TrueAsync(
-            async () => !victim.Process.IsRunning || (await victim.Process.StateAsync()).GetProperty("waitingFor").GetString() == "",
+            async () => !victim.Process.IsRunning || (await victim.Process.GetStateAsync()).GetProperty("waitingFor").GetString() == "",
             () => "the node should serve or exit");
         if (!victim.Process.IsRunning)
         {
             (await victim.Process.WaitForExitAsync()).Should().Be(DirectoryRefusedExitCode, victim.Process.Output);
-            await ground.ReplaceAsync(victim);
+            await cluster.WipeAndReadmitAsync(victim);
         }
     }
 }
 
 internal sealed class FullDisk : DiskFault
 {
-    public override string Sentence => "the leader's disk fills up";
+    public override string Description => "the leader's disk fills up";
 
-    protected override Task HarmAsync(LoopDisk disk)
+    protected override Task InjectIntoDiskAsync(LoopDisk disk)
     {
         disk.Fill();
         return Task.CompletedTask;
     }
 
-    protected override async Task HealAsync(GroundNode victim, FaultGround ground)
+    protected override async Task HealAsync(FaultTestNode victim, FaultTestCluster cluster)
     {
-        (await victim.Process.WaitForExitAsync()).Should().Be(Broken, "a node that cannot write must exit; it printed\n" + victim.Process.Output);
-        victim.Disk!.Free();
+        (await victim.Process.WaitForExitAsync()).Should().Be(LogFailedExitCode, "a node that cannot write must exit; it printed\n" + victim.Process.Output);
+        victim.Disk!.DeleteFiller();
     }
 }
 
 internal sealed class StalledDisk : DiskFault
 {
-    public override string Sentence => "the leader's disk blocks all writes";
+    public override string Description => "the leader's disk blocks all writes";
 
-    protected override Task HarmAsync(LoopDisk disk) => disk.FreezeAsync();
+    protected override Task InjectIntoDiskAsync(LoopDisk disk) => disk.FreezeAsync();
 
-    protected override Task HealAsync(GroundNode victim, FaultGround ground) => victim.Disk!.ThawAsync();
+    protected override Task HealAsync(FaultTestNode victim, FaultTestCluster cluster) => victim.Disk!.ThawAsync();
 }
 
 internal sealed class PowerLoss : Fault
 {
-    public override string Sentence => "all nodes lose power at once, and unflushed data is lost";
+    public override string Description => "all nodes lose power at once, and unflushed data is lost";
 
-    public override string? WhyNot(FaultGround ground) => ground.Nodes[0].Disk is null ? "needs a mounted file system per node" : null;
+    public override string? GetSkipReason(FaultTestCluster cluster) => cluster.Nodes[0].Disk is null ? "needs a mounted file system per node" : null;
 
-    public override async Task StartAsync(FaultGround ground, Random random)
+    public override async Task InjectAsync(FaultTestCluster cluster, Random random)
     {
-        foreach (var node in ground.Nodes)
+        foreach (var node in cluster.Nodes)
         {
-            node.Process.Signal(Signals.Stop);
+            node.Process.SendSignal(Signals.Stop);
         }
 
-        await Task.WhenAll(ground.Nodes.Select(node => node.Disk!.CopyAsync()));
-        await Task.WhenAll(ground.Nodes.Select(node => node.Process.KillAsync()));
-        foreach (var node in ground.Nodes)
+        await Task.WhenAll(cluster.Nodes.Select(node => node.Disk!.SaveImageCopyAsync()));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.Process.KillAsync()));
+        foreach (var node in cluster.Nodes)
         {
-            await node.Disk!.RevertAsync();
+            await node.Disk!.RevertToImageCopyAsync();
         }
     }
 }
 
 internal sealed class FailingDisk : DiskFault
 {
-    public override string Sentence => "the leader's disk fails to write (EIO)";
+    public override string Description => "the leader's disk fails to write (EIO)";
 
-    protected override Task HarmAsync(LoopDisk disk)
+    protected override Task InjectIntoDiskAsync(LoopDisk disk)
     {
         disk.FillBackingStore();
         return Task.CompletedTask;
     }
 
-    protected override Task HealAsync(GroundNode victim, FaultGround ground) => RepairAndRestartAsync(victim, ground);
+    protected override Task HealAsync(FaultTestNode victim, FaultTestCluster cluster) => RepairAndRestartAsync(victim, cluster);
 }
 
 internal sealed class ReadOnlyDisk : DiskFault
 {
-    public override string Sentence => "the leader's file system turns read-only";
+    public override string Description => "the leader's file system turns read-only";
 
-    protected override Task HarmAsync(LoopDisk disk) => disk.TurnReadOnlyAsync();
+    protected override Task InjectIntoDiskAsync(LoopDisk disk) => disk.MakeReadOnlyAsync();
 
-    protected override Task HealAsync(GroundNode victim, FaultGround ground) => RepairAndRestartAsync(victim, ground);
+    protected override Task HealAsync(FaultTestNode victim, FaultTestCluster cluster) => RepairAndRestartAsync(victim, cluster);
 }

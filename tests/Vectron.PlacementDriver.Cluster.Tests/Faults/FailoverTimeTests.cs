@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
 /// Measures how long writes fail after the leader is killed. The times depend on the machine, so they are reported but
-/// not asserted. VECTRON_KILLS sets the number of kills, and VECTRON_SECONDS the time limit.
+/// not asserted. VECTRON_KILLS sets the number of kills, and VECTRON_SECONDS sets the time limit.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class FailoverTimeTests(ITestOutputHelper output)
@@ -17,33 +17,33 @@ public sealed class FailoverTimeTests(ITestOutputHelper output)
     [Fact]
     public async Task Writes_AfterEachLeaderKill_Resume()
     {
-        var (kills, seconds) = (RunSettings.Number("VECTRON_KILLS", DefaultKills), RunSettings.Number("VECTRON_SECONDS", 3_600));
+        var (maxKills, maxSeconds) = (RunSettings.GetInt32("VECTRON_KILLS", DefaultKills), RunSettings.GetInt32("VECTRON_SECONDS", 3_600));
         await using var cluster = await ProcessCluster.StartAsync(3);
         await cluster.EnrollWorkerAsync();
-        var gaps = new List<double>();
+        var gapsMs = new List<double>();
         var startedAt = Stopwatch.GetTimestamp();
-        while (gaps.Count < kills && Stopwatch.GetElapsedTime(startedAt).TotalSeconds < seconds)
+        while (gapsMs.Count < maxKills && Stopwatch.GetElapsedTime(startedAt).TotalSeconds < maxSeconds)
         {
-            var leader = await cluster.LeaderAsync();
-            var other = cluster.Nodes.First(node => node != leader);
-            (await SendHeartbeatAsync(other)).Should().BeTrue("all nodes are running");
+            var leader = await cluster.GetLeaderAsync();
+            var follower = cluster.Nodes.First(node => node != leader);
+            (await SendHeartbeatAsync(follower)).Should().BeTrue("all nodes are running");
 
             var killedAt = Stopwatch.GetTimestamp();
-            leader.Signal(Signals.Kill);
-            await Eventually.TrueAsync(() => SendHeartbeatAsync(other), () => "a write should succeed after the leader was killed");
-            gaps.Add(Stopwatch.GetElapsedTime(killedAt).TotalMilliseconds);
+            leader.SendSignal(Signals.Kill);
+            await Eventually.TrueAsync(() => SendHeartbeatAsync(follower), () => "a write should succeed after the leader was killed");
+            gapsMs.Add(Stopwatch.GetElapsedTime(killedAt).TotalMilliseconds);
 
             _ = await leader.WaitForExitAsync();
             leader.Start();
             await cluster.WaitUntilReadyAsync();
         }
 
-        RunSettings.Keep(new { GapsMs = gaps, Stopwatch.GetElapsedTime(startedAt).TotalSeconds });
-        gaps.Sort();
+        RunSettings.AppendToReport(new { GapsMs = gapsMs, Stopwatch.GetElapsedTime(startedAt).TotalSeconds });
+        gapsMs.Sort();
         output.WriteLine(
-            $"{gaps.Count} kills in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, first write after: median {gaps[gaps.Count / 2]:F0} ms, " +
-            $"99th percentile {gaps[(int)Math.Ceiling(gaps.Count * 0.99) - 1]:F0} ms, greatest {gaps[^1]:F0} ms");
-        gaps.Should().HaveCountGreaterThan(0);
+            $"{gapsMs.Count} kills in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, time until the first successful write: median {gapsMs[gapsMs.Count / 2]:F0} ms, " +
+            $"99th percentile {gapsMs[(int)Math.Ceiling(gapsMs.Count * 0.99) - 1]:F0} ms, maximum {gapsMs[^1]:F0} ms");
+        gapsMs.Should().HaveCountGreaterThan(0);
     }
 
     // The idempotency key forces the heartbeat through the log.

@@ -1,20 +1,20 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>A fault that can be injected into a cluster and healed again.</summary>
+/// <summary>A fault that can be injected into a cluster and then healed.</summary>
 internal abstract class Fault
 {
     /// <summary>The fault's name in reports.</summary>
     public string Name => GetType().Name;
 
     /// <summary>A description for the test output.</summary>
-    public abstract string Sentence { get; }
+    public abstract string Description { get; }
 
-    /// <summary>Why the fault cannot be injected into this cluster; null if it can.</summary>
-    public virtual string? WhyNot(FaultGround ground) => null;
+    /// <summary>Returns the reason why the fault cannot be injected into this cluster, or null if it can.</summary>
+    public virtual string? GetSkipReason(FaultTestCluster cluster) => null;
 
     /// <summary>Injects the fault.</summary>
-    public abstract Task StartAsync(FaultGround ground, Random random);
+    public abstract Task InjectAsync(FaultTestCluster cluster, Random random);
 
     /// <summary>Heals the fault. The caller restarts any nodes that have exited.</summary>
-    public virtual Task HealAsync(FaultGround ground) => Task.CompletedTask;
+    public virtual Task HealAsync(FaultTestCluster cluster) => Task.CompletedTask;
 }

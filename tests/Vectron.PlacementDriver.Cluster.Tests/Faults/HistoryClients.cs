@@ -9,10 +9,10 @@ using Vectron.PlacementDriver.Testing.History;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// Runs clients on every node and records their requests and answers. The clients create, delete, look up, route to and
-/// list collections, register workers and send heartbeats. To keep the linearizability check fast, collection names
-/// come in small families, and a new family starts after a fixed number of calls. The extra clients from
-/// VECTRON_CLIENTS use their own families for the same reason.
+/// Runs clients against every node and records their requests and responses. The clients create, delete, look up and
+/// list collections, request routes, register workers and send heartbeats. To keep the linearizability check fast, they
+/// use only a few collection names with a common prefix (a family), and switch to a new family after a fixed number of
+/// calls. For the same reason, the extra clients from VECTRON_CLIENTS form groups that have their own families.
 /// </summary>
 internal sealed class HistoryClients : IAsyncDisposable
 {
@@ -24,47 +24,47 @@ internal sealed class HistoryClients : IAsyncDisposable
     public const string SettingPrefix = "setting ";
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
-    private static readonly int PauseMs = RunSettings.Number("VECTRON_PAUSE_MS", 0);
-    private static readonly string[] Letters = ["a", "b", "c", "d"];
+    private static readonly int PauseMs = RunSettings.GetInt32("VECTRON_PAUSE_MS", 0);
+    private static readonly string[] NameSuffixes = ["a", "b", "c", "d"];
 
     // The values that the clients write to these settings do not affect anything else.
-    private static readonly string[] Settings = ["idempotency_kept_keys", "max_shards", "max_workers"];
+    private static readonly string[] SettingNames = ["idempotency_kept_keys", "max_shards", "max_workers"];
 
-    private readonly string run;
+    private readonly string runId;
     private readonly CancellationTokenSource stopping = new();
     private readonly List<Task> clients = [];
-    private readonly int[] calls;
-    private int answered;
-    private int lastKey;
-    private long lastWrite;
+    private readonly int[] callCountByGroup;
+    private int answeredCount;
+    private int lastKeyNumber;
+    private long lastWriteTimestamp;
 
     /// <summary>Starts the clients.</summary>
-    /// <param name="ground">The nodes.</param>
-    /// <param name="run">A prefix that makes this run's names unique.</param>
+    /// <param name="cluster">The cluster to call.</param>
+    /// <param name="runId">A prefix that makes this run's names unique.</param>
     /// <param name="seed">Determines the clients' calls.</param>
-    public HistoryClients(FaultGround ground, string run, int seed)
+    public HistoryClients(FaultTestCluster cluster, string runId, int seed)
     {
-        this.run = run;
-        var perGroup = ground.Nodes.Length * ClientsPerNodeAndGroup;
-        calls = new int[1 + (RunSettings.Number("VECTRON_CLIENTS", 0) / ClientsPerNodeAndGroup)];
-        for (var client = 0; client < calls.Length * perGroup; client++)
+        this.runId = runId;
+        var clientsPerGroup = cluster.Nodes.Length * ClientsPerNodeAndGroup;
+        callCountByGroup = new int[1 + (RunSettings.GetInt32("VECTRON_CLIENTS", 0) / ClientsPerNodeAndGroup)];
+        for (var clientId = 0; clientId < callCountByGroup.Length * clientsPerGroup; clientId++)
         {
-            var (id, node, random) = (client, ground.Nodes[client % ground.Nodes.Length].Process, new Random((seed * 1000) + client));
-            clients.Add(Task.Run(() => RunAsync(id, id / perGroup, node, random)));
+            var (id, node, random) = (clientId, cluster.Nodes[clientId % cluster.Nodes.Length].Process, new Random((seed * 1000) + clientId));
+            clients.Add(Task.Run(() => RunClientAsync(id, id / clientsPerGroup, node, random)));
         }
     }
 
     /// <summary>All calls except heartbeats.</summary>
     public HistoryRecorder History { get; } = new();
 
-    /// <summary>The heartbeats, whose answers contain the assignments epoch.</summary>
-    public HistoryRecorder Epochs { get; } = new();
+    /// <summary>The heartbeats, whose responses contain the assignments epoch.</summary>
+    public HistoryRecorder HeartbeatHistory { get; } = new();
 
     /// <summary>The number of answered calls.</summary>
-    public int Answered => Volatile.Read(ref answered);
+    public int AnsweredCount => Volatile.Read(ref answeredCount);
 
     /// <summary>When the newest write was acknowledged, in ticks of <see cref="System.Diagnostics.Stopwatch"/>.</summary>
-    public long LastWrite => Volatile.Read(ref lastWrite);
+    public long LastWriteTimestamp => Volatile.Read(ref lastWriteTimestamp);
 
     /// <summary>
     /// Whether nodes are recovering from a fault. Each client then waits VECTRON_PAUSE_MS between calls, so that the
@@ -84,8 +84,8 @@ internal sealed class HistoryClients : IAsyncDisposable
         stopping.Dispose();
     }
 
-    /// <summary>Maps the logged outcome of the write with this key to the answer that a client would get.</summary>
-    public static (Outcome Outcome, string? Answer) AnswerOf(string key, CommandOutcome outcome) => (key.Split('/')[0], outcome.Reason) switch
+    /// <summary>Maps a write's outcome in the log to the response that a client would get.</summary>
+    public static (Outcome Outcome, string? Answer) MapOutcomeToResponse(string idempotencyKey, CommandOutcome outcome) => (idempotencyKey.Split('/')[0], outcome.Reason) switch
     {
         ("create", null) => (Outcome.Ok, "created"),
         ("create", RejectionReason.AlreadyExists) => (Outcome.Ok, "exists"),
@@ -93,36 +93,36 @@ internal sealed class HistoryClients : IAsyncDisposable
         ("delete", RejectionReason.NotFound) => (Outcome.Ok, "absent"),
         ("register", null) => (Outcome.Ok, outcome.Id.ToString(CultureInfo.InvariantCulture)),
         ("write", null) => (Outcome.Ok, "written"),
-        ("beat", null) => (Outcome.Ok, null), // The epoch in the answer comes from the state, not from the outcome.
+        ("beat", null) => (Outcome.Ok, null), // The epoch in the response comes from the state, not from the outcome.
         _ => (Outcome.Failed, null),
     };
 
-    private async Task RunAsync(int client, int group, DriverProcess process, Random random)
+    private async Task RunClientAsync(int clientId, int group, DriverProcess process, Random random)
     {
         var node = process.Client;
         while (!stopping.IsCancellationRequested)
         {
             await Task.Delay(IsHealing ? PauseMs : 0, CancellationToken.None);
-            var number = Interlocked.Increment(ref calls[group]);
-            var family = $"{run}-{group}-{number / CallsPerFamily}";
-            var name = $"{family}-{Letters[random.Next(Letters.Length)]}";
-            var worker = $"127.0.{group}.1:{20_000 + (number / CallsPerWorker % 10_000)}";
+            var callNumber = Interlocked.Increment(ref callCountByGroup[group]);
+            var family = $"{runId}-{group}-{callNumber / CallsPerFamily}";
+            var name = $"{family}-{NameSuffixes[random.Next(NameSuffixes.Length)]}";
+            var workerAddress = $"127.0.{group}.1:{20_000 + (callNumber / CallsPerWorker % 10_000)}";
             try
             {
                 await (random.Next(22) switch
                 {
-                    < 5 => CreateAsync(node, client, family, name),
-                    < 8 => DeleteAsync(node, client, family, name),
-                    < 11 => LookUpAsync(node, client, family, name),
-                    < 13 => RouteAsync(node, client, family, name),
-                    < 16 => ListAsync(node, client, family),
-                    < 17 => RegisterAsync(node, client, worker, $"127.0.0.1:{random.Next(30_000, 30_100)}"),
-                    < 18 => ShowWorkerAsync(node, client, worker),
-                    < 20 => SendHeartbeatAsync(node, client),
-                    < 21 => random.Next(2) == 0 ? RegisterRerankerAsync(node, client, worker) : ShowRerankerAsync(node, client, worker),
+                    < 5 => CreateCollectionAsync(node, clientId, family, name),
+                    < 8 => DeleteCollectionAsync(node, clientId, family, name),
+                    < 11 => LookUpCollectionAsync(node, clientId, family, name),
+                    < 13 => RouteAsync(node, clientId, family, name),
+                    < 16 => ListCollectionsAsync(node, clientId, family),
+                    < 17 => RegisterWorkerAsync(node, clientId, workerAddress, $"127.0.0.1:{random.Next(30_000, 30_100)}"),
+                    < 18 => LookUpWorkerAsync(node, clientId, workerAddress),
+                    < 20 => SendHeartbeatAsync(node, clientId),
+                    < 21 => random.Next(2) == 0 ? RegisterRerankerAsync(node, clientId, workerAddress) : LookUpRerankerAsync(node, clientId, workerAddress),
                     _ => random.Next(2) == 0
-                        ? SetAsync(process, client, Settings[random.Next(Settings.Length)], random.Next(100_000, 200_000))
-                        : ReadSettingAsync(process, client, Settings[random.Next(Settings.Length)]),
+                        ? WriteSettingAsync(process, clientId, SettingNames[random.Next(SettingNames.Length)], random.Next(100_000, 200_000))
+                        : ReadSettingAsync(process, clientId, SettingNames[random.Next(SettingNames.Length)]),
                 });
             }
             catch (RpcException)
@@ -134,10 +134,10 @@ internal sealed class HistoryClients : IAsyncDisposable
         }
     }
 
-    private static CallOptions Options => new(deadline: DateTime.UtcNow + CallTimeout);
+    private static CallOptions DefaultCallOptions => new(deadline: DateTime.UtcNow + CallTimeout);
 
-    private Task CreateAsync(PlacementService.PlacementServiceClient node, int client, string family, string name) => WriteAsync(
-        History, client, family, "create", name,
+    private Task CreateCollectionAsync(PlacementService.PlacementServiceClient node, int clientId, string family, string name) => RecordWriteAsync(
+        History, clientId, family, "create", name,
         async options =>
         {
             _ = await node.CreateCollectionAsync(new CreateCollectionRequest { Name = name, Dimension = 4 }, options);
@@ -145,8 +145,8 @@ internal sealed class HistoryClients : IAsyncDisposable
         },
         StatusCode.AlreadyExists, "exists");
 
-    private Task DeleteAsync(PlacementService.PlacementServiceClient node, int client, string family, string name) => WriteAsync(
-        History, client, family, "delete", name,
+    private Task DeleteCollectionAsync(PlacementService.PlacementServiceClient node, int clientId, string family, string name) => RecordWriteAsync(
+        History, clientId, family, "delete", name,
         async options =>
         {
             _ = await node.DeleteCollectionAsync(new DeleteCollectionRequest { Name = name }, options);
@@ -154,134 +154,134 @@ internal sealed class HistoryClients : IAsyncDisposable
         },
         StatusCode.NotFound, "absent");
 
-    private Task LookUpAsync(PlacementService.PlacementServiceClient node, int client, string family, string name) => ReadAsync(
-        History.Begin(client, family, "get", name),
+    private Task LookUpCollectionAsync(PlacementService.PlacementServiceClient node, int clientId, string family, string name) => RecordReadAsync(
+        History.Begin(clientId, family, "get", name),
         async () =>
         {
-            _ = await node.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, Options);
+            _ = await node.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, DefaultCallOptions);
             return "present";
         },
         StatusCode.NotFound, "absent");
 
-    private Task RouteAsync(PlacementService.PlacementServiceClient node, int client, string family, string name) => ReadAsync(
-        History.Begin(client, family, "get", name),
+    private Task RouteAsync(PlacementService.PlacementServiceClient node, int clientId, string family, string name) => RecordReadAsync(
+        History.Begin(clientId, family, "get", name),
         async () =>
         {
-            _ = await node.GetWorkerAsync(new GetWorkerRequest { Collection = name, VectorId = name }, Options);
+            _ = await node.GetWorkerAsync(new GetWorkerRequest { Collection = name, VectorId = name }, DefaultCallOptions);
             return "present";
         },
         StatusCode.NotFound, "absent");
 
-    private Task ListAsync(PlacementService.PlacementServiceClient node, int client, string family) => ReadAsync(
-        History.Begin(client, family, "list", string.Empty),
+    private Task ListCollectionsAsync(PlacementService.PlacementServiceClient node, int clientId, string family) => RecordReadAsync(
+        History.Begin(clientId, family, "list", string.Empty),
         async () =>
         {
-            var answer = await node.ListCollectionsAsync(new ListCollectionsRequest(), Options);
-            return string.Join(',', answer.Collections.Where(name => name.StartsWith(family + "-", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+            var response = await node.ListCollectionsAsync(new ListCollectionsRequest(), DefaultCallOptions);
+            return string.Join(',', response.Collections.Where(name => name.StartsWith(family + "-", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
         });
 
-    private Task RegisterAsync(PlacementService.PlacementServiceClient node, int client, string raft, string grpc) => WriteAsync(
-        History, client, raft, "register", grpc,
-        async options => (await node.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = grpc, RaftAddress = raft }, options)).WorkerId);
+    private Task RegisterWorkerAsync(PlacementService.PlacementServiceClient node, int clientId, string raftAddress, string grpcAddress) => RecordWriteAsync(
+        History, clientId, raftAddress, "register", grpcAddress,
+        async options => (await node.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = grpcAddress, RaftAddress = raftAddress }, options)).WorkerId);
 
-    private Task ShowWorkerAsync(PlacementService.PlacementServiceClient node, int client, string raft) => ReadAsync(
-        History.Begin(client, raft, "show", string.Empty),
+    private Task LookUpWorkerAsync(PlacementService.PlacementServiceClient node, int clientId, string raftAddress) => RecordReadAsync(
+        History.Begin(clientId, raftAddress, "show", string.Empty),
         async () =>
         {
-            var answer = await node.ListWorkersAsync(new ListWorkersRequest(), Options);
-            return answer.Workers.FirstOrDefault(worker => worker.RaftAddress == raft) is { } worker
+            var response = await node.ListWorkersAsync(new ListWorkersRequest(), DefaultCallOptions);
+            return response.Workers.FirstOrDefault(worker => worker.RaftAddress == raftAddress) is { } worker
                 ? $"{worker.WorkerId} {worker.GrpcAddress} joining" // This worker never sends a heartbeat.
                 : "absent";
         });
 
-    private Task RegisterRerankerAsync(PlacementService.PlacementServiceClient node, int client, string grpc) => WriteAsync(
-        History, client, $"reranker {grpc}", "register", "-",
-        async options => (await node.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = grpc }, options)).RerankerId);
+    private Task RegisterRerankerAsync(PlacementService.PlacementServiceClient node, int clientId, string grpcAddress) => RecordWriteAsync(
+        History, clientId, $"reranker {grpcAddress}", "register", "-",
+        async options => (await node.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = grpcAddress }, options)).RerankerId);
 
-    private Task ShowRerankerAsync(PlacementService.PlacementServiceClient node, int client, string grpc) => ReadAsync(
-        History.Begin(client, $"reranker {grpc}", "show", string.Empty),
+    private Task LookUpRerankerAsync(PlacementService.PlacementServiceClient node, int clientId, string grpcAddress) => RecordReadAsync(
+        History.Begin(clientId, $"reranker {grpcAddress}", "show", string.Empty),
         async () =>
         {
-            var answer = await node.ListRerankersAsync(new ListRerankersRequest(), Options);
-            return answer.Rerankers.FirstOrDefault(reranker => reranker.GrpcAddress == grpc) is { } reranker ? $"{reranker.RerankerId} - joining" : "absent";
+            var response = await node.ListRerankersAsync(new ListRerankersRequest(), DefaultCallOptions);
+            return response.Rerankers.FirstOrDefault(reranker => reranker.GrpcAddress == grpcAddress) is { } reranker ? $"{reranker.RerankerId} - joining" : "absent";
         });
 
-    private Task SetAsync(DriverProcess process, int client, string setting, long value) => WriteAsync(
-        History, client, $"{SettingPrefix}{setting}", "write", value.ToString(CultureInfo.InvariantCulture),
+    private Task WriteSettingAsync(DriverProcess process, int clientId, string setting, long value) => RecordWriteAsync(
+        History, clientId, $"{SettingPrefix}{setting}", "write", value.ToString(CultureInfo.InvariantCulture),
         async options =>
         {
-            _ = await process.Operator.UpdateSettingsAsync(new UpdateSettingsRequest { Values = { [setting] = value }, By = "nemesis" }, options);
+            _ = await process.ClusterClient.UpdateSettingsAsync(new UpdateSettingsRequest { Values = { [setting] = value }, By = "nemesis" }, options);
             return "written";
         });
 
-    private Task ReadSettingAsync(DriverProcess process, int client, string setting) => ReadAsync(
-        History.Begin(client, $"{SettingPrefix}{setting}", "read", string.Empty),
-        async () => (await process.Operator.GetSettingsAsync(new GetSettingsRequest(), Options))
-            .Settings.Single(each => each.Name == setting).Value.ToString(CultureInfo.InvariantCulture));
+    private Task ReadSettingAsync(DriverProcess process, int clientId, string setting) => RecordReadAsync(
+        History.Begin(clientId, $"{SettingPrefix}{setting}", "read", string.Empty),
+        async () => (await process.ClusterClient.GetSettingsAsync(new GetSettingsRequest(), DefaultCallOptions))
+            .Settings.Single(entry => entry.Name == setting).Value.ToString(CultureInfo.InvariantCulture));
 
     // The first worker holds all shards. Its heartbeats report no running shards, which lets deletions complete.
-    private Task SendHeartbeatAsync(PlacementService.PlacementServiceClient node, int client) => WriteAsync(
-        Epochs, client, "epoch", "beat", string.Empty,
+    private Task SendHeartbeatAsync(PlacementService.PlacementServiceClient node, int clientId) => RecordWriteAsync(
+        HeartbeatHistory, clientId, "epoch", "beat", string.Empty,
         async options =>
         {
-            var answer = await node.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }, options);
-            answer.Ok.Should().BeTrue("the first worker was registered before anything else");
-            return answer.AssignmentsEpoch.ToString(CultureInfo.InvariantCulture);
+            var response = await node.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }, options);
+            response.Ok.Should().BeTrue("the first worker was registered before anything else");
+            return response.AssignmentsEpoch.ToString(CultureInfo.InvariantCulture);
         });
 
     // The idempotency key identifies the write in the log. The key starts with the kind of write.
-    private async Task WriteAsync(
-        HistoryRecorder recorder, int client, string part, string callName, string argument, Func<CallOptions, Task<string>> send,
-        StatusCode? refusal = null, string refusalAnswer = "")
+    private async Task RecordWriteAsync(
+        HistoryRecorder recorder, int clientId, string historyKey, string callName, string argument, Func<CallOptions, Task<string>> send,
+        StatusCode? expectedError = null, string expectedErrorResponse = "")
     {
-        var key = string.Create(CultureInfo.InvariantCulture, $"{callName}/{run}/{Interlocked.Increment(ref lastKey)}");
-        var call = recorder.Begin(client, part, callName, argument, key);
+        var idempotencyKey = string.Create(CultureInfo.InvariantCulture, $"{callName}/{runId}/{Interlocked.Increment(ref lastKeyNumber)}");
+        var call = recorder.Begin(clientId, historyKey, callName, argument, idempotencyKey);
         try
         {
-            call.Ok(await send(Options.WithHeaders(new Metadata { { "idempotency-key", key } })));
-            Count();
-            Volatile.Write(ref lastWrite, System.Diagnostics.Stopwatch.GetTimestamp());
+            call.RecordSuccess(await send(DefaultCallOptions.WithHeaders(new Metadata { { "idempotency-key", idempotencyKey } })));
+            CountAnsweredCall();
+            Volatile.Write(ref lastWriteTimestamp, System.Diagnostics.Stopwatch.GetTimestamp());
         }
-        catch (RpcException error) when (error.StatusCode == refusal)
+        catch (RpcException error) when (error.StatusCode == expectedError)
         {
-            call.Ok(refusalAnswer);
-            Count();
+            call.RecordSuccess(expectedErrorResponse);
+            CountAnsweredCall();
         }
         catch (RpcException error)
         {
-            if (WroteNothing(error))
+            if (IsKnownNotWritten(error))
             {
-                call.Failed();
+                call.RecordFailure();
             }
 
             throw;
         }
     }
 
-    private async Task ReadAsync(RecordedCall call, Func<Task<string>> send, StatusCode? refusal = null, string refusalAnswer = "")
+    private async Task RecordReadAsync(RecordedCall call, Func<Task<string>> send, StatusCode? expectedError = null, string expectedErrorResponse = "")
     {
         try
         {
-            call.Ok(await send());
-            Count();
+            call.RecordSuccess(await send());
+            CountAnsweredCall();
         }
-        catch (RpcException error) when (error.StatusCode == refusal)
+        catch (RpcException error) when (error.StatusCode == expectedError)
         {
-            call.Ok(refusalAnswer);
-            Count();
+            call.RecordSuccess(expectedErrorResponse);
+            CountAnsweredCall();
         }
         catch (RpcException)
         {
-            call.Failed();
+            call.RecordFailure();
             throw;
         }
     }
 
-    private void Count() => Interlocked.Increment(ref answered);
+    private void CountAnsweredCall() => Interlocked.Increment(ref answeredCount);
 
     // docs/api.md promises that nothing was written if the node's error does not report an unknown outcome, or if the
     // call was never sent. The history check verifies that promise.
-    private static bool WroteNothing(RpcException error) =>
+    private static bool IsKnownNotWritten(RpcException error) =>
         (error.StatusCode != StatusCode.DeadlineExceeded
             && error.Trailers.GetValue("vectron-role") is not null
             && error.Trailers.GetValue("vectron-outcome") is null)

@@ -19,23 +19,23 @@ public sealed class KillAllTests(ITestOutputHelper output)
     [Fact]
     public async Task KillAllAndRestartAMajority_Repeatedly_LosesNothing()
     {
-        var (cycles, seconds) = (RunSettings.Number("VECTRON_CYCLES", DefaultCycles), RunSettings.Number("VECTRON_SECONDS", 3_600));
-        var random = new Random(RunSettings.Number("VECTRON_SEED", 1));
-        await using var cluster = await ProcessCluster.StartAsync(RunSettings.Nodes, "-shards-per-collection", "1", "-unhealthy-after", "1h");
+        var (maxCycles, maxSeconds) = (RunSettings.GetInt32("VECTRON_CYCLES", DefaultCycles), RunSettings.GetInt32("VECTRON_SECONDS", 3_600));
+        var random = new Random(RunSettings.GetInt32("VECTRON_SEED", 1));
+        await using var cluster = await ProcessCluster.StartAsync(RunSettings.NodeCount, "-shards-per-collection", "1", "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
         var acknowledged = new HashSet<string>(StringComparer.Ordinal);
         var startedAt = Stopwatch.GetTimestamp();
-        var done = 0;
-        for (; done < cycles && Stopwatch.GetElapsedTime(startedAt).TotalSeconds < seconds; done++)
+        var completedCycles = 0;
+        for (; completedCycles < maxCycles && Stopwatch.GetElapsedTime(startedAt).TotalSeconds < maxSeconds; completedCycles++)
         {
-            var running = cluster.Nodes.Where(node => node.IsRunning).ToArray();
-            await WriteUntilFirstAnswerAsync(running[random.Next(running.Length)], $"c{done}", acknowledged);
-            foreach (var node in running)
+            var runningNodes = cluster.Nodes.Where(node => node.IsRunning).ToArray();
+            await WriteUntilFirstAcknowledgementAsync(runningNodes[random.Next(runningNodes.Length)], $"c{completedCycles}", acknowledged);
+            foreach (var node in runningNodes)
             {
-                node.Signal(Signals.Kill);
+                node.SendSignal(Signals.Kill);
             }
 
-            await Task.WhenAll(running.Select(node => node.WaitForExitAsync()));
+            await Task.WhenAll(runningNodes.Select(node => node.WaitForExitAsync()));
             foreach (var node in cluster.Nodes.OrderBy(_ => random.Next()).Take((cluster.Nodes.Count / 2) + 1))
             {
                 node.Start();
@@ -44,16 +44,16 @@ public sealed class KillAllTests(ITestOutputHelper output)
             await Task.WhenAll(cluster.Nodes.Where(node => node.IsRunning).Select(node => node.WaitUntilReadyAsync()));
             foreach (var node in cluster.Nodes.Where(node => node.IsRunning))
             {
-                (await node.CollectionsAsync()).Should().Contain(acknowledged, $"cycle {done}: node {node.NodeId} lost an acknowledged write");
+                (await node.CollectionsAsync()).Should().Contain(acknowledged, $"node {node.NodeId} must not lose an acknowledged write (cycle {completedCycles})");
             }
         }
 
-        RunSettings.Keep(new { Cycles = done, Acknowledged = acknowledged.Count, Stopwatch.GetElapsedTime(startedAt).TotalSeconds });
-        output.WriteLine($"{done} cycles in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, {acknowledged.Count} acknowledged writes, 0 lost");
+        RunSettings.AppendToReport(new { Cycles = completedCycles, Acknowledged = acknowledged.Count, Stopwatch.GetElapsedTime(startedAt).TotalSeconds });
+        output.WriteLine($"{completedCycles} cycles in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, {acknowledged.Count} acknowledged writes, 0 lost");
     }
 
-    // Send several writes at once, so that batches are in flight when the first answer arrives.
-    private static async Task WriteUntilFirstAnswerAsync(DriverProcess node, string prefix, HashSet<string> acknowledged)
+    // Send several writes at once, so that batches are in flight when the first response arrives.
+    private static async Task WriteUntilFirstAcknowledgementAsync(DriverProcess node, string prefix, HashSet<string> acknowledged)
     {
         while (true)
         {
@@ -64,13 +64,13 @@ public sealed class KillAllTests(ITestOutputHelper output)
                     new CreateCollectionRequest { Name = name, Dimension = 4 }, deadline: DateTime.UtcNow.AddSeconds(5));
                 return name;
             }).ToList();
-            var first = await Task.WhenAny(writes);
+            var firstCompleted = await Task.WhenAny(writes);
             foreach (var write in writes.Where(write => write.IsCompletedSuccessfully))
             {
                 acknowledged.Add(await write);
             }
 
-            if (first.IsCompletedSuccessfully)
+            if (firstCompleted.IsCompletedSuccessfully)
             {
                 _ = Task.WhenAll(writes).ContinueWith(
                     static all => _ = all.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -81,9 +81,9 @@ public sealed class KillAllTests(ITestOutputHelper output)
             {
                 await Task.WhenAll(writes);
             }
-            catch (RpcException failed) when (failed.StatusCode is StatusCode.AlreadyExists)
+            catch (RpcException error) when (error.StatusCode is StatusCode.AlreadyExists)
             {
-                return; // An earlier attempt succeeded, but its answer was lost.
+                return; // An earlier attempt succeeded, but its response was lost.
             }
             catch (RpcException)
             {

@@ -2,26 +2,26 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
 /// A separate file system for one node: ext4 in a sparse image on a small tmpfs. A test can fill it, freeze it, make it
-/// read-only, or cause write errors by filling the tmpfs below it.
+/// read-only, or cause write errors by filling the underlying tmpfs.
 /// </summary>
 internal sealed class LoopDisk : IAsyncDisposable
 {
     private const int ImageMegabytes = 192;
 
-    private readonly string below;
+    private readonly string backingFolder;
 
     private LoopDisk(string folder)
     {
-        below = Path.Combine(folder, "below");
+        backingFolder = Path.Combine(folder, "below");
         Folder = Path.Combine(folder, "disk");
     }
 
-    /// <summary>Mounts a trial disk and returns why that failed, or null if loop disks work here.</summary>
+    /// <summary>Tries to mount a temporary disk. Returns the reason if that fails, or null if it succeeds.</summary>
     public static async Task<string?> GetSkipReasonAsync()
     {
-        if (Shell.WhyNot("mkfs.ext4", "fsfreeze") is { } missing)
+        if (Shell.GetSkipReason("mkfs.ext4", "fsfreeze") is { } skipReason)
         {
-            return missing;
+            return skipReason;
         }
 
         var folder = Directory.CreateTempSubdirectory("vectron-disk-");
@@ -40,49 +40,49 @@ internal sealed class LoopDisk : IAsyncDisposable
     /// <summary>Where the file system is mounted.</summary>
     public string Folder { get; }
 
-    private string Image => Path.Combine(below, "image");
+    private string ImagePath => Path.Combine(backingFolder, "image");
 
-    private string Copy => below + ".copy";
+    private string ImageCopyPath => backingFolder + ".copy";
 
-    private string Filler => Path.Combine(Folder, "filler");
+    private string FillerPath => Path.Combine(Folder, "filler");
 
-    private string BackingFiller => Path.Combine(below, "filler");
+    private string BackingFillerPath => Path.Combine(backingFolder, "filler");
 
     public static async Task<LoopDisk> MountAsync(string folder)
     {
         var disk = new LoopDisk(folder);
-        _ = Directory.CreateDirectory(disk.below);
+        _ = Directory.CreateDirectory(disk.backingFolder);
         _ = Directory.CreateDirectory(disk.Folder);
-        await Shell.RunAsync($"mount -t tmpfs -o size={ImageMegabytes + 32}m tmpfs {disk.below}");
-        await Shell.RunAsync($"truncate -s {ImageMegabytes}M {disk.Image}");
-        await Shell.RunAsync($"mkfs.ext4 -q -m 0 {disk.Image}");
+        await Shell.RunAsync($"mount -t tmpfs -o size={ImageMegabytes + 32}m tmpfs {disk.backingFolder}");
+        await Shell.RunAsync($"truncate -s {ImageMegabytes}M {disk.ImagePath}");
+        await Shell.RunAsync($"mkfs.ext4 -q -m 0 {disk.ImagePath}");
         await disk.MountImageAsync();
         return disk;
     }
 
-    /// <summary>Leaves less free space than the log's reserve.</summary>
-    public void Fill() => FillUpTo(4L << 20);
+    /// <summary>Fills the disk until it has less free space than the node's log requires as a reserve.</summary>
+    public void Fill() => FillUntilFreeBytesAtMost(4L << 20);
 
     /// <summary>Fills the disk until at most this many bytes are free.</summary>
-    public void FillUpTo(long room)
+    public void FillUntilFreeBytesAtMost(long maxFreeBytes)
     {
-        while (Room > room)
+        while (FreeBytes > maxFreeBytes)
         {
-            FillMore();
+            FillOneMebibyte();
         }
     }
 
     /// <summary>The number of free bytes.</summary>
-    public long Room => new DriveInfo(Folder).AvailableFreeSpace;
+    public long FreeBytes => new DriveInfo(Folder).AvailableFreeSpace;
 
     /// <summary>Uses up another MiB.</summary>
-    public void FillMore()
+    public void FillOneMebibyte()
     {
-        using var file = new FileStream(Filler, FileMode.Append);
+        using var file = new FileStream(FillerPath, FileMode.Append);
         file.Write(new byte[1 << 20]);
     }
 
-    public void Free() => File.Delete(Filler);
+    public void DeleteFiller() => File.Delete(FillerPath);
 
     /// <summary>Blocks all writes until the disk is thawed.</summary>
     public Task FreezeAsync() => Shell.RunAsync($"fsfreeze -f {Folder}");
@@ -90,11 +90,11 @@ internal sealed class LoopDisk : IAsyncDisposable
     public Task ThawAsync() => Shell.RunAsync($"fsfreeze -u {Folder}");
 
     /// <summary>
-    /// Fills the tmpfs below the image, so that writes to new blocks fail with EIO when the kernel flushes them.
+    /// Fills the tmpfs that holds the image, so that writes to new blocks fail with EIO when the kernel flushes them.
     /// </summary>
     public void FillBackingStore()
     {
-        using var file = File.Create(BackingFiller);
+        using var file = File.Create(BackingFillerPath);
         var block = new byte[1 << 16];
         try
         {
@@ -110,24 +110,24 @@ internal sealed class LoopDisk : IAsyncDisposable
         }
     }
 
-    /// <summary>Repairs the file system. Its node must have exited.</summary>
+    /// <summary>Repairs the file system. The node that uses it must have exited.</summary>
     public async Task RepairAsync()
     {
-        File.Delete(BackingFiller);
+        File.Delete(BackingFillerPath);
         await UnmountAsync(Folder);
-        await CopyAsync();
+        await SaveImageCopyAsync();
         await RestoreCopyAsync();
-        _ = await Shell.TryAsync($"fsck.ext4 -y {Image}");
+        _ = await Shell.TryRunAsync($"fsck.ext4 -y {ImagePath}");
         await MountImageAsync();
     }
 
     /// <summary>Copies the device's current content, without the data that the kernel has not written yet.</summary>
-    public Task CopyAsync() => Shell.RunAsync($"cp --sparse=always {Image} {Copy}");
+    public Task SaveImageCopyAsync() => Shell.RunAsync($"cp --sparse=always {ImagePath} {ImageCopyPath}");
 
     /// <summary>
-    /// Restores the copy from <see cref="CopyAsync"/> to simulate a power failure. The node must have exited.
+    /// Restores the copy from <see cref="SaveImageCopyAsync"/> to simulate a power failure. The node must have exited.
     /// </summary>
-    public async Task RevertAsync()
+    public async Task RevertToImageCopyAsync()
     {
         await UnmountAsync(Folder);
         await RestoreCopyAsync();
@@ -135,17 +135,17 @@ internal sealed class LoopDisk : IAsyncDisposable
     }
 
     /// <summary>Triggers an ext4 error, which remounts the file system read-only.</summary>
-    public async Task TurnReadOnlyAsync()
+    public async Task MakeReadOnlyAsync()
     {
-        var device = (await Shell.TryAsync($"findmnt -n -o SOURCE {Folder}")).Output.Trim();
+        var device = (await Shell.TryRunAsync($"findmnt -n -o SOURCE {Folder}")).Output.Trim();
         await File.WriteAllTextAsync($"/sys/fs/ext4/{Path.GetFileName(device)}/trigger_fs_error", "1");
     }
 
     public async ValueTask DisposeAsync()
     {
         // Unmount lazily, so that the mounts disappear even if something still holds them.
-        _ = await Shell.TryAsync($"umount -l {Folder}");
-        _ = await Shell.TryAsync($"umount -l {below}");
+        _ = await Shell.TryRunAsync($"umount -l {Folder}");
+        _ = await Shell.TryRunAsync($"umount -l {backingFolder}");
     }
 
     // Restore into a new file. Another process's mount namespace may keep the old file system alive even though umount
@@ -153,17 +153,17 @@ internal sealed class LoopDisk : IAsyncDisposable
     // read-only.
     private async Task RestoreCopyAsync()
     {
-        File.Delete(Image);
-        await Shell.RunAsync($"cp --sparse=always {Copy} {Image}");
-        File.Delete(Copy);
+        File.Delete(ImagePath);
+        await Shell.RunAsync($"cp --sparse=always {ImageCopyPath} {ImagePath}");
+        File.Delete(ImageCopyPath);
     }
 
     private static async Task UnmountAsync(string folder)
     {
         await Eventually.TrueAsync(
-            async () => (await Shell.TryAsync($"umount {folder}")).Code == 0,
+            async () => (await Shell.TryRunAsync($"umount {folder}")).Code == 0,
             () => $"{folder} should be unmounted, but is still in use");
     }
 
-    private Task MountImageAsync() => Shell.RunAsync($"mount -o loop,errors=remount-ro {Image} {Folder}");
+    private Task MountImageAsync() => Shell.RunAsync($"mount -o loop,errors=remount-ro {ImagePath} {Folder}");
 }

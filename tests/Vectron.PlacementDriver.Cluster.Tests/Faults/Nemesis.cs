@@ -6,37 +6,38 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
 /// Injects faults one at a time, in a seeded random order, while clients record their calls. At the end, it checks the
-/// recorded history against the committed log.
+/// recorded history against the committed log. "Nemesis" is Jepsen's term for a fault injector.
 /// </summary>
-internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<string> writeLine)
+internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, Action<string> writeLine)
 {
     /// <summary>After a fault is healed, a write must succeed within this time.</summary>
-    private static readonly TimeSpan WritableWithin = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WriteRecoveryTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan BaselineDuration = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>Runs the faults and checks everything.</summary>
+    /// <summary>Injects the faults, then checks the recorded history and compares the states of the nodes.</summary>
     /// <param name="faults">The faults to inject.</param>
-    /// <param name="folder">The folder for diagrams of violations.</param>
-    public async Task<RunReport> RunAsync(IReadOnlyList<Fault> faults, string folder)
+    /// <param name="diagramFolder">The folder for diagrams of violations.</param>
+    public async Task<RunReport> RunAsync(IReadOnlyList<Fault> faults, string diagramFolder)
     {
         var random = new Random(seed);
-        await EnrollAsync();
-        await using var clients = new HistoryClients(ground, run, seed);
-        var rounds = ImmutableArray.CreateBuilder<Round>();
+        await PrepareClusterAsync();
+        await using var clients = new HistoryClients(cluster, runId, seed);
+        var rounds = ImmutableArray.CreateBuilder<FaultMeasurement>();
         foreach (var fault in faults.OrderBy(_ => random.Next()).ToArray())
         {
             rounds.Add(await RunFaultAsync(fault, clients, random));
         }
 
         await clients.StopAsync();
-        return await CheckAsync(clients, rounds.ToImmutable(), folder);
+        return await CheckAsync(clients, rounds.ToImmutable(), diagramFolder);
     }
 
-    // This worker holds every shard, and its heartbeats complete the deletions.
-    private async Task EnrollAsync()
+    // Registers the first worker. That worker holds every shard, and its heartbeats complete the deletion of
+    // collections.
+    private async Task PrepareClusterAsync()
     {
-        var node = ground.Nodes[0].Process.Client;
+        var node = cluster.Nodes[0].Process.Client;
         await Eventually.TrueAsync(
             async () =>
             {
@@ -47,114 +48,114 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
 
         // Keep idempotency keys for longer than any clock jump, because the check uses them to find each write's
         // outcome.
-        await ground.Nodes[0].Process.Operator.UpdateSettingsAsync(new()
+        await cluster.Nodes[0].Process.ClusterClient.UpdateSettingsAsync(new()
         {
             Values = { ["idempotency_kept_ms"] = (long)TimeSpan.FromDays(1).TotalMilliseconds },
             By = "nemesis",
         });
     }
 
-    private async Task<Round> RunFaultAsync(Fault fault, HistoryClients clients, Random random)
+    private async Task<FaultMeasurement> RunFaultAsync(Fault fault, HistoryClients clients, Random random)
     {
-        var before = await MeasureRateAsync(clients, BaselineDuration);
-        var length = TimeSpan.FromMilliseconds(random.Next(1_000, 4_000));
-        writeLine($"seed {seed}: {fault.Name}: {fault.Sentence}, for {length.TotalSeconds:F1} s; {before:F0} answers/s before the fault");
-        double during;
+        var rateBefore = await MeasureRateAsync(clients, BaselineDuration);
+        var duration = TimeSpan.FromMilliseconds(random.Next(1_000, 4_000));
+        writeLine($"seed {seed}: {fault.Name}: {fault.Description}, for {duration.TotalSeconds:F1} s; {rateBefore:F0} responses/s before the fault");
+        double rateDuring;
         try
         {
-            await fault.StartAsync(ground, random);
-            during = await MeasureRateAsync(clients, length);
+            await fault.InjectAsync(cluster, random);
+            rateDuring = await MeasureRateAsync(clients, duration);
         }
         finally
         {
             clients.IsHealing = true;
-            await fault.HealAsync(ground);
+            await fault.HealAsync(cluster);
         }
 
         var healedAt = Stopwatch.GetTimestamp();
-        foreach (var node in ground.Nodes.Where(node => !node.Process.IsRunning))
+        foreach (var node in cluster.Nodes.Where(node => !node.Process.IsRunning))
         {
             node.Process.Start();
         }
 
         await Eventually.TrueAsync(
-            () => Task.FromResult(clients.LastWrite > healedAt),
-            () => $"a write should succeed within {WritableWithin} of the end of {fault.Name} (seed {seed})");
-        var writable = Stopwatch.GetElapsedTime(healedAt, clients.LastWrite);
-        await ground.WaitUntilReadyAsync();
+            () => Task.FromResult(clients.LastWriteTimestamp > healedAt),
+            () => $"a write should succeed within {WriteRecoveryTimeout} of the end of {fault.Name} (seed {seed})");
+        var timeUntilWritable = Stopwatch.GetElapsedTime(healedAt, clients.LastWriteTimestamp);
+        await cluster.WaitUntilReadyAsync();
         clients.IsHealing = false;
-        return new Round(fault.Name, length.TotalSeconds, before, during, writable.TotalMilliseconds);
+        return new FaultMeasurement(fault.Name, duration.TotalSeconds, rateBefore, rateDuring, timeUntilWritable.TotalMilliseconds);
     }
 
-    private static async Task<double> MeasureRateAsync(HistoryClients clients, TimeSpan time)
+    private static async Task<double> MeasureRateAsync(HistoryClients clients, TimeSpan duration)
     {
-        var (answered, startedAt) = (clients.Answered, Stopwatch.GetTimestamp());
-        using var timer = new PeriodicTimer(time);
+        var (answeredBefore, startedAt) = (clients.AnsweredCount, Stopwatch.GetTimestamp());
+        using var timer = new PeriodicTimer(duration);
         await timer.WaitForNextTickAsync();
-        return (clients.Answered - answered) / Stopwatch.GetElapsedTime(startedAt).TotalSeconds;
+        return (clients.AnsweredCount - answeredBefore) / Stopwatch.GetElapsedTime(startedAt).TotalSeconds;
     }
 
-    private async Task<RunReport> CheckAsync(HistoryClients clients, ImmutableArray<Round> rounds, string folder)
+    private async Task<RunReport> CheckAsync(HistoryClients clients, ImmutableArray<FaultMeasurement> rounds, string diagramFolder)
     {
-        var (areStatesEqual, log) = await ReadLogAsync();
-        var (history, settledCalls, contradictions) = log.Settle(clients.History.Operations);
-        var (heartbeats, settledHeartbeats, heartbeatContradictions) = log.Settle(clients.Epochs.Operations);
-        var parts = history.ToLookup(operation => operation.Key switch
+        var (areStatesEqual, log) = await StopNodesAndReadLogAsync();
+        var (history, resolvedCalls, contradictions) = log.ResolveOutcomes(clients.History.Operations);
+        var (heartbeats, resolvedHeartbeats, heartbeatContradictions) = log.ResolveOutcomes(clients.HeartbeatHistory.Operations);
+        var operationsByKind = history.ToLookup(operation => operation.Key switch
         {
             var key when key.StartsWith(HistoryClients.SettingPrefix, StringComparison.Ordinal) => "setting",
             var key when key.Contains(':', StringComparison.Ordinal) => "address",
             _ => "name",
         });
-        var names = new HistoryCheck<string>(new NameSetModel()).Run(parts["name"]);
-        var workers = new HistoryCheck<string>(new RegistrationModel()).Run(parts["address"]);
-        var settings = new HistoryCheck<string>(new RegisterModel()).Run(parts["setting"]);
-        var violations = names.Violations.Concat(workers.Violations).Concat(settings.Violations).ToImmutableArray();
+        var nameCheck = new HistoryChecker<string>(new NameSetModel()).Run(operationsByKind["name"]);
+        var workerCheck = new HistoryChecker<string>(new RegistrationModel()).Run(operationsByKind["address"]);
+        var settingCheck = new HistoryChecker<string>(new RegisterModel()).Run(operationsByKind["setting"]);
+        var violations = nameCheck.Violations.Concat(workerCheck.Violations).Concat(settingCheck.Violations).ToImmutableArray();
         foreach (var (violation, i) in violations.Select((violation, i) => (violation, i)))
         {
-            var path = Path.Combine(folder, $"violation-{run}-{i}.svg");
+            var path = Path.Combine(diagramFolder, $"violation-{runId}-{i}.svg");
             await File.WriteAllTextAsync(path, TimelineSvg.Draw(violation));
             writeLine($"{violation}\n  drawn in {path}");
         }
 
-        var epochs = MonotoneCheck.Run(clients.Epochs.Operations)
-            .Select(pair => $"the assignments epoch decreased from {pair.Earlier} to {pair.Lower}");
+        var epochViolations = MonotonicityCheck.FindViolations(clients.HeartbeatHistory.Operations)
+            .Select(pair => $"the assignments epoch decreased from {pair.Earlier} to {pair.Later}");
         foreach (var contradiction in contradictions.Concat(heartbeatContradictions))
         {
             writeLine(contradiction);
         }
 
-        var usable = clients.History.Operations.Concat(clients.Epochs.Operations).Where(operation => operation.Outcome != Outcome.Failed).ToArray();
+        var checkedOperations = clients.History.Operations.Concat(clients.HeartbeatHistory.Operations).Where(operation => operation.Outcome != Outcome.Failed).ToArray();
         return new RunReport(
             seed,
-            ground.Network is null ? "proxies" : "namespaces",
+            cluster.Network is null ? "proxies" : "namespaces",
             rounds,
-            usable.Length,
-            usable.Count(operation => operation.Outcome == Outcome.Unknown),
-            settledCalls + settledHeartbeats,
+            checkedOperations.Length,
+            checkedOperations.Count(operation => operation.Outcome == Outcome.Unknown),
+            resolvedCalls + resolvedHeartbeats,
             history.Select(operation => operation.Key).Distinct().Count(),
-            [.. names.Undecided, .. workers.Undecided, .. settings.Undecided],
-            [.. violations.Select(violation => violation.ToString()), .. epochs, .. contradictions, .. heartbeatContradictions],
+            [.. nameCheck.UndecidedKeys, .. workerCheck.UndecidedKeys, .. settingCheck.UndecidedKeys],
+            [.. violations.Select(violation => violation.ToString()), .. epochViolations, .. contradictions, .. heartbeatContradictions],
             areStatesEqual);
     }
 
     // Reads the log up to an index that all nodes applied after the last call. That part of the log covers everything
     // that clients can have seen.
-    private async Task<(bool StatesAreEqual, CommittedLog Log)> ReadLogAsync()
+    private async Task<(bool StatesAreEqual, CommittedLog Log)> StopNodesAndReadLogAsync()
     {
-        var areStatesEqual = await StatesAreEqualAsync();
-        var node = ground.Nodes[seed % ground.Nodes.Length];
-        var index = (await node.Process.StateAsync()).GetProperty("appliedIndex").GetInt64();
-        await Task.WhenAll(ground.Nodes.Select(each => each.Process.KillAsync()));
-        return (areStatesEqual, await CommittedLog.ReadAsync(node.DataDirectory, index, HistoryClients.AnswerOf));
+        var areStatesEqual = await AreStatesEqualAsync();
+        var node = cluster.Nodes[seed % cluster.Nodes.Length];
+        var index = (await node.Process.GetStateAsync()).GetProperty("appliedIndex").GetInt64();
+        await Task.WhenAll(cluster.Nodes.Select(member => member.Process.KillAsync()));
+        return (areStatesEqual, await CommittedLog.ReadAsync(node.DataDirectory, index, HistoryClients.MapOutcomeToResponse));
     }
 
-    private async Task<bool> StatesAreEqualAsync()
+    private async Task<bool> AreStatesEqualAsync()
     {
         var areStatesEqual = false;
         await Eventually.TrueAsync(
             async () =>
             {
-                var states = await Task.WhenAll(ground.Nodes.Select(node => node.Process.StateAsync()));
+                var states = await Task.WhenAll(cluster.Nodes.Select(node => node.Process.GetStateAsync()));
                 areStatesEqual = states.Select(state => state.GetProperty("stateHash").GetString()).Distinct().Count() == 1;
                 return states.Select(state => state.GetProperty("stateIndex").GetInt64()).Distinct().Count() == 1;
             },

@@ -11,11 +11,11 @@ public sealed class NemesisTests(ITestOutputHelper output)
 {
     private const int DefaultFaultCount = 4;
 
-    private static int Seed => RunSettings.Number("VECTRON_SEED", 1);
+    private static int Seed => RunSettings.GetInt32("VECTRON_SEED", 1);
 
     [SkippableFact]
     [Trait("Category", "Long")]
-    public Task Faults_BehindProxies_LeaveEveryHistoryLinearizable() => RunAsync(asRoot: false);
+    public Task Faults_InjectedThroughProxies_LeaveEveryHistoryLinearizable() => RunAsync(asRoot: false);
 
     [SkippableFact]
     [Trait("Category", "Long")]
@@ -30,54 +30,54 @@ public sealed class NemesisTests(ITestOutputHelper output)
     public void FaultCatalog_HasUniqueDescriptions()
     {
         FaultCatalog.All.Should().HaveCountGreaterThanOrEqualTo(24);
-        FaultCatalog.All.Select(fault => fault.Sentence).Should().OnlyHaveUniqueItems().And.NotContain(string.Empty);
+        FaultCatalog.All.Select(fault => fault.Description).Should().OnlyHaveUniqueItems().And.NotContain(string.Empty);
     }
 
     private async Task RunAsync(bool asRoot)
     {
-        await using var ground = await FaultGround.CreateAsync(asRoot);
-        var possible = FaultCatalog.All.Where(fault => fault.WhyNot(ground) is null).ToArray();
-        var wanted = Environment.GetEnvironmentVariable("VECTRON_ONLY") is { Length: > 0 } only ? only.Split(',') : null;
+        await using var cluster = await FaultTestCluster.CreateAsync(asRoot);
+        var supportedFaults = FaultCatalog.All.Where(fault => fault.GetSkipReason(cluster) is null).ToArray();
+        var requestedNames = Environment.GetEnvironmentVariable("VECTRON_ONLY") is { Length: > 0 } namesFromEnvironment ? namesFromEnvironment.Split(',') : null;
         var random = new Random(Seed);
-        var kinds = possible.Where(fault => wanted?.Contains(fault.Name) ?? true).OrderBy(_ => random.Next()).ToArray();
-        Skip.If(kinds.Length == 0, "none of the faults in VECTRON_ONLY is possible here");
-        var chosen = Enumerable.Range(0, RunSettings.Number("VECTRON_FAULTS", DefaultFaultCount)).Select(i => kinds[i % kinds.Length]).ToArray();
-        output.WriteLine($"not possible here: {string.Join(", ", FaultCatalog.All.Where(fault => fault.WhyNot(ground) is not null).Select(fault => fault.Name))}");
-        var folder = Environment.GetEnvironmentVariable("VECTRON_REPORT") is { Length: > 0 } file ? Path.GetDirectoryName(Path.GetFullPath(file))! : Path.GetTempPath();
+        var candidateFaults = supportedFaults.Where(fault => requestedNames?.Contains(fault.Name) ?? true).OrderBy(_ => random.Next()).ToArray();
+        Skip.If(candidateFaults.Length == 0, "this cluster supports none of the faults in VECTRON_ONLY");
+        var chosenFaults = Enumerable.Range(0, RunSettings.GetInt32("VECTRON_FAULTS", DefaultFaultCount)).Select(i => candidateFaults[i % candidateFaults.Length]).ToArray();
+        output.WriteLine($"faults that this cluster does not support: {string.Join(", ", FaultCatalog.All.Where(fault => fault.GetSkipReason(cluster) is not null).Select(fault => fault.Name))}");
+        var outputFolder = Environment.GetEnvironmentVariable("VECTRON_REPORT") is { Length: > 0 } file ? Path.GetDirectoryName(Path.GetFullPath(file))! : Path.GetTempPath();
 
         try
         {
-            var report = await new Nemesis(ground, Seed, $"s{Seed}", output.WriteLine).RunAsync(chosen, folder);
-            Keep(report);
+            var report = await new Nemesis(cluster, Seed, $"s{Seed}", output.WriteLine).RunAsync(chosenFaults, outputFolder);
+            WriteReport(report);
             report.Violations.Should().BeEmpty();
             report.Undecided.Should().BeEmpty();
-            report.StatesEqual.Should().BeTrue("equal entries must give equal states");
+            report.StatesEqual.Should().BeTrue("nodes that applied the same entries must have the same state");
         }
-        catch (Exception) when (SaveLogs(ground, folder))
+        catch (Exception) when (SaveLogs(cluster, outputFolder))
         {
             throw;
         }
     }
 
-    private void Keep(RunReport report)
+    private void WriteReport(RunReport report)
     {
         output.WriteLine($"{report.Checked} calls checked, {report.Unknown} with an unknown outcome ({report.Settled} resolved by the log), {report.Keys} keys, {report.Violations.Length} violations");
         foreach (var round in report.Rounds)
         {
-            output.WriteLine($"{round.Fault}: {round.Seconds:F1} s, {round.RateBefore:F0}/s before, {round.RateDuring:F0}/s during, writable {round.WritableAfterMs:F0} ms after");
+            output.WriteLine($"{round.Fault}: {round.Seconds:F1} s, {round.RateBefore:F0} calls/s before, {round.RateDuring:F0} calls/s during, first write {round.WritableAfterMs:F0} ms after healing");
         }
 
-        RunSettings.Keep(report);
+        RunSettings.AppendToReport(report);
     }
 
     // Saves the nodes' output. Returns false, so that the exception filter does not catch the failure.
-    private bool SaveLogs(FaultGround ground, string folder)
+    private bool SaveLogs(FaultTestCluster cluster, string outputFolder)
     {
-        foreach (var node in ground.Nodes)
+        foreach (var node in cluster.Nodes)
         {
-            var path = Path.Combine(folder, $"failed-s{Seed}-{(ground.Network is null ? "proxies" : "namespaces")}-node{node.Number}.log");
+            var path = Path.Combine(outputFolder, $"failed-s{Seed}-{(cluster.Network is null ? "proxies" : "namespaces")}-node{node.Id}.log");
             File.WriteAllText(path, node.Process.Output);
-            output.WriteLine($"output of node {node.Number}: {path}");
+            output.WriteLine($"output of node {node.Id}: {path}");
         }
 
         return false;

@@ -3,11 +3,11 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// <summary>A network fault that is injected by the proxies in front of the nodes.</summary>
 internal abstract class ProxyFault : Fault
 {
-    public override string? WhyNot(FaultGround ground) => ground.Network is null ? null : "needs proxies, but this cluster uses network namespaces";
+    public override string? GetSkipReason(FaultTestCluster cluster) => cluster.Network is null ? null : "needs proxies, but this cluster uses network namespaces";
 
-    public override Task HealAsync(FaultGround ground)
+    public override Task HealAsync(FaultTestCluster cluster)
     {
-        foreach (var node in ground.Nodes)
+        foreach (var node in cluster.Nodes)
         {
             node.Proxy!.Heal();
         }
@@ -18,11 +18,11 @@ internal abstract class ProxyFault : Fault
 
 internal sealed class SlowLinks : ProxyFault
 {
-    public override string Sentence => "each message between nodes takes 50 ms longer";
+    public override string Description => "each message between nodes takes 50 ms longer";
 
-    public override Task StartAsync(FaultGround ground, Random random)
+    public override Task InjectAsync(FaultTestCluster cluster, Random random)
     {
-        foreach (var node in ground.Nodes)
+        foreach (var node in cluster.Nodes)
         {
             node.Proxy!.Delay = TimeSpan.FromMilliseconds(50);
         }
@@ -33,19 +33,19 @@ internal sealed class SlowLinks : ProxyFault
 
 internal sealed class SlowLink : ProxyFault
 {
-    public override string Sentence => "each message to a follower, and its answer, takes 400 ms longer";
+    public override string Description => "each message to a follower, and its response, takes 400 ms longer";
 
-    public override async Task StartAsync(FaultGround ground, Random random) =>
-        (await ground.FollowerAsync(random)).Proxy!.Delay = TimeSpan.FromMilliseconds(400);
+    public override async Task InjectAsync(FaultTestCluster cluster, Random random) =>
+        (await cluster.GetRandomFollowerAsync(random)).Proxy!.Delay = TimeSpan.FromMilliseconds(400);
 }
 
 internal sealed class NarrowLinks : ProxyFault
 {
-    public override string Sentence => "the links between nodes carry 20 KB a second";
+    public override string Description => "the links between nodes are limited to 20 KB/s";
 
-    public override Task StartAsync(FaultGround ground, Random random)
+    public override Task InjectAsync(FaultTestCluster cluster, Random random)
     {
-        foreach (var node in ground.Nodes)
+        foreach (var node in cluster.Nodes)
         {
             node.Proxy!.BytesPerSecond = 20_000;
         }
@@ -56,29 +56,29 @@ internal sealed class NarrowLinks : ProxyFault
 
 internal sealed class BrokenConnections : ProxyFault
 {
-    private bool healed;
-    private Task breaking = Task.CompletedTask;
+    private bool isHealed;
+    private Task breakLoop = Task.CompletedTask;
 
-    public override string Sentence => "every connection between nodes breaks several times a second";
+    public override string Description => "every connection between nodes breaks several times a second";
 
-    public override Task StartAsync(FaultGround ground, Random random)
+    public override Task InjectAsync(FaultTestCluster cluster, Random random)
     {
-        Volatile.Write(ref healed, false);
-        breaking = BreakAsync(ground, random);
+        Volatile.Write(ref isHealed, false);
+        breakLoop = BreakRepeatedlyAsync(cluster, random);
         return Task.CompletedTask;
     }
 
-    public override async Task HealAsync(FaultGround ground)
+    public override async Task HealAsync(FaultTestCluster cluster)
     {
-        Volatile.Write(ref healed, true);
-        await breaking;
+        Volatile.Write(ref isHealed, true);
+        await breakLoop;
     }
 
-    private async Task BreakAsync(FaultGround ground, Random random)
+    private async Task BreakRepeatedlyAsync(FaultTestCluster cluster, Random random)
     {
-        while (!Volatile.Read(ref healed))
+        while (!Volatile.Read(ref isHealed))
         {
-            foreach (var node in ground.Nodes)
+            foreach (var node in cluster.Nodes)
             {
                 node.Proxy!.BreakConnections();
             }
@@ -90,42 +90,42 @@ internal sealed class BrokenConnections : ProxyFault
 
 internal sealed class RefusedConnections : ProxyFault
 {
-    public override string Sentence => "connections to the leader are refused";
+    public override string Description => "connections to the leader are refused";
 
-    public override async Task StartAsync(FaultGround ground, Random random)
+    public override async Task InjectAsync(FaultTestCluster cluster, Random random)
     {
-        var proxy = (await ground.LeaderAsync()).Proxy!;
-        proxy.Refuses = true;
+        var proxy = (await cluster.GetLeaderAsync()).Proxy!;
+        proxy.ShouldRefuseConnections = true;
         proxy.BreakConnections();
     }
 }
 
 internal sealed class DeafLeader : ProxyFault
 {
-    public override string Sentence => "requests to the leader are dropped, but its own requests arrive";
+    public override string Description => "requests to the leader are dropped, but its own requests arrive";
 
-    public override async Task StartAsync(FaultGround ground, Random random) =>
-        (await ground.LeaderAsync()).Proxy!.DropsRequests = true;
+    public override async Task InjectAsync(FaultTestCluster cluster, Random random) =>
+        (await cluster.GetLeaderAsync()).Proxy!.ShouldDropRequests = true;
 }
 
 internal sealed class DeafFollower : ProxyFault
 {
-    public override string Sentence => "requests to a follower are dropped";
+    public override string Description => "requests to a follower are dropped";
 
-    public override async Task StartAsync(FaultGround ground, Random random) =>
-        (await ground.FollowerAsync(random)).Proxy!.DropsRequests = true;
+    public override async Task InjectAsync(FaultTestCluster cluster, Random random) =>
+        (await cluster.GetRandomFollowerAsync(random)).Proxy!.ShouldDropRequests = true;
 }
 
 internal sealed class LostAnswers : ProxyFault
 {
-    public override string Sentence => "requests reach the followers, but their answers are dropped";
+    public override string Description => "requests reach the followers, but their responses are dropped";
 
-    public override async Task StartAsync(FaultGround ground, Random random)
+    public override async Task InjectAsync(FaultTestCluster cluster, Random random)
     {
-        var leader = await ground.LeaderAsync();
-        foreach (var node in ground.Nodes.Where(node => node != leader))
+        var leader = await cluster.GetLeaderAsync();
+        foreach (var node in cluster.Nodes.Where(node => node != leader))
         {
-            node.Proxy!.DropsAnswers = true;
+            node.Proxy!.ShouldDropResponses = true;
         }
     }
 }

@@ -7,14 +7,14 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 internal static class RunSettings
 {
     /// <summary>The cluster size: VECTRON_NODES, or three by default.</summary>
-    public static int Nodes => Number("VECTRON_NODES", 3);
+    public static int NodeCount => GetInt32("VECTRON_NODES", 3);
 
     /// <summary>Returns a variable's numeric value, or the default if it is not set.</summary>
-    public static int Number(string variable, int defaultValue) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;
+    public static int GetInt32(string variableName, int defaultValue) =>
+        int.TryParse(Environment.GetEnvironmentVariable(variableName), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;
 
     /// <summary>Appends a result as one line of JSON to the file in VECTRON_REPORT, if that is set.</summary>
-    public static void Keep<T>(T result)
+    public static void AppendToReport<T>(T result)
     {
         if (Environment.GetEnvironmentVariable("VECTRON_REPORT") is { Length: > 0 } file)
         {

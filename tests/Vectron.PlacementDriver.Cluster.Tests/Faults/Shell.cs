@@ -8,38 +8,38 @@ internal static class Shell
     /// <summary>Whether this process may create namespaces and mounts.</summary>
     public static bool IsRoot { get; } = OperatingSystem.IsLinux() && Environment.UserName == "root";
 
-    /// <summary>Why these tools cannot be used here; null if they can.</summary>
-    public static string? WhyNot(params string[] tools) =>
+    /// <summary>Returns why the given tools cannot be used on this machine, or null if they can.</summary>
+    public static string? GetSkipReason(params string[] tools) =>
         !IsRoot ? "needs root"
-        : tools.FirstOrDefault(tool => !IsInstalled(tool)) is { } missing ? $"needs {missing}"
+        : tools.FirstOrDefault(tool => !IsInstalled(tool)) is { } missingTool ? $"needs {missingTool}"
         : null;
 
     /// <summary>Runs a command whose arguments are separated by spaces, and throws if it fails.</summary>
     public static async Task RunAsync(string command)
     {
-        var (code, output) = await TryAsync(command);
-        if (code != 0)
+        var (exitCode, output) = await TryRunAsync(command);
+        if (exitCode != 0)
         {
-            throw new InvalidOperationException($"'{command}' exited with code {code}: {output}");
+            throw new InvalidOperationException($"'{command}' exited with code {exitCode}: {output}");
         }
     }
 
-    /// <summary>Runs a command.</summary>
-    public static async Task<(int Code, string Output)> TryAsync(string command)
+    /// <summary>Runs a command and returns its exit code and output. Does not throw if the command fails.</summary>
+    public static async Task<(int Code, string Output)> TryRunAsync(string command)
     {
         var words = command.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var start = new ProcessStartInfo(words[0], words[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin";
-        using var process = Process.Start(start)!;
+        var startInfo = new ProcessStartInfo(words[0], words[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        startInfo.Environment["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin";
+        using var process = Process.Start(startInfo)!;
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(Eventually.Limit);
-        await process.WaitForExitAsync(limit.Token);
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
+        await process.WaitForExitAsync(timeout.Token);
         return (process.ExitCode, await output + await error);
     }
 
-    private static readonly string[] Folders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin"];
+    private static readonly string[] ToolFolders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin"];
 
     private static bool IsInstalled(string tool) =>
-        Folders.Any(folder => File.Exists(Path.Combine(folder, tool)));
+        ToolFolders.Any(folder => File.Exists(Path.Combine(folder, tool)));
 }

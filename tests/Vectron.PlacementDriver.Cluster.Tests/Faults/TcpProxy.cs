@@ -7,21 +7,21 @@ using System.Threading.Channels;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// A proxy in front of one node's raft port. It can add latency, limit bandwidth, drop data and break connections.
+/// A proxy in front of one node's Raft port. It can add latency, limit bandwidth, drop data and break connections.
 /// </summary>
 internal sealed class TcpProxy : IDisposable
 {
     private const int MaxChunksInFlight = 256;
 
     private readonly TcpListener listener;
-    private readonly int target;
-    private readonly CancellationTokenSource stopping = new();
+    private readonly int targetPort;
+    private readonly CancellationTokenSource stopSource = new();
     private readonly ConcurrentDictionary<TcpClient, bool> connections = [];
 
-    public TcpProxy(int port, int target)
+    public TcpProxy(int listenPort, int targetPort)
     {
-        this.target = target;
-        listener = new TcpListener(IPAddress.Loopback, port);
+        this.targetPort = targetPort;
+        listener = new TcpListener(IPAddress.Loopback, listenPort);
         listener.Start();
         _ = AcceptAsync();
     }
@@ -32,14 +32,14 @@ internal sealed class TcpProxy : IDisposable
     /// <summary>The bandwidth of each connection; 0 for no limit.</summary>
     public int BytesPerSecond { get; set; }
 
-    /// <summary>Drops the data that is sent to the node.</summary>
-    public bool DropsRequests { get; set; }
+    /// <summary>Whether to drop the data that is sent to the node.</summary>
+    public bool ShouldDropRequests { get; set; }
 
-    /// <summary>Drops the node's answers.</summary>
-    public bool DropsAnswers { get; set; }
+    /// <summary>Whether to drop the data that the node sends back.</summary>
+    public bool ShouldDropResponses { get; set; }
 
-    /// <summary>Closes each new connection at once.</summary>
-    public bool Refuses { get; set; }
+    /// <summary>Whether to close each new connection immediately.</summary>
+    public bool ShouldRefuseConnections { get; set; }
 
     /// <summary>Closes all open connections.</summary>
     public void BreakConnections()
@@ -55,8 +55,8 @@ internal sealed class TcpProxy : IDisposable
     /// </summary>
     public void Heal()
     {
-        var hasDroppedData = DropsRequests || DropsAnswers;
-        (Delay, BytesPerSecond, DropsRequests, DropsAnswers, Refuses) = (TimeSpan.Zero, 0, false, false, false);
+        var hasDroppedData = ShouldDropRequests || ShouldDropResponses;
+        (Delay, BytesPerSecond, ShouldDropRequests, ShouldDropResponses, ShouldRefuseConnections) = (TimeSpan.Zero, 0, false, false, false);
         if (hasDroppedData)
         {
             BreakConnections();
@@ -65,10 +65,10 @@ internal sealed class TcpProxy : IDisposable
 
     public void Dispose()
     {
-        stopping.Cancel();
+        stopSource.Cancel();
         listener.Dispose();
         BreakConnections();
-        stopping.Dispose();
+        stopSource.Dispose();
     }
 
     private async Task AcceptAsync()
@@ -77,7 +77,7 @@ internal sealed class TcpProxy : IDisposable
         {
             while (true)
             {
-                var client = await listener.AcceptTcpClientAsync(stopping.Token);
+                var client = await listener.AcceptTcpClientAsync(stopSource.Token);
                 _ = ServeAsync(client);
             }
         }
@@ -89,20 +89,20 @@ internal sealed class TcpProxy : IDisposable
 
     private async Task ServeAsync(TcpClient client)
     {
-        using var node = new TcpClient { NoDelay = true };
+        using var nodeConnection = new TcpClient { NoDelay = true };
         try
         {
             client.NoDelay = true;
-            if (Refuses)
+            if (ShouldRefuseConnections)
             {
                 return;
             }
 
-            connections[client] = connections[node] = true;
-            await node.ConnectAsync(IPAddress.Loopback, target, stopping.Token);
-            var to = PumpAsync(client.GetStream(), node.GetStream(), () => DropsRequests);
-            var responses = PumpAsync(node.GetStream(), client.GetStream(), () => DropsAnswers);
-            await Task.WhenAny(to, responses);
+            connections[client] = connections[nodeConnection] = true;
+            await nodeConnection.ConnectAsync(IPAddress.Loopback, targetPort, stopSource.Token);
+            var requestPump = PumpAsync(client.GetStream(), nodeConnection.GetStream(), () => ShouldDropRequests);
+            var responsePump = PumpAsync(nodeConnection.GetStream(), client.GetStream(), () => ShouldDropResponses);
+            await Task.WhenAny(requestPump, responsePump);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
@@ -112,21 +112,21 @@ internal sealed class TcpProxy : IDisposable
         {
             client.Dispose();
             connections.TryRemove(client, out _);
-            connections.TryRemove(node, out _);
+            connections.TryRemove(nodeConnection, out _);
         }
     }
 
     // Delayed data does not block the data behind it, so latency does not reduce bandwidth.
-    private async Task PumpAsync(NetworkStream from, NetworkStream to, Func<bool> shouldDrop)
+    private async Task PumpAsync(NetworkStream source, NetworkStream destination, Func<bool> shouldDrop)
     {
         var inFlight = Channel.CreateBounded<(byte[] Bytes, long Sent, TimeSpan Delay)>(MaxChunksInFlight);
-        var delivering = DeliverAsync(inFlight, to, shouldDrop);
+        var deliveryTask = DeliverAsync(inFlight, destination, shouldDrop);
         var buffer = new byte[1 << 14];
         try
         {
-            for (int read; (read = await from.ReadAsync(buffer, stopping.Token)) > 0;)
+            for (int bytesRead; (bytesRead = await source.ReadAsync(buffer, stopSource.Token)) > 0;)
             {
-                await inFlight.Writer.WriteAsync((buffer[..read], Stopwatch.GetTimestamp(), Delay), stopping.Token);
+                await inFlight.Writer.WriteAsync((buffer[..bytesRead], Stopwatch.GetTimestamp(), Delay), stopSource.Token);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException or ChannelClosedException)
@@ -135,29 +135,29 @@ internal sealed class TcpProxy : IDisposable
         }
 
         inFlight.Writer.TryComplete();
-        await delivering;
+        await deliveryTask;
     }
 
-    private async Task DeliverAsync(Channel<(byte[] Bytes, long Sent, TimeSpan Delay)> inFlight, NetworkStream to, Func<bool> shouldDrop)
+    private async Task DeliverAsync(Channel<(byte[] Bytes, long Sent, TimeSpan Delay)> inFlight, NetworkStream destination, Func<bool> shouldDrop)
     {
         try
         {
-            await foreach (var (bytes, sent, delay) in inFlight.Reader.ReadAllAsync(stopping.Token))
+            await foreach (var (bytes, sentTimestamp, delay) in inFlight.Reader.ReadAllAsync(stopSource.Token))
             {
-                var wait = delay - Stopwatch.GetElapsedTime(sent);
-                if (wait > TimeSpan.Zero)
+                var remainingDelay = delay - Stopwatch.GetElapsedTime(sentTimestamp);
+                if (remainingDelay > TimeSpan.Zero)
                 {
-                    await Task.Delay(wait, stopping.Token);
+                    await Task.Delay(remainingDelay, stopSource.Token);
                 }
 
                 if (BytesPerSecond > 0)
                 {
-                    await Task.Delay(TimeSpan.FromSeconds((double)bytes.Length / BytesPerSecond), stopping.Token);
+                    await Task.Delay(TimeSpan.FromSeconds((double)bytes.Length / BytesPerSecond), stopSource.Token);
                 }
 
                 if (!shouldDrop())
                 {
-                    await to.WriteAsync(bytes, stopping.Token);
+                    await destination.WriteAsync(bytes, stopSource.Token);
                 }
             }
         }
@@ -168,7 +168,7 @@ internal sealed class TcpProxy : IDisposable
         finally
         {
             inFlight.Writer.TryComplete();
-            to.Dispose();
+            destination.Dispose();
         }
     }
 }

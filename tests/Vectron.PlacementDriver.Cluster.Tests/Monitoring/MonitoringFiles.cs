@@ -9,11 +9,11 @@ internal static partial class MonitoringFiles
     /// <summary>The folder that contains these files.</summary>
     public static string Folder { get; } = Path.Combine(FindRepositoryRoot(), "src", "Vectron.PlacementDriver.Server", "Monitoring");
 
-    /// <summary>The README that lists every metric.</summary>
-    public static string List => File.ReadAllText(Path.Combine(Folder, "README.md"));
+    /// <summary>The text of the README that lists every metric.</summary>
+    public static string ReadmeText => File.ReadAllText(Path.Combine(Folder, "README.md"));
 
-    /// <summary>Every expression of every panel and annotation.</summary>
-    public static IReadOnlyList<MonitoringQuery> DashboardQueries()
+    /// <summary>Returns the queries of all dashboard panels and annotations.</summary>
+    public static IReadOnlyList<MonitoringQuery> ReadDashboardQueries()
     {
         using var dashboard = JsonDocument.Parse(File.ReadAllText(
             Path.Combine(Folder, "grafana", "dashboards", "placement-driver.json")));
@@ -25,16 +25,16 @@ internal static partial class MonitoringFiles
                 target.GetProperty("expr").GetString()!,
                 target.GetProperty("legendFormat").GetString()!)));
         var annotations = root.GetProperty("annotations").GetProperty("list").EnumerateArray()
-            .Select(list => new MonitoringQuery($"annotation '{list.GetProperty("name")}'", list.GetProperty("expr").GetString()!, ""));
+            .Select(annotation => new MonitoringQuery($"annotation '{annotation.GetProperty("name")}'", annotation.GetProperty("expr").GetString()!, ""));
         return [.. panels, .. annotations];
     }
 
-    /// <summary>Every alert's expression, with its text.</summary>
-    public static IReadOnlyList<MonitoringQuery> AlertQueries() => [.. Alert()
+    /// <summary>Returns the query of each alert, together with its labels and annotations.</summary>
+    public static IReadOnlyList<MonitoringQuery> ReadAlertQueries() => [.. AlertRegex()
         .Matches(File.ReadAllText(Path.Combine(Folder, "alerts.yml")))
         .Select(match => new MonitoringQuery(
             $"alert {match.Groups["name"].Value}",
-            Whitespace().Replace(match.Groups["expr"].Value.Replace(">-", "", StringComparison.Ordinal), " ").Trim(),
+            WhitespaceRegex().Replace(match.Groups["expr"].Value.Replace(">-", "", StringComparison.Ordinal), " ").Trim(),
             match.Groups["rest"].Value))];
 
     private static string FindRepositoryRoot()
@@ -51,8 +51,8 @@ internal static partial class MonitoringFiles
     }
 
     [GeneratedRegex(@"- alert: (?<name>\w+)\n\s+expr: (?<expr>.*?)\n\s+(?:for|labels):(?<rest>.*?)(?=\n\s*- alert:|\z)", RegexOptions.Singleline)]
-    private static partial Regex Alert();
+    private static partial Regex AlertRegex();
 
     [GeneratedRegex(@"\s+")]
-    private static partial Regex Whitespace();
+    private static partial Regex WhitespaceRegex();
 }

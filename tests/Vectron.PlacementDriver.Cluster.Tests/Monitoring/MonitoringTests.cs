@@ -9,48 +9,48 @@ public sealed class MonitoringTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task DashboardAlertsAndReadme_MatchTheMetricsOfThreeBusyNodes()
+    public async Task DashboardAlertsAndReadme_MatchTheMetricsThatNodesExport()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-snapshot-interval", $"{SnapshotInterval}");
         await GenerateLoadAsync(cluster);
         var exported = await ScrapeAsync(cluster);
 
-        MonitoringFiles.DashboardQueries().Should().HaveCountGreaterThan(40);
-        MonitoringFiles.AlertQueries().Should().HaveCountGreaterThan(15);
-        MonitoringFiles.DashboardQueries().Concat(MonitoringFiles.AlertQueries())
-            .SelectMany(query => query.Missing(exported)).Should().BeEmpty();
+        MonitoringFiles.ReadDashboardQueries().Should().HaveCountGreaterThan(40);
+        MonitoringFiles.ReadAlertQueries().Should().HaveCountGreaterThan(15);
+        MonitoringFiles.ReadDashboardQueries().Concat(MonitoringFiles.ReadAlertQueries())
+            .SelectMany(query => query.FindMissingMetrics(exported)).Should().BeEmpty();
 
-        var driverMetrics = exported.Families.Where(family => family.Key.StartsWith("vectron_pd_", StringComparison.Ordinal)).ToList();
+        var driverMetrics = exported.HelpByFamily.Where(family => family.Key.StartsWith("vectron_pd_", StringComparison.Ordinal)).ToList();
         driverMetrics.Where(family => family.Value.Length < 8).Should().BeEmpty("every metric needs a help text");
-        var readme = MonitoringFiles.List;
+        var readme = MonitoringFiles.ReadmeText;
         driverMetrics.Select(family => family.Key).Where(name => !readme.Contains($"`{name}`", StringComparison.Ordinal))
             .Should().BeEmpty("the README beside the dashboard lists every metric");
-        exported.Families.Keys.Should().NotContain(name => name.StartsWith("entries_", StringComparison.Ordinal), "DotNext's metrics are not exported");
+        exported.HelpByFamily.Keys.Should().NotContain(name => name.StartsWith("entries_", StringComparison.Ordinal), "DotNext's metrics are not exported");
     }
 
     [Fact]
-    public void EveryAlert_HasATestThatFiresIt()
+    public void EveryAlert_IsCoveredByAPromtoolTest()
     {
-        var tests = File.ReadAllText(Path.Combine(MonitoringFiles.Folder, "alerts.test.yml"));
+        var alertTests = File.ReadAllText(Path.Combine(MonitoringFiles.Folder, "alerts.test.yml"));
 
         File.ReadLines(Path.Combine(MonitoringFiles.Folder, "alerts.yml"))
             .Select(line => line.Split("- alert: "))
-            .Where(parts => parts.Length == 2 && !tests.Contains($"\n        alertname: {parts[1]}\n", StringComparison.Ordinal))
+            .Where(parts => parts.Length == 2 && !alertTests.Contains($"\n        alertname: {parts[1]}\n", StringComparison.Ordinal))
             .Select(parts => parts[1])
             .Should().BeEmpty("alerts.test.yml must test when each alert fires");
     }
 
     [SkippableFact]
-    public async Task AlertsAndDashboard_PassPromtool()
+    public async Task AlertsAndDashboard_PassPromtoolValidation()
     {
-        Skip.If(Promtool.Path is null, "promtool is not installed (Debian's package prometheus has it)");
+        Skip.If(Promtool.Path is null, "promtool is not installed (it is in the Debian package 'prometheus')");
         var folder = Directory.CreateTempSubdirectory("vectron-promtool-").FullName;
         try
         {
-            var records = MonitoringFiles.DashboardQueries()
-                .Select((query, i) => $"  - {{record: panel_{i}, expr: {System.Text.Json.JsonSerializer.Serialize(query.Plain)}}}");
+            var recordingRules = MonitoringFiles.ReadDashboardQueries()
+                .Select((query, i) => $"  - {{record: panel_{i}, expr: {System.Text.Json.JsonSerializer.Serialize(query.ExpandedExpression)}}}");
             await File.WriteAllTextAsync(
-                Path.Combine(folder, "panels.yml"), $"groups:\n- name: panels\n  rules:\n{string.Join('\n', records)}\n");
+                Path.Combine(folder, "panels.yml"), $"groups:\n- name: panels\n  rules:\n{string.Join('\n', recordingRules)}\n");
 
             foreach (var (workingDirectory, arguments) in new (string, string[])[]
             {
@@ -77,7 +77,7 @@ public sealed class MonitoringTests
         await cluster.Nodes[1].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         foreach (var node in cluster.Nodes)
         {
-            await ProcessCluster.WriteUntilAsync(node, SnapshotInterval + 10);
+            await ProcessCluster.WriteUntilIndexAsync(node, SnapshotInterval + 10);
             await node.Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
             await node.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
         }
@@ -95,7 +95,7 @@ public sealed class MonitoringTests
                     exported.Add(await http.GetStringAsync(new Uri($"http://{node.Addresses.Http}/metrics")));
                 }
 
-                return exported.Families.ContainsKey("vectron_pd_snapshot_duration_seconds");
+                return exported.HelpByFamily.ContainsKey("vectron_pd_snapshot_duration_seconds");
             },
             () => "a snapshot should be written");
         return exported;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 
-/// <summary>Runs promtool, Prometheus's checker, if it is installed.</summary>
+/// <summary>Runs promtool, which validates Prometheus rules and configuration files.</summary>
 internal static class Promtool
 {
     /// <summary>The path of promtool; null if it is not installed.</summary>
@@ -12,11 +12,11 @@ internal static class Promtool
         .FirstOrDefault(File.Exists);
 
     /// <summary>Runs promtool and returns its exit code and output.</summary>
-    public static async Task<(int ExitCode, string Output)> RunAsync(string folder, params string[] arguments)
+    public static async Task<(int ExitCode, string Output)> RunAsync(string workingDirectory, params string[] arguments)
     {
         using var process = Process.Start(new ProcessStartInfo(Path!, arguments)
         {
-            WorkingDirectory = folder,
+            WorkingDirectory = workingDirectory,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;

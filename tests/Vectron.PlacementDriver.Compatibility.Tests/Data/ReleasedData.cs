@@ -9,29 +9,29 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 /// <summary>The data that a release stored: the directory of a node that was killed under load, and a backup.</summary>
 internal static class ReleasedData
 {
-    /// <summary>A fresh copy of the node's directory, inside a folder that the caller deletes.</summary>
-    public static async Task<string> CopyDirectoryAsync(Release release)
+    /// <summary>Extracts the node's data directory into a new temporary folder, which the caller must delete.</summary>
+    public static async Task<string> ExtractDataDirectoryAsync(Release release)
     {
         var folder = Directory.CreateTempSubdirectory("vectron-pd-released-").FullName;
-        var packed = new GZipStream(File.OpenRead(release.PathOf("data/node-1.tar.gz")), CompressionMode.Decompress);
-        await using (packed)
+        var archive = new GZipStream(File.OpenRead(release.GetGoldenFilePath("data/node-1.tar.gz")), CompressionMode.Decompress);
+        await using (archive)
         {
-            await TarFile.ExtractToDirectoryAsync(packed, folder, overwriteFiles: false);
+            await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
         }
 
         return folder;
     }
 
-    /// <summary>The state that the directory or the backup holds.</summary>
-    public static async Task<PlacementSnapshot> ReadAsync(Release release, bool backup)
+    /// <summary>Reads the state from the data directory or from the backup.</summary>
+    public static async Task<PlacementSnapshot> ReadStateAsync(Release release, bool fromBackup)
     {
-        if (backup)
+        if (fromBackup)
         {
-            await using var file = File.OpenRead(release.PathOf("data/backup.jsonl"));
+            await using var file = File.OpenRead(release.GetGoldenFilePath("data/backup.jsonl"));
             return SnapshotCodec.Read(file);
         }
 
-        var folder = await CopyDirectoryAsync(release);
+        var folder = await ExtractDataDirectoryAsync(release);
         try
         {
             return (await OfflineDirectory.ReadAsync(folder, index: null, withUncommitted: false, CancellationToken.None)).State;

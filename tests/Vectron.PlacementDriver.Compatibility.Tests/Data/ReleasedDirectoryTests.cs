@@ -5,68 +5,68 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>A node starts on the data directory of a released node that was killed.</summary>
+/// <summary>A node of this build starts on the data directory that a killed node of an earlier release left.</summary>
 public sealed class ReleasedDirectoryTests
 {
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public async Task Node_OnAReleasedDirectory_ServesItsStateAndAcceptsWrites(string commit)
+    public async Task Node_OnDataDirectoryOfARelease_ServesTheStoredStateAndAcceptsWrites(string commit)
     {
-        // The released program took this backup right after a start on the same directory.
-        var stored = await ReleasedData.ReadAsync(Release.Of(commit), backup: true);
-        await using var released = await ReleasedNode.StartAsync(Release.Of(commit));
-        var node = released.Process;
+        // The released program took this backup right after it was started on the same data directory.
+        var storedState = await ReleasedData.ReadStateAsync(Release.Of(commit), fromBackup: true);
+        await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit));
+        var node = fixture.Process;
 
-        (await node.CollectionsAsync()).Should().BeEquivalentTo(stored.Collections.Keys);
+        (await node.CollectionsAsync()).Should().BeEquivalentTo(storedState.Collections.Keys);
         (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.GrpcAddress)
-            .Should().BeEquivalentTo(stored.Workers.Values.Select(worker => worker.GrpcAddress));
+            .Should().BeEquivalentTo(storedState.Workers.Values.Select(worker => worker.GrpcAddress));
         (await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "new:6201", RaftAddress = "new:7201" }))
-            .WorkerId.Should().Be($"{stored.NextWorkerId}", "worker ids continue from the stored counter");
+            .WorkerId.Should().Be($"{storedState.NextWorkerId}", "worker ids continue from the stored counter");
     }
 
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
     public async Task Metrics_OfARelease_AreStillExported(string commit)
     {
-        await using var released = await ReleasedNode.StartAsync(Release.Of(commit));
+        await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit));
 
-        var offered = await DescribeMetricsAsync(released.Process);
+        var metrics = await DescribeMetricsAsync(fixture.Process);
 
-        SurfaceFile.ShouldStillOffer(Release.Of(commit), "metrics", offered);
+        SurfaceFile.AssertBackwardCompatible(Release.Of(commit), "metrics", metrics);
     }
 
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public async Task Node_RestartedAtTheNewestLevel_HasTheNewestFormatsAndKeepsEverything(string commit)
+    public async Task Node_RestartedAtTheNewestFeatureLevel_UsesTheNewestFormatsAndKeepsAllData(string commit)
     {
-        await using var released = await ReleasedNode.StartAsync(Release.Of(commit), "-snapshot-interval", "100");
-        var node = released.Process;
+        await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit), "-snapshot-interval", "100");
+        var node = fixture.Process;
         var collections = await node.CollectionsAsync();
-        List<string> workers = [];
+        List<string> raftAddresses = [];
         await Eventually.TrueAsync(
             async () =>
             {
                 for (var i = 0; i < 10; i++)
                 {
-                    workers.Add($"new-{workers.Count}:7201");
-                    _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"new-{workers.Count}:6201", RaftAddress = workers[^1] });
+                    raftAddresses.Add($"new-{raftAddresses.Count}:7201");
+                    _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"new-{raftAddresses.Count}:6201", RaftAddress = raftAddresses[^1] });
                 }
 
-                return HasSnapshotOfLevel(released.NodeDirectory, FeatureLevels.Newest);
+                return HasSnapshotOfLevel(fixture.NodeDirectory, FeatureLevels.Newest);
             },
-            () => "a snapshot of the newest level should be written");
+            () => "a snapshot at the newest feature level should be written");
 
         await node.KillAsync();
         node.Start();
         await node.WaitUntilReadyAsync();
 
-        Directory.GetDirectories(released.NodeDirectory).Select(Path.GetFileName).Should().Contain("log").And.NotContain("wal");
+        Directory.GetDirectories(fixture.NodeDirectory).Select(Path.GetFileName).Should().Contain("log").And.NotContain("wal");
         (await node.CollectionsAsync()).Should().BeEquivalentTo(collections);
-        (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.RaftAddress).Should().Contain(workers);
-        var offered = await DescribeMetricsAsync(node);
-        if (!GoldenFiles.Recording)
+        (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.RaftAddress).Should().Contain(raftAddresses);
+        var metrics = await DescribeMetricsAsync(node);
+        if (!GoldenFiles.IsRecording)
         {
-            SurfaceFile.ShouldStillOffer(Release.Of(commit), "metrics", offered);
+            SurfaceFile.AssertBackwardCompatible(Release.Of(commit), "metrics", metrics);
         }
     }
 
@@ -85,7 +85,7 @@ public sealed class ReleasedDirectoryTests
     }
 
     // A histogram is exported only after its first measurement, so the node has to read and write first.
-    private static async Task<IEnumerable<(string Name, string Is)>> DescribeMetricsAsync(DriverProcess node)
+    private static async Task<IEnumerable<(string Name, string Description)>> DescribeMetricsAsync(DriverProcess node)
     {
         _ = await node.CollectionsAsync();
         _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "last:6201", RaftAddress = "last:7201" });

@@ -11,10 +11,10 @@ public sealed class ReleasedSettingsTests
 {
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public void AppSettings_OfTheReleasedManual_GiveTheSameOptions(string commit)
+    public void AppSettings_FromTheManualOfARelease_ProduceTheSameOptions(string commit)
     {
         var release = Release.Of(commit);
-        var file = new ConfigurationBuilder().AddJsonFile(release.PathOf("data/appsettings.json")).Build();
+        var file = new ConfigurationBuilder().AddJsonFile(release.GetGoldenFilePath("data/appsettings.json")).Build();
         var values = SettingValues.Merge(new Dictionary<string, string>(), _ => null, file.GetSection(NodeSettings.Section));
         var errors = new SettingErrors();
 
@@ -22,23 +22,23 @@ public sealed class ReleasedSettingsTests
 
         errors.Any.Should().BeFalse(errors.ToString());
         values.UnknownKeys.Should().BeEmpty();
-        var path = release.PathOf("data/appsettings.options.json");
-        if (GoldenFiles.Recording)
+        var goldenPath = release.GetGoldenFilePath("data/appsettings.options.json");
+        if (GoldenFiles.IsRecording)
         {
-            // This default grows with every release.
+            // Do not record MaxFeatureLevel, because its default increases with every release.
             _ = options!.AsObject().Remove(nameof(PlacementDriverOptions.MaxFeatureLevel));
-            File.WriteAllText(path, options.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
+            File.WriteAllText(goldenPath, options.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
             return;
         }
 
-        JsonParts.Missing(JsonNode.Parse(File.ReadAllText(path)), options).Should().BeEmpty();
+        JsonSubset.FindDifferences(JsonNode.Parse(File.ReadAllText(goldenPath)), options).Should().BeEmpty();
     }
 
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public void Tokens_OfTheReleasedManual_IdentifyTheSameCallers(string commit)
+    public void TokenFile_FromTheManualOfARelease_IdentifiesTheSameCallers(string commit)
     {
-        var file = Release.Of(commit).PathOf("data/tokens");
+        var file = Release.Of(commit).GetGoldenFilePath("data/tokens");
 
         var tokens = TokenList.Parse(file, File.ReadAllText(file));
 

@@ -11,103 +11,103 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>This build gives the same answers as the release for the data that the release stored.</summary>
+/// <summary>Given the data that a release stored, this build returns the same responses as that release.</summary>
 public sealed class ReleasedStateTests
 {
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions IndentedJson = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The data directory and the backup of each release.</summary>
-    public static TheoryData<string, bool> Stores
+    public static TheoryData<string, bool> DataSources
     {
         get
         {
-            var stores = new TheoryData<string, bool>();
-            foreach (var release in Release.Checked)
+            var dataSources = new TheoryData<string, bool>();
+            foreach (var release in Release.UnderTest)
             {
-                stores.Add(release.Commit, false);
-                stores.Add(release.Commit, true);
+                dataSources.Add(release.Commit, false);
+                dataSources.Add(release.Commit, true);
             }
 
-            return stores;
+            return dataSources;
         }
     }
 
     [Theory]
-    [MemberData(nameof(Stores))]
-    public async Task Answers_FromStoredState_MatchTheReleasedProgram(string commit, bool backup)
+    [MemberData(nameof(DataSources))]
+    public async Task ReadCalls_OnStateStoredByARelease_ReturnTheSameResponsesAsThatRelease(string commit, bool fromBackup)
     {
-        var state = await ReleasedData.ReadAsync(Release.Of(commit), backup);
-        await using var server = await ServeAsync(state);
+        var state = await ReleasedData.ReadStateAsync(Release.Of(commit), fromBackup);
+        await using var server = await StartServerAsync(state);
 
-        var answers = await new ReadCalls(server.Channel.CreateCallInvoker(), Subjects(state)).AskAllAsync();
+        var responses = await new ReadApiCaller(server.Channel.CreateCallInvoker(), GetValuesByFieldName(state)).CallAllAsync();
 
-        var path = Release.Of(commit).PathOf(backup ? "data/backup.answers.json" : "data/node-1.answers.json");
-        if (GoldenFiles.Recording)
+        var goldenPath = Release.Of(commit).GetGoldenFilePath(fromBackup ? "data/backup.answers.json" : "data/node-1.answers.json");
+        if (GoldenFiles.IsRecording)
         {
-            await File.WriteAllTextAsync(path, answers.ToJsonString(Readable) + "\n");
+            await File.WriteAllTextAsync(goldenPath, responses.ToJsonString(IndentedJson) + "\n");
             return;
         }
 
-        var released = JsonNode.Parse(await File.ReadAllTextAsync(path));
+        var releasedResponses = JsonNode.Parse(await File.ReadAllTextAsync(goldenPath));
         if (state.FeatureLevel >= FeatureLevels.CodedMessages)
         {
-            // Ignore the texts: the state stores only codes, and the wording for a code may change.
-            JsonParts.Remove(released, "text");
+            // Ignore the message texts: the state stores only codes, and the wording for a code may change.
+            JsonSubset.RemoveProperty(releasedResponses, "text");
         }
 
-        RemoveRoutesToStoppedReplicas(released!, state);
-        var missing = JsonParts.Missing(released, answers).ToArray();
-        missing.Should().BeEmpty("data written by the released program must open completely");
+        RemoveRoutesToStoppedReplicas(releasedResponses!, state);
+        var differences = JsonSubset.FindDifferences(releasedResponses, responses).ToArray();
+        differences.Should().BeEmpty("data written by the released program must be read without any loss");
     }
 
     [Theory]
-    [MemberData(nameof(Stores))]
-    public async Task Write_RepeatedUnderItsKey_IsAnsweredFromTheStoredOutcome(string commit, bool backup)
+    [MemberData(nameof(DataSources))]
+    public async Task Write_RepeatedWithTheSameIdempotencyKey_ReturnsTheStoredOutcome(string commit, bool fromBackup)
     {
-        var state = await ReleasedData.ReadAsync(Release.Of(commit), backup);
-        await using var server = await ServeAsync(state);
+        var state = await ReleasedData.ReadStateAsync(Release.Of(commit), fromBackup);
+        await using var server = await StartServerAsync(state);
         var request = new CreateCollectionRequest { Name = "kept", Dimension = state.Collections["kept"].Dimension, Distance = "dot" };
         var key = state.Idempotency.ByKey.Single(record => record.Value.UnixMs == state.Collections["kept"].CreatedUnixMs).Key;
 
         await server.Placement.CreateCollectionAsync(request, new Metadata { { "idempotency-key", key } });
 
-        var again = async () => await server.Placement.CreateCollectionAsync(request);
-        (await again.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
+        var createWithoutKey = async () => await server.Placement.CreateCollectionAsync(request);
+        (await createWithoutKey.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
     }
 
     // The releases routed gateways to replicas that had not been started yet. That was a bug, so remove those routes
-    // from the expected answers.
-    private static void RemoveRoutesToStoppedReplicas(JsonNode released, PlacementSnapshot state)
+    // from the expected responses.
+    private static void RemoveRoutesToStoppedReplicas(JsonNode releasedResponses, PlacementSnapshot state)
     {
         foreach (var name in state.Collections.Keys)
         {
-            var routed = new HashSet<string>(StringComparer.Ordinal);
-            foreach (var route in released[$$"""GetCollectionStatus { "name": "{{name}}" }"""]!["shards"]!.AsArray())
+            var routedAddresses = new HashSet<string>(StringComparer.Ordinal);
+            foreach (var route in releasedResponses[$$"""GetCollectionStatus { "name": "{{name}}" }"""]!["shards"]!.AsArray())
             {
                 var shard = state.Shards[route!["shardId"]!.GetValue<ulong>()];
-                var stopped = shard.Replicas.Select(id => state.Workers[id])
+                var stoppedAddresses = shard.Replicas.Select(id => state.Workers[id])
                     .Where(worker => shard.Bootstrapped && worker.StoppedSince(shard.Id) != 0).Select(worker => worker.GrpcAddress).ToArray();
                 var addresses = route["replicaGrpcAddresses"]!.AsArray();
-                addresses.RemoveAll(address => stopped.Contains(address!.GetValue<string>()));
-                routed.UnionWith(addresses.GetValues<string>());
+                addresses.RemoveAll(address => stoppedAddresses.Contains(address!.GetValue<string>()));
+                routedAddresses.UnionWith(addresses.GetValues<string>());
             }
 
-            (released[$$"""ListWorkersForCollection { "collection": "{{name}}" }"""] as JsonObject)?["grpcAddresses"]!.AsArray()
-                .RemoveAll(address => !routed.Contains(address!.GetValue<string>()));
+            (releasedResponses[$$"""ListWorkersForCollection { "collection": "{{name}}" }"""] as JsonObject)?["grpcAddresses"]!.AsArray()
+                .RemoveAll(address => !routedAddresses.Contains(address!.GetValue<string>()));
         }
     }
 
-    // Serve as a follower, so that the scheduler changes nothing.
-    private static Task<RunningServer> ServeAsync(PlacementSnapshot state)
+    // Run the server as a follower, so that the scheduler changes nothing.
+    private static Task<RunningServer> StartServerAsync(PlacementSnapshot state)
     {
-        var time = new FrozenTime(state.ClockUnixMs);
+        var time = new FixedTimeProvider(state.ClockUnixMs);
         var replication = new InMemoryReplicationHost(time);
         replication.Restore(state);
         replication.Become(status => status with { Role = RaftRole.Follower, LastIndex = state.AppliedIndex });
         return RunningServer.StartAsync(replication, time);
     }
 
-    private static Dictionary<string, string[]> Subjects(PlacementSnapshot state) => new(StringComparer.Ordinal)
+    private static Dictionary<string, string[]> GetValuesByFieldName(PlacementSnapshot state) => new(StringComparer.Ordinal)
     {
         ["collection"] = [.. state.Collections.Keys],
         ["name"] = [.. state.Collections.Keys],

@@ -3,13 +3,13 @@ using System.IO.Compression;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
-/// <summary>The log entries of one cluster, starting with its first.</summary>
+/// <summary>All log entries of one recorded cluster, in order.</summary>
 /// <param name="Name">The scenario's name.</param>
 /// <param name="Entries">The index and JSON of each entry.</param>
 internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, string Json)> Entries)
 {
     /// <summary>Returns this history with an extra first entry that raises the feature level.</summary>
-    public CommandHistory At(int level) => this with
+    public CommandHistory WithFeatureLevel(int level) => this with
     {
         Entries =
         [
@@ -25,7 +25,7 @@ internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, st
     {
         var histories = new List<CommandHistory>();
         var entries = new List<(long, string)>();
-        foreach (var line in ReadLines(path))
+        foreach (var line in ReadGzipLines(path))
         {
             if (line.StartsWith("# ", StringComparison.Ordinal))
             {
@@ -34,15 +34,15 @@ internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, st
             }
             else
             {
-                var space = line.IndexOf(' ', StringComparison.Ordinal);
-                entries.Add((long.Parse(line.AsSpan(0, space), CultureInfo.InvariantCulture), line[(space + 1)..]));
+                var spaceIndex = line.IndexOf(' ', StringComparison.Ordinal);
+                entries.Add((long.Parse(line.AsSpan(0, spaceIndex), CultureInfo.InvariantCulture), line[(spaceIndex + 1)..]));
             }
         }
 
         return histories;
     }
 
-    public static IEnumerable<string> ReadLines(string path)
+    public static IEnumerable<string> ReadGzipLines(string path)
     {
         using var reader = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
         while (reader.ReadLine() is { } line)

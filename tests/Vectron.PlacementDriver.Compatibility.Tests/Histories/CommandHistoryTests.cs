@@ -2,39 +2,39 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
 /// During an upgrade, nodes of two versions apply the same entries and must reach byte-identical states. These tests
-/// replay recorded entries and compare the effects with the release's.
+/// replay recorded entries and compare their effects with the effects that the release recorded.
 /// </summary>
 public sealed class CommandHistoryTests
 {
-    private const string Advice =
+    private const string FailureAdvice =
         "Nodes of this build and of the release would reach different states, and the minority would be quarantined. " +
         "Revert the change, or enable it only at a new feature level.";
 
-    public static TheoryData<int> ReleasedLevels => [.. Release.Checked.Select(release => release.FeatureLevel).Distinct()];
+    public static TheoryData<int> ReleasedLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Distinct()];
 
     [Theory]
     [MemberData(nameof(ReleasedLevels))]
-    public void Replay_OfAReleasedLevel_HasTheSameEffects(int level)
+    public void Replay_AtAReleasedFeatureLevel_HasTheSameEffectsAsTheRelease(int level)
     {
-        var histories = Histories(level).ToArray();
-        var effects = EffectsPath(level);
-        if (GoldenFiles.Recording && !File.Exists(effects))
+        var histories = ReadHistories(level).ToArray();
+        var effectsPath = GetEffectsPath(level);
+        if (GoldenFiles.IsRecording && !File.Exists(effectsPath))
         {
-            RecordedEffects.Write(effects, histories);
+            RecordedEffects.Write(effectsPath, histories);
             return;
         }
 
-        var differences = RecordedEffects.Compare(effects, histories).ToArray();
+        var differences = RecordedEffects.Compare(effectsPath, histories).ToArray();
         Assert.True(
             differences.Length == 0,
-            $"{differences.Length} of {histories.Length} histories of level {level} end differently.\n{string.Join("\n", differences.Take(5))}\n{Advice}");
+            $"{differences.Length} of {histories.Length} histories differ from the release at feature level {level}.\n{string.Join("\n", differences.Take(5))}\n{FailureAdvice}");
     }
 
-    private static string EffectsPath(int level) => GoldenFiles.PathOf($"histories/level-{level}.effects.gz");
+    private static string GetEffectsPath(int level) => GoldenFiles.GetPath($"histories/level-{level}.effects.gz");
 
-    // Each level has its own file of histories, and those histories raise the feature level themselves. The histories
-    // of earlier levels are replayed at this level too.
-    private static IEnumerable<CommandHistory> Histories(int level) => Enumerable.Range(1, level).SelectMany(historyLevel =>
-        CommandHistory.ReadAll(GoldenFiles.PathOf($"histories/level-{historyLevel}.entries.gz"))
-            .Select(history => historyLevel == level ? history : history.At(level)));
+    // Each feature level has its own file of histories, which already contain the entry that raises the level. The
+    // histories of earlier levels are also replayed at the given level, so that entry is added to them.
+    private static IEnumerable<CommandHistory> ReadHistories(int level) => Enumerable.Range(1, level).SelectMany(historyLevel =>
+        CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{historyLevel}.entries.gz"))
+            .Select(history => historyLevel == level ? history : history.WithFeatureLevel(level)));
 }

@@ -10,11 +10,11 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 /// <param name="Change">Null if the state was not sampled after this entry.</param>
 internal sealed record EntryEffect(string Outcomes, LineChange? Change)
 {
-    public string Write() => Change is null ? $"{{\"outcomes\":{Outcomes}}}" : $"{{\"outcomes\":{Outcomes},{Change.Write()}}}";
+    public string ToJson() => Change is null ? $"{{\"outcomes\":{Outcomes}}}" : $"{{\"outcomes\":{Outcomes},{Change.ToJsonProperties()}}}";
 
-    public static EntryEffect Read(string line)
+    public static EntryEffect Parse(string line)
     {
         using var json = JsonDocument.Parse(line);
-        return new EntryEffect(json.RootElement.GetProperty("outcomes").GetRawText(), LineChange.Read(json.RootElement));
+        return new EntryEffect(json.RootElement.GetProperty("outcomes").GetRawText(), LineChange.FromJson(json.RootElement));
     }
 }

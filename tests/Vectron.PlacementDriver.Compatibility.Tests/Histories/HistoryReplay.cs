@@ -8,26 +8,26 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 /// <summary>Applies a history to a state machine, entry by entry.</summary>
 internal sealed class HistoryReplay
 {
-    private readonly PlacementStateMachine machine = new();
+    private readonly PlacementStateMachine stateMachine = new();
 
-    /// <summary>The state.</summary>
-    public PlacementSnapshot State => machine.Current;
+    /// <summary>The state after the entries applied so far.</summary>
+    public PlacementSnapshot State => stateMachine.Current;
 
     /// <summary>The state's snapshot lines at the last sample.</summary>
-    public string[] Seen { get; private set; } = StateLines.Of(PlacementSnapshot.Empty);
+    public string[] LastSample { get; private set; } = StateLines.Of(PlacementSnapshot.Empty);
 
     /// <summary>The state hash that nodes compare.</summary>
-    public string Hash => StateHash.Of(machine.Current).Hash;
+    public string Hash => StateHash.Of(stateMachine.Current).Hash;
 
     /// <summary>Applies an entry and returns its outcomes as JSON.</summary>
     public string Apply(long index, string entry)
     {
         var batch = CommandBatchCodec.Read(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(entry)));
         var outcomes = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteOutcomes(machine.Apply(batch, index), machine.Current.FeatureLevel, outcomes);
+        CommandBatchCodec.WriteOutcomes(stateMachine.Apply(batch, index), stateMachine.Current.FeatureLevel, outcomes);
         return Encoding.UTF8.GetString(outcomes.WrittenSpan);
     }
 
     /// <summary>Samples the state and returns its snapshot lines.</summary>
-    public string[] Look() => Seen = StateLines.Of(machine.Current);
+    public string[] TakeSample() => LastSample = StateLines.Of(stateMachine.Current);
 }

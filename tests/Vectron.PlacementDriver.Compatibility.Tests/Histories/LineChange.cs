@@ -28,13 +28,13 @@ internal sealed record LineChange(IReadOnlyList<int> Removed, IReadOnlyList<(int
         return [.. lines];
     }
 
-    public string Write()
+    public string ToJsonProperties()
     {
         var text = new StringBuilder($"\"removed\":[{string.Join(',', Removed)}],\"added\":{{");
         return text.AppendJoin(',', Added.Select(added => $"\"{added.Position}\":{added.Line}")).Append('}').ToString();
     }
 
-    public static LineChange? Read(JsonElement effect) => effect.TryGetProperty("removed", out var removed)
+    public static LineChange? FromJson(JsonElement effect) => effect.TryGetProperty("removed", out var removed)
         ? new LineChange(
             [.. removed.EnumerateArray().Select(position => position.GetInt32())],
             [.. effect.GetProperty("added").EnumerateObject().Select(added => (int.Parse(added.Name, null), added.Value.GetRawText()))])

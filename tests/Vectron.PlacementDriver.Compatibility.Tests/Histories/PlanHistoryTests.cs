@@ -17,38 +17,38 @@ public sealed class PlanHistoryTests
     private const int EntriesBetweenPlans = 5;
 
     /// <summary>Level 1 is covered by <see cref="PlannedReasonTests"/>.</summary>
-    public static TheoryData<int> ReleasedLevels => [.. Release.Checked.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct()];
+    public static TheoryData<int> ReleasedLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct()];
 
     [Theory]
     [MemberData(nameof(ReleasedLevels))]
-    public void Plan_AtAReleasedLevel_HasTheSameMoves(int level)
+    public void Plan_AtAReleasedFeatureLevel_HasTheSameMovesAsTheRelease(int level)
     {
-        var path = GoldenFiles.PathOf($"histories/level-{level}.plans.gz");
-        var plans = CommandHistory.ReadAll(GoldenFiles.PathOf($"histories/level-{level}.entries.gz")).SelectMany(PlansOf).ToArray();
-        if (GoldenFiles.Recording && !File.Exists(path))
+        var goldenPath = GoldenFiles.GetPath($"histories/level-{level}.plans.gz");
+        var plans = CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{level}.entries.gz")).SelectMany(GetPlans).ToArray();
+        if (GoldenFiles.IsRecording && !File.Exists(goldenPath))
         {
-            using var writer = new StreamWriter(new GZipStream(File.Create(path), CompressionLevel.SmallestSize)) { NewLine = "\n" };
+            using var writer = new StreamWriter(new GZipStream(File.Create(goldenPath), CompressionLevel.SmallestSize)) { NewLine = "\n" };
             Array.ForEach(plans, writer.WriteLine);
             return;
         }
 
-        var released = CommandHistory.ReadLines(path).ToArray();
-        Assert.NotEmpty(released);
-        var differences = released.Except(plans).Take(3).Select(plan => $"only the release: {plan}")
-            .Concat(plans.Except(released).Take(3).Select(plan => $"only this build:  {plan}")).ToArray();
+        var releasedPlans = CommandHistory.ReadGzipLines(goldenPath).ToArray();
+        Assert.NotEmpty(releasedPlans);
+        var differences = releasedPlans.Except(plans).Take(3).Select(plan => $"only in the release: {plan}")
+            .Concat(plans.Except(releasedPlans).Take(3).Select(plan => $"only in this build:  {plan}")).ToArray();
         Assert.True(
             differences.Length == 0,
             $"The planned moves differ at level {level}. Enable the change only at a new feature level.\n{string.Join('\n', differences)}");
     }
 
-    // One line for each plan that is not empty, in the form in which a leader would write it to the log.
-    private static IEnumerable<string> PlansOf(CommandHistory history)
+    // Returns one line per non-empty plan, serialized as the leader would write it to the log.
+    private static IEnumerable<string> GetPlans(CommandHistory history)
     {
         var replay = new HistoryReplay();
         foreach (var (index, entry) in history.Entries)
         {
-            var isDue = index % EntriesBetweenPlans == 0 || entry.Contains("\"startMoves\"", StringComparison.Ordinal);
-            if (isDue && MovePlanner.Plan(replay.State) is { IsEmpty: false } moves)
+            var shouldPlan = index % EntriesBetweenPlans == 0 || entry.Contains("\"startMoves\"", StringComparison.Ordinal);
+            if (shouldPlan && MovePlanner.Plan(replay.State) is { IsEmpty: false } moves)
             {
                 var json = new ArrayBufferWriter<byte>();
                 CommandBatchCodec.WriteProposals([new Proposal(Guid.Empty, new StartMoves(moves))], replay.State.FeatureLevel, json);

@@ -14,32 +14,32 @@ public sealed class PlannedReasonTests
     [Fact]
     public void Plan_ForARecordedState_GivesTheSameReasonsAsTheRelease()
     {
-        var proposed = 0;
-        foreach (var history in CommandHistory.ReadAll(GoldenFiles.PathOf("histories/level-1.entries.gz")))
+        var checkedReasonCount = 0;
+        foreach (var history in CommandHistory.ReadAll(GoldenFiles.GetPath("histories/level-1.entries.gz")))
         {
             var replay = new HistoryReplay();
             foreach (var (index, entry) in history.Entries)
             {
-                var reasons = ReasonsIn(entry);
+                var reasons = GetRecordedReasons(entry);
                 if (reasons.Length > 0)
                 {
-                    Assert.Empty(reasons.Except(Plan(replay.State)));
-                    proposed += reasons.Length;
+                    Assert.Empty(reasons.Except(GetPlannedReasons(replay.State)));
+                    checkedReasonCount += reasons.Length;
                 }
 
                 replay.Apply(index, entry);
             }
         }
 
-        Assert.NotEqual(0, proposed);
+        Assert.NotEqual(0, checkedReasonCount);
     }
 
-    private static IEnumerable<string> Plan(PlacementSnapshot state) => MovePlanner.Plan(state).Select(start => start.Reason.ToString())
+    private static IEnumerable<string> GetPlannedReasons(PlacementSnapshot state) => MovePlanner.Plan(state).Select(start => start.Reason.ToString())
         .Concat(ReshapePlanner.Plan(state, LoadMap.Of(state)).Select(start => start.Reason.ToString()));
 
     // Use only entries with a single proposal, because only those were planned from the immediately preceding state.
     // Reasons without numbers are skipped, because they come from tests that started a move directly.
-    private static string[] ReasonsIn(string entry)
+    private static string[] GetRecordedReasons(string entry)
     {
         if (!entry.Contains("\"startMoves\"", StringComparison.Ordinal) && !entry.Contains("\"startReshapes\"", StringComparison.Ordinal))
         {

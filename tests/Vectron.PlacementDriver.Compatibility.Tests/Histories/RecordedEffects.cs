@@ -10,7 +10,7 @@ internal static class RecordedEffects
 {
     private const string HashPrefix = "= ";
 
-    // Serializing the state takes far longer than applying an entry, so only sample it.
+    // Serializing the state takes far longer than applying an entry, so the state is sampled only every few entries.
     private const int EntriesBetweenSamples = 10;
 
     public static void Write(string path, IEnumerable<CommandHistory> histories)
@@ -23,7 +23,7 @@ internal static class RecordedEffects
             {
                 var outcomes = replay.Apply(history.Entries[i - 1].Index, history.Entries[i - 1].Json);
                 var isSampled = i % EntriesBetweenSamples == 0 || i == history.Entries.Count;
-                writer.WriteLine(new EntryEffect(outcomes, isSampled ? LineChange.Between(replay.Seen, replay.Look()) : null).Write());
+                writer.WriteLine(new EntryEffect(outcomes, isSampled ? LineChange.Between(replay.LastSample, replay.TakeSample()) : null).ToJson());
             }
 
             writer.WriteLine(HashPrefix + replay.Hash);
@@ -36,21 +36,21 @@ internal static class RecordedEffects
     /// <returns>A description of the difference for each history that differs.</returns>
     public static IEnumerable<string> Compare(string path, IEnumerable<CommandHistory> histories)
     {
-        using var recorded = CommandHistory.ReadLines(path).GetEnumerator();
+        using var recordedLines = CommandHistory.ReadGzipLines(path).GetEnumerator();
         foreach (var history in histories)
         {
             var replay = new HistoryReplay();
             string? difference = null;
             foreach (var (index, entry) in history.Entries)
             {
-                _ = recorded.MoveNext();
-                difference ??= Compare(replay, index, entry, EntryEffect.Read(recorded.Current));
+                _ = recordedLines.MoveNext();
+                difference ??= Compare(replay, index, entry, EntryEffect.Parse(recordedLines.Current));
             }
 
-            _ = recorded.MoveNext();
-            if (difference is null && recorded.Current != HashPrefix + replay.Hash)
+            _ = recordedLines.MoveNext();
+            if (difference is null && recordedLines.Current != HashPrefix + replay.Hash)
             {
-                difference = $"the last state is the same, but its hash is {replay.Hash}, not {recorded.Current[HashPrefix.Length..]}";
+                difference = $"the final state is the same, but its hash is {replay.Hash}, not {recordedLines.Current[HashPrefix.Length..]}";
             }
 
             if (difference is not null)
@@ -67,14 +67,14 @@ internal static class RecordedEffects
         {
             outcomes = replay.Apply(index, entry);
         }
-        catch (UnreadableStateException unreadable)
+        catch (UnreadableStateException exception)
         {
-            return $"entry {index} cannot be read: {unreadable.Message}\n  {entry}";
+            return $"entry {index} cannot be read: {exception.Message}\n  {entry}";
         }
 
         if (outcomes != expected.Outcomes)
         {
-            return $"entry {index} has different outcomes\n  released: {expected.Outcomes}\n  this:     {outcomes}\n  entry:    {entry}";
+            return $"entry {index} has different outcomes\n  expected: {expected.Outcomes}\n  actual:   {outcomes}\n  entry:    {entry}";
         }
 
         if (expected.Change is null)
@@ -82,9 +82,9 @@ internal static class RecordedEffects
             return null;
         }
 
-        var lines = expected.Change.Apply(replay.Seen);
-        return replay.Look().AsSpan().SequenceEqual(lines)
+        var expectedLines = expected.Change.Apply(replay.LastSample);
+        return replay.TakeSample().AsSpan().SequenceEqual(expectedLines)
             ? null
-            : $"entry {index}, or one of the {EntriesBetweenSamples - 1} before it, produces a different state\n{StateLines.Compare(lines, replay.Seen)}  entry: {entry}";
+            : $"entry {index}, or one of the {EntriesBetweenSamples - 1} before it, produces a different state\n{StateLines.DescribeDifferences(expectedLines, replay.LastSample)}  entry: {entry}";
     }
 }

@@ -12,7 +12,7 @@ internal static class StateLines
     // Characters shown on either side of the first difference of two lines.
     private const int ContextChars = 100;
 
-    /// <summary>Returns the snapshot's lines without the last, which holds only their count and hash.</summary>
+    /// <summary>Returns the snapshot's lines, except for the trailer line with the line count and the hash.</summary>
     public static string[] Of(PlacementSnapshot state)
     {
         using var bytes = new MemoryStream();
@@ -24,39 +24,39 @@ internal static class StateLines
     /// <summary>
     /// Describes the lines that differ. Lines for the same object are shown together, trimmed to the difference.
     /// </summary>
-    public static string Compare(string[] expected, string[] actual)
+    public static string DescribeDifferences(string[] expected, string[] actual)
     {
         var missing = new Queue<string>(expected.Except(actual));
         var extra = actual.Except(expected).ToList();
         var text = new StringBuilder();
         for (var i = 0; i < MaxLinesShown && missing.TryDequeue(out var line); i++)
         {
-            var other = extra.MaxBy(candidate => SharedPrefixLength(line, candidate));
-            var start = other is null ? 0 : SharedPrefixLength(line, other);
-            text.Append("  released: ").AppendLine(Excerpt(line, start));
-            if (other is not null && start > Kind(line).Length)
+            var closestMatch = extra.MaxBy(candidate => GetCommonPrefixLength(line, candidate));
+            var differenceIndex = closestMatch is null ? 0 : GetCommonPrefixLength(line, closestMatch);
+            text.Append("  expected: ").AppendLine(GetExcerpt(line, differenceIndex));
+            if (closestMatch is not null && differenceIndex > GetRecordTypePrefix(line).Length)
             {
-                _ = extra.Remove(other);
-                text.Append("  this:     ").AppendLine(Excerpt(other, start));
+                _ = extra.Remove(closestMatch);
+                text.Append("  actual:   ").AppendLine(GetExcerpt(closestMatch, differenceIndex));
             }
         }
 
         foreach (var line in extra.Take(MaxLinesShown))
         {
-            text.Append("  only this: ").AppendLine(Excerpt(line, 0));
+            text.Append("  extra:    ").AppendLine(GetExcerpt(line, 0));
         }
 
-        return text.Length > 0 ? text.ToString() : "  the same lines in another order\n";
+        return text.Length > 0 ? text.ToString() : "  the lines are the same, but in a different order\n";
     }
 
-    private static string Kind(string line) => line[..(line.IndexOf(':', StringComparison.Ordinal) + 1)];
+    private static string GetRecordTypePrefix(string line) => line[..(line.IndexOf(':', StringComparison.Ordinal) + 1)];
 
-    private static int SharedPrefixLength(string one, string other) => one.AsSpan().CommonPrefixLength(other);
+    private static int GetCommonPrefixLength(string first, string second) => first.AsSpan().CommonPrefixLength(second);
 
-    private static string Excerpt(string line, int position)
+    private static string GetExcerpt(string line, int position)
     {
         var start = Math.Max(0, position - ContextChars);
         var end = Math.Min(line.Length, position + ContextChars);
-        return $"{(start > 0 ? Kind(line) + "…" : "")}{line[start..end]}{(end < line.Length ? "…" : "")}";
+        return $"{(start > 0 ? GetRecordTypePrefix(line) + "…" : "")}{line[start..end]}{(end < line.Length ? "…" : "")}";
     }
 }

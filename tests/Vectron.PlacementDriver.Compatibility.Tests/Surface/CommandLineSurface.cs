@@ -3,14 +3,14 @@ using Vectron.PlacementDriver.Cli.Commands;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>The commands of vectron-pd with their arguments and options.</summary>
+/// <summary>Describes the commands of vectron-pd with their arguments and options.</summary>
 internal static class CommandLineSurface
 {
-    public static IEnumerable<(string Name, string Is)> Describe() => Describe(CommandTree.Build(), "vectron-pd");
+    public static IEnumerable<(string Name, string Description)> Describe() => Describe(CommandTree.Build(), "vectron-pd");
 
     private static IEnumerable<(string, string)> Describe(Command command, string path)
     {
-        // A command that has its own action may gain subcommands later.
+        // A command with both an action and subcommands gets both lines, so adding subcommands later is compatible.
         if (command.Action is not null || command.Subcommands.Count == 0)
         {
             yield return (path, "command");
@@ -39,12 +39,12 @@ internal static class CommandLineSurface
             }
         }
 
-        foreach (var line in command.Subcommands.SelectMany(sub => Describe(sub, $"{path} {sub.Name}")))
+        foreach (var line in command.Subcommands.SelectMany(subcommand => Describe(subcommand, $"{path} {subcommand.Name}")))
         {
             yield return line;
         }
     }
 
-    private static string Describe(Type type, ArgumentArity arity, bool required) =>
-        $"{(required ? "required" : "optional")}, {arity.MinimumNumberOfValues} to {arity.MaximumNumberOfValues} {TypeName.Of(type)}";
+    private static string Describe(Type type, ArgumentArity arity, bool isRequired) =>
+        $"{(isRequired ? "required" : "optional")}, {arity.MinimumNumberOfValues} to {arity.MaximumNumberOfValues} {TypeName.Of(type)}";
 }

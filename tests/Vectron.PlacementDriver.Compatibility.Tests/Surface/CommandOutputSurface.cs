@@ -12,36 +12,36 @@ internal static partial class CommandOutputSurface
 {
     private const string ExitCodePrefix = "exit code ";
 
-    public static IEnumerable<(string Name, string Is)> Describe() =>
+    public static IEnumerable<(string Name, string Description)> Describe() =>
         Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "CommandRuns"), "*.txt").SelectMany(Describe);
 
     private static IEnumerable<(string, string)> Describe(string file)
     {
-        var run = Path.GetFileNameWithoutExtension(file);
+        var runName = Path.GetFileNameWithoutExtension(file);
         var lines = File.ReadAllLines(file);
-        if (lines is [var first, ..] && first.StartsWith(ExitCodePrefix, StringComparison.Ordinal))
+        if (lines is [var firstLine, ..] && firstLine.StartsWith(ExitCodePrefix, StringComparison.Ordinal))
         {
-            yield return ($"{run} ends with", first[ExitCodePrefix.Length..]);
+            yield return ($"{runName} ends with", firstLine[ExitCodePrefix.Length..]);
         }
 
-        if (!run.EndsWith("-json", StringComparison.Ordinal))
+        if (!runName.EndsWith("-json", StringComparison.Ordinal))
         {
             yield break;
         }
 
         // Values that vary between runs, including numbers, were replaced by placeholders in angle brackets.
         var output = string.Join('\n', lines.Skip(1).TakeWhile(line => !line.StartsWith("---", StringComparison.Ordinal)));
-        foreach (var document in Parse(UnquotedPlaceholder().Replace(output, "$1 0")))
+        foreach (var document in ParseJsonDocuments(UnquotedPlaceholderRegex().Replace(output, "$1 0")))
         {
-            foreach (var line in JsonShape.Of(run, document))
+            foreach (var line in JsonShape.Of(runName, document))
             {
                 yield return line;
             }
         }
     }
 
-    // A watch prints several documents in a row.
-    private static List<JsonElement> Parse(string text)
+    // A command that watches for changes prints several JSON documents in a row.
+    private static List<JsonElement> ParseJsonDocuments(string text)
     {
         var documents = new List<JsonElement>();
         var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), new JsonReaderOptions { AllowMultipleValues = true });
@@ -54,5 +54,5 @@ internal static partial class CommandOutputSurface
     }
 
     [GeneratedRegex(@"(^|[:\[,])\s*<[a-z0-9-]+>", RegexOptions.Multiline)]
-    private static partial Regex UnquotedPlaceholder();
+    private static partial Regex UnquotedPlaceholderRegex();
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 internal static class JsonShape
 {
     /// <summary>Returns one line per property. Array elements appear under "[]".</summary>
-    public static IEnumerable<(string Name, string Is)> Of(string path, JsonElement element) => element.ValueKind switch
+    public static IEnumerable<(string Name, string Description)> Of(string path, JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.Object => element.EnumerateObject().SelectMany(property => Of($"{path}.{property.Name}", property.Value)).Prepend((path, "object")),
         JsonValueKind.Array => element.EnumerateArray().SelectMany(item => Of($"{path}[]", item)).Prepend((path, "array")),
@@ -14,6 +14,6 @@ internal static class JsonShape
 
         // A null has no type, so the property's type has to come from another document.
         JsonValueKind.Null => [],
-        var simple => [(path, simple.ToString().ToLowerInvariant())],
+        var scalarKind => [(path, scalarKind.ToString().ToLowerInvariant())],
     };
 }

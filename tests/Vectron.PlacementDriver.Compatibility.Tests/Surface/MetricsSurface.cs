@@ -8,28 +8,28 @@ internal static partial class MetricsSurface
     private const string TypePrefix = "# TYPE ";
 
     /// <summary>Parses the output of /metrics, ignoring the metrics of the runtime and the web server.</summary>
-    public static IEnumerable<(string Name, string Is)> Describe(string text) =>
-        Read(text).Where(line => line.Name.StartsWith("vectron_", StringComparison.Ordinal));
+    public static IEnumerable<(string Name, string Description)> Describe(string text) =>
+        ParseMetrics(text).Where(line => line.Name.StartsWith("vectron_", StringComparison.Ordinal));
 
-    private static IEnumerable<(string Name, string Is)> Read(string text)
+    private static IEnumerable<(string Name, string Description)> ParseMetrics(string text)
     {
         foreach (var line in text.Split('\n'))
         {
             if (line.StartsWith(TypePrefix, StringComparison.Ordinal))
             {
-                var words = line[TypePrefix.Length..].Split(' ');
-                yield return (words[0], words[1]);
+                var fields = line[TypePrefix.Length..].Split(' ');
+                yield return (fields[0], fields[1]);
             }
-            else if (!line.StartsWith('#') && line.IndexOf('{', StringComparison.Ordinal) is > 0 and var start)
+            else if (!line.StartsWith('#') && line.IndexOf('{', StringComparison.Ordinal) is > 0 and var braceIndex)
             {
-                foreach (var label in Label().Matches(line[start..]).Select(match => match.Groups[1].Value))
+                foreach (var label in LabelRegex().Matches(line[braceIndex..]).Select(match => match.Groups[1].Value))
                 {
-                    yield return ($"{line[..start]}{{{label}}}", "label");
+                    yield return ($"{line[..braceIndex]}{{{label}}}", "label");
                 }
             }
         }
     }
 
     [GeneratedRegex("[{,]([a-zA-Z_][a-zA-Z0-9_]*)=\"")]
-    private static partial Regex Label();
+    private static partial Regex LabelRegex();
 }

@@ -4,24 +4,24 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>Describes the messages, fields, enums and calls of every proto file.</summary>
+/// <summary>Describes the messages, fields, enums and RPCs of every proto file.</summary>
 internal static class ProtocolSurface
 {
-    public static IEnumerable<(string Name, string Is)> Describe() => Files().SelectMany(file =>
+    public static IEnumerable<(string Name, string Description)> Describe() => GetFileDescriptors().SelectMany(file =>
         file.Services.SelectMany(service => service.Methods.Select(Describe))
             .Concat(file.MessageTypes.SelectMany(Describe))
             .Concat(file.EnumTypes.SelectMany(Describe)));
 
     /// <summary>Finds the descriptor of every proto file through its generated class.</summary>
-    public static IEnumerable<FileDescriptor> Files() => typeof(PlacementService).Assembly.GetExportedTypes()
+    public static IEnumerable<FileDescriptor> GetFileDescriptors() => typeof(PlacementService).Assembly.GetExportedTypes()
         .Select(type => type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static)?.GetValue(null))
         .OfType<FileDescriptor>();
 
     private static (string, string) Describe(MethodDescriptor method) => (
         $"rpc {method.Service.FullName}/{method.Name}",
-        $"({Stream(method.IsClientStreaming)}{method.InputType.FullName}) returns ({Stream(method.IsServerStreaming)}{method.OutputType.FullName})");
+        $"({GetStreamPrefix(method.IsClientStreaming)}{method.InputType.FullName}) returns ({GetStreamPrefix(method.IsServerStreaming)}{method.OutputType.FullName})");
 
-    private static string Stream(bool streams) => streams ? "stream " : "";
+    private static string GetStreamPrefix(bool isStreaming) => isStreaming ? "stream " : "";
 
     private static IEnumerable<(string, string)> Describe(MessageDescriptor message) =>
         message.Fields.InDeclarationOrder().Select(Describe)
@@ -35,11 +35,11 @@ internal static class ProtocolSurface
         {
             FieldType.Message or FieldType.Group => field.MessageType.FullName,
             FieldType.Enum => field.EnumType.FullName,
-            var simple => simple.ToString().ToLowerInvariant(),
+            var scalarType => scalarType.ToString().ToLowerInvariant(),
         };
         var label = field.IsMap ? "map " : field.IsRepeated ? "repeated " : field.HasPresence && field.FieldType != FieldType.Message ? "optional " : "";
-        var union = field.RealContainingOneof is { } oneof ? $" in {oneof.Name}" : "";
-        return ($"field {field.ContainingType.FullName}.{field.Name}", $"{label}{type} = {field.FieldNumber}{union}, json {field.JsonName}");
+        var oneofSuffix = field.RealContainingOneof is { } oneof ? $" in {oneof.Name}" : "";
+        return ($"field {field.ContainingType.FullName}.{field.Name}", $"{label}{type} = {field.FieldNumber}{oneofSuffix}, json {field.JsonName}");
     }
 
     private static IEnumerable<(string, string)> Describe(EnumDescriptor type) =>

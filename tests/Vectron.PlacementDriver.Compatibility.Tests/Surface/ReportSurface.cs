@@ -12,7 +12,7 @@ internal static class ReportSurface
     private static readonly JsonSerializerOptions Options = (JsonSerializerOptions)typeof(CommandOutput)
         .GetField("JsonOptions", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
 
-    public static IEnumerable<(string Name, string Is)> Describe()
+    public static IEnumerable<(string Name, string Description)> Describe()
     {
         Options.MakeReadOnly(populateMissingResolver: true);
         return typeof(Report).Assembly.GetTypes()

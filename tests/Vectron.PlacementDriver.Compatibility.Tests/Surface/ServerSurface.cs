@@ -12,34 +12,34 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 /// <summary>Describes a node's interfaces other than gRPC: HTTP paths, the state document and log events.</summary>
 internal static class ServerSurface
 {
-    /// <summary>The paths that browsers, supervisors and Prometheus use.</summary>
-    public static IEnumerable<(string Name, string Is)> DescribePaths(RunningServer server) =>
+    /// <summary>Describes the HTTP paths that browsers, supervisors and Prometheus use.</summary>
+    public static IEnumerable<(string Name, string Description)> DescribePaths(RunningServer server) =>
         server.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
-            .SelectMany(endpoint => Methods(endpoint).Select(method => (endpoint.RoutePattern.RawText ?? "", method)))
+            .SelectMany(endpoint => GetHttpMethods(endpoint).Select(method => (endpoint.RoutePattern.RawText ?? "", method)))
 
             // Skip the web page's private API, and the fallback routes for unknown gRPC calls, which have no leading
             // slash.
             .Where(path => path.Item1.StartsWith('/') && !path.Item1.StartsWith("/ui/api/", StringComparison.Ordinal));
 
-    /// <summary>The JSON of /debug/state.</summary>
-    public static async Task<IEnumerable<(string Name, string Is)>> DescribeStateAsync(RunningServer server)
+    /// <summary>Describes the JSON structure of /debug/state.</summary>
+    public static async Task<IEnumerable<(string Name, string Description)>> DescribeStateAsync(RunningServer server)
     {
         using var http = new HttpClient();
         using var document = JsonDocument.Parse(await http.GetStringAsync(new Uri(server.Http, "/debug/state")));
         return [.. JsonShape.Of("/debug/state", document.RootElement)];
     }
 
-    /// <summary>The events of the log, by their ids.</summary>
-    public static IEnumerable<(string Name, string Is)> DescribeEvents() =>
+    /// <summary>Describes the log events by id and name.</summary>
+    public static IEnumerable<(string Name, string Description)> DescribeLogEvents() =>
         new[] { typeof(AuditLog).Assembly, typeof(IReplicationHost).Assembly }
             .SelectMany(assembly => assembly.GetTypes())
             .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
             .Select(method => (method.Name, method.GetCustomAttribute<LoggerMessageAttribute>()?.EventId))
-            .Where(found => found.EventId is not null)
-            .Select(found => ($"event {found.EventId}", found.Name))
+            .Where(logMethod => logMethod.EventId is not null)
+            .Select(logMethod => ($"event {logMethod.EventId}", logMethod.Name))
             .Append(("category of the audit log", AuditLog.Category));
 
     // An endpoint that lists no HTTP methods accepts every method.
-    private static IEnumerable<string> Methods(RouteEndpoint endpoint) =>
+    private static IEnumerable<string> GetHttpMethods(RouteEndpoint endpoint) =>
         endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.DefaultIfEmpty("") ?? [""];
 }

@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 /// <summary>Describes the names and defaults of all settings.</summary>
 internal static class SettingsSurface
 {
-    /// <summary>Each node setting as a flag, an environment variable and an appsettings key.</summary>
-    public static IEnumerable<(string Name, string Is)> DescribeNode() => NodeSettings.All.SelectMany(setting =>
+    /// <summary>Describes each node setting as a flag, an environment variable and an appsettings key.</summary>
+    public static IEnumerable<(string Name, string Description)> DescribeNodeSettings() => NodeSettings.All.SelectMany(setting =>
     {
-        var isNewestLevel = setting == NodeSettings.MaxFeatureLevel && setting.Default == $"{FeatureLevels.Newest}";
-        var value = $"{(setting.IsSwitch ? "switch" : "value")}, by default {(isNewestLevel ? "the newest level" : $"'{setting.Default}'")}";
+        var isDefaultNewestLevel = setting == NodeSettings.MaxFeatureLevel && setting.Default == $"{FeatureLevels.Newest}";
+        var value = $"{(setting.IsSwitch ? "switch" : "value")}, by default {(isDefaultNewestLevel ? "the newest level" : $"'{setting.Default}'")}";
         return new[]
         {
             ($"flag -{setting.Flag}", value),
@@ -21,13 +21,13 @@ internal static class SettingsSurface
         };
     });
 
-    /// <summary>The replicated settings, which operators change by name.</summary>
-    public static IEnumerable<(string Name, string Is)> DescribeCluster() => SettingCatalog.All.Select(setting => (
+    /// <summary>Describes the replicated cluster settings, which operators change by name.</summary>
+    public static IEnumerable<(string Name, string Description)> DescribeClusterSettings() => SettingCatalog.All.Select(setting => (
         setting.Name,
         $"{setting.Unit}, {setting.Lowest} to {setting.Highest}{(setting.OddOnly ? ", odd" : "")}, by default {setting.Read(ClusterSettings.Default)}"));
 
-    /// <summary>The shape of the appsettings.json that ships with the program.</summary>
-    public static IEnumerable<(string Name, string Is)> DescribeShippedFile()
+    /// <summary>Describes the structure of the appsettings.json that ships with the program.</summary>
+    public static IEnumerable<(string Name, string Description)> DescribeAppSettingsFile()
     {
         using var file = JsonDocument.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "appsettings.json")));
         return [.. JsonShape.Of("appsettings.json", file.RootElement)];

@@ -11,25 +11,27 @@ internal static class SurfaceFile
     private const string Separator = ": ";
 
     /// <summary>Checks that this build still offers everything that each release offered.</summary>
-    public static void ShouldStillOffer(string name, IEnumerable<(string Name, string Is)> offered)
+    public static void AssertBackwardCompatible(string name, IEnumerable<(string Name, string Description)> currentSurface)
     {
-        var all = offered.ToArray();
-        Assert.All(Release.Checked, release => ShouldStillOffer(release, name, all));
+        var items = currentSurface.ToArray();
+        Assert.All(Release.UnderTest, release => AssertBackwardCompatible(release, name, items));
     }
 
     /// <summary>
     /// Checks that this build still offers everything that one release offered, or records that release's golden file.
     /// </summary>
-    /// <param name="release">The release.</param>
-    /// <param name="name">The file's name without extension.</param>
-    /// <param name="offered"> Names and their descriptions. A name may appear several times with different
-    /// descriptions. </param>
-    public static void ShouldStillOffer(Release release, string name, IEnumerable<(string Name, string Is)> offered)
+    /// <param name="release">The release to compare with.</param>
+    /// <param name="name">The golden file's name without its extension.</param>
+    /// <param name="currentSurface">
+    /// The names and descriptions of what this build offers. A name may appear several times with different
+    /// descriptions.
+    /// </param>
+    public static void AssertBackwardCompatible(Release release, string name, IEnumerable<(string Name, string Description)> currentSurface)
     {
-        var lines = offered.Select(item => $"{item.Name}{Separator}{item.Is}").Distinct().Order(StringComparer.Ordinal).ToArray();
+        var lines = currentSurface.Select(item => $"{item.Name}{Separator}{item.Description}").Distinct().Order(StringComparer.Ordinal).ToArray();
         Assert.NotEmpty(lines);
-        var path = release.PathOf($"surface/{name}.txt");
-        if (GoldenFiles.Recording)
+        var path = release.GetGoldenFilePath($"surface/{name}.txt");
+        if (GoldenFiles.IsRecording)
         {
             _ = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, string.Join('\n', lines) + "\n");
@@ -45,21 +47,21 @@ internal static class SurfaceFile
     }
 
     /// <summary>Returns one line for each removed or changed item, or an empty string.</summary>
-    public static string Compare(IEnumerable<string> released, IReadOnlyCollection<string> offered)
+    public static string Compare(IEnumerable<string> releasedLines, IReadOnlyCollection<string> currentSurface)
     {
-        var offeredLines = offered.ToHashSet(StringComparer.Ordinal);
-        var byName = offered.ToLookup(NameOf, StringComparer.Ordinal);
+        var currentLines = currentSurface.ToHashSet(StringComparer.Ordinal);
+        var linesByName = currentSurface.ToLookup(GetItemName, StringComparer.Ordinal);
         var text = new StringBuilder();
-        foreach (var line in released.Where(line => !offeredLines.Contains(line)))
+        foreach (var line in releasedLines.Where(line => !currentLines.Contains(line)))
         {
-            var name = NameOf(line);
-            _ = byName[name].Any()
-                ? text.Append("  changed: ").Append(line).Append("  is now  ").AppendJoin(" | ", byName[name].Select(other => other[(name.Length + Separator.Length)..])).Append('\n')
+            var name = GetItemName(line);
+            _ = linesByName[name].Any()
+                ? text.Append("  changed: ").Append(line).Append("  is now  ").AppendJoin(" | ", linesByName[name].Select(other => other[(name.Length + Separator.Length)..])).Append('\n')
                 : text.Append("  removed: ").Append(line).Append('\n');
         }
 
         return text.ToString();
     }
 
-    private static string NameOf(string line) => line[..line.IndexOf(Separator, StringComparison.Ordinal)];
+    private static string GetItemName(string line) => line[..line.IndexOf(Separator, StringComparison.Ordinal)];
 }

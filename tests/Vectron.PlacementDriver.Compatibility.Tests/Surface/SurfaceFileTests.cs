@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 public sealed class SurfaceFileTests
 {
     [Fact]
-    public void Compare_WithAddedLines_FindsNothing() =>
+    public void Compare_WithAddedLines_ReportsNoDifferences() =>
         SurfaceFile.Compare(["a: 1"], ["a: 1", "b: 2"]).Should().BeEmpty();
 
     [Fact]

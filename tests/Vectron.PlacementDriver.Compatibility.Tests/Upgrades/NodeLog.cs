@@ -9,14 +9,14 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 internal static class NodeLog
 {
     /// <summary>Returns each distinct error.</summary>
-    public static IEnumerable<string> ProblemsOf(IEnumerable<DriverProcess> nodes) => nodes
-        .SelectMany(node => node.Output.Split('\n').Select(line => (node.NodeId, Problem: ProblemIn(line))))
+    public static IEnumerable<string> FindErrors(IEnumerable<DriverProcess> nodes) => nodes
+        .SelectMany(node => node.Output.Split('\n').Select(line => (node.NodeId, Problem: ParseError(line))))
         .Where(found => found.Problem is not null)
         .Select(found => $"node {found.NodeId}: {found.Problem}")
         .Distinct();
 
     // Each log line is a JSON object. Any other output comes from a crash.
-    private static string? ProblemIn(string line)
+    private static string? ParseError(string line)
     {
         if (line.Length == 0)
         {
@@ -34,14 +34,15 @@ internal static class NodeLog
             return null;
         }
 
-        var exception = entry.RootElement.TryGetProperty("@x", out var thrown) ? thrown.GetString()! : "";
-        return IsLateAnswer(entry.RootElement, exception)
+        var exception = entry.RootElement.TryGetProperty("@x", out var exceptionProperty) ? exceptionProperty.GetString()! : "";
+        return IsLateResponseError(entry.RootElement, exception)
             ? null
             : $"{level.GetString()}: {entry.RootElement.GetProperty("@m").GetString()} {exception}".TrimEnd();
     }
 
-    // The releases log an error when a call's deadline passes just as its answer is written, which happens on a busy machine.
-    private static bool IsLateAnswer(JsonElement entry, string exception) =>
+    // Released nodes log an error if a call's deadline expires while the response is being written. This happens on
+    // busy machines, so the error is ignored.
+    private static bool IsLateResponseError(JsonElement entry, string exception) =>
         entry.TryGetProperty("SourceContext", out var source) && source.ValueEquals("Grpc.AspNetCore.Server.ServerCallHandler")
         && exception.Split('\n') is [var message, var topFrame, ..]
         && message.StartsWith("System.InvalidOperationException:", StringComparison.Ordinal)

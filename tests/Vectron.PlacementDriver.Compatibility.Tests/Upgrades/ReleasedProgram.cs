@@ -7,12 +7,12 @@ internal static class ReleasedProgram
 {
     private static readonly Lazy<Task<string>> BuiltPath = new(BuildAsync);
 
-    /// <summary>The release that VECTRON_RELEASE names, or else the newest.</summary>
+    /// <summary>The release given in VECTRON_RELEASE, or the newest release if the variable is not set.</summary>
     public static Release Release { get; } =
         Environment.GetEnvironmentVariable("VECTRON_RELEASE") is { Length: > 0 } commit ? Release.Of(commit) : Release.Newest;
 
-    /// <summary>The path of its assembly.</summary>
-    public static Task<string> PathAsync() => BuiltPath.Value;
+    /// <summary>Returns the path of the released server's assembly.</summary>
+    public static Task<string> GetPathAsync() => BuiltPath.Value;
 
     private static async Task<string> BuildAsync()
     {

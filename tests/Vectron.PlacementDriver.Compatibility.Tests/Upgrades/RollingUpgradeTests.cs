@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
 /// Upgrades three nodes from the newest release to this build and rolls them back, while workers, clients and watchers
-/// are busy. <c>tests/rolling-upgrade.sh</c> runs only this test, from any release.
+/// are busy. <c>tests/rolling-upgrade.sh</c> runs only these tests, and can start from any release.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RollingUpgradeTests : IAsyncLifetime
@@ -40,21 +40,21 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         }
         """;
 
-    private readonly ProcessCluster cluster = ProcessCluster.Plan(
+    private readonly ProcessCluster cluster = ProcessCluster.Create(
         3, "-shards-per-collection", "4", "-unhealthy-after", "12s", "-down-after", "25s", "-snapshot-interval", $"{SnapshotInterval}");
 
-    private readonly List<string> registered = [];
+    private readonly List<string> registeredAddresses = [];
 
-    private string released = "";
+    private string releasedProgramPath = "";
 
     private string[] Addresses => [.. cluster.Nodes.Select(node => node.Addresses.Grpc)];
 
     public async Task InitializeAsync()
     {
-        released = await ReleasedProgram.PathAsync();
+        releasedProgramPath = await ReleasedProgram.GetPathAsync();
         foreach (var node in cluster.Nodes)
         {
-            node.Program = released;
+            node.Program = releasedProgramPath;
         }
 
         try
@@ -63,7 +63,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
             await cluster.WaitUntilReadyAsync();
 
             // The first release has no feature levels and reports 0.
-            await Eventually.ResultAsync(FeatureLevelAsync, level => Math.Max(level, FeatureLevels.First) == ReleasedProgram.Release.FeatureLevel);
+            await Eventually.ResultAsync(GetFeatureLevelAsync, level => Math.Max(level, FeatureLevels.First) == ReleasedProgram.Release.FeatureLevel);
         }
         catch
         {
@@ -76,35 +76,35 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     public async Task DisposeAsync() => await cluster.DisposeAsync();
 
     [Fact]
-    public async Task Nodes_UpgradedRolledBackAndUpgradedOneByOne_LoseNothing()
+    public async Task RollingUpgrade_WithRollbackAndSecondUpgrade_LosesNoData()
     {
-        using var fleet = new Fleet(Scenario, Addresses);
-        await using var watcher = new Watcher(Addresses);
+        using var simulator = new SimulatorProcess(Scenario, Addresses);
+        await using var watcher = new ClusterWatcher(Addresses);
 
-        PinFeatureLevel(true);
-        await ReplaceAllAsync(DriverProcess.CurrentProgram, "there");
-        (await FeatureLevelAsync()).Should().Be(ReleasedProgram.Release.FeatureLevel);
-        await ReplaceAllAsync(released, "back");
-        PinFeatureLevel(false);
-        await ReplaceAllAsync(DriverProcess.CurrentProgram, "again");
-        await Eventually.ResultAsync(FeatureLevelAsync, level => level == FeatureLevels.Newest);
+        SetFeatureLevelPinned(true);
+        await ReplaceNodesOneByOneAsync(DriverProcess.CurrentProgram, "upgrade");
+        (await GetFeatureLevelAsync()).Should().Be(ReleasedProgram.Release.FeatureLevel);
+        await ReplaceNodesOneByOneAsync(releasedProgramPath, "rollback");
+        SetFeatureLevelPinned(false);
+        await ReplaceNodesOneByOneAsync(DriverProcess.CurrentProgram, "reupgrade");
+        await Eventually.ResultAsync(GetFeatureLevelAsync, level => level == FeatureLevels.Newest);
 
-        await fleet.ShouldSucceedAsync();
-        await watcher.ShouldSeeEverythingAsync();
+        await simulator.AssertSucceedsAsync();
+        await watcher.AssertCatchesUpAsync();
         await AssertNothingLostAsync();
     }
 
     [Fact]
-    public async Task Nodes_ReplacedAllAtOnce_LoseNothing()
+    public async Task UpgradeAndRollback_OfAllNodesAtOnce_LosesNoData()
     {
         await cluster.EnrollWorkerAsync();
-        PinFeatureLevel(true);
-        foreach (var (name, program) in new[] { ("there", DriverProcess.CurrentProgram), ("back", released), ("again", DriverProcess.CurrentProgram) })
+        SetFeatureLevelPinned(true);
+        foreach (var (phaseName, program) in new[] { ("upgrade", DriverProcess.CurrentProgram), ("rollback", releasedProgramPath), ("reupgrade", DriverProcess.CurrentProgram) })
         {
-            await WriteAsync(name, writers => writers.WaitForMoreAsync(WritesWhileDown));
+            await RunWithWritersAsync(phaseName, writers => writers.WaitForMoreWritesAsync(WritesWhileDown));
             foreach (var node in cluster.Nodes)
             {
-                node.Signal(Signals.Terminate);
+                node.SendSignal(Signals.Terminate);
             }
 
             foreach (var node in cluster.Nodes)
@@ -120,7 +120,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     }
 
     // A rollback is possible only while the cluster is still at the release's feature level.
-    private void PinFeatureLevel(bool isPinned)
+    private void SetFeatureLevelPinned(bool isPinned)
     {
         foreach (var node in cluster.Nodes)
         {
@@ -128,49 +128,49 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         }
     }
 
-    private async Task<long> FeatureLevelAsync() =>
-        (await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel;
+    private async Task<long> GetFeatureLevelAsync() =>
+        (await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel;
 
     // Replace the leader last, so that it sends its snapshots to nodes of the other build.
-    private async Task ReplaceAllAsync(string program, string name)
+    private async Task ReplaceNodesOneByOneAsync(string program, string phaseName)
     {
-        var leader = await cluster.LeaderAsync();
+        var leader = await cluster.GetLeaderAsync();
         foreach (var node in cluster.Nodes.OrderBy(node => node == leader))
         {
-            await WriteAsync($"{name}-{node.NodeId}", async writers =>
+            await RunWithWritersAsync($"{phaseName}-{node.NodeId}", async writers =>
             {
-                await writers.WaitForMoreAsync(WritesBetweenSteps);
-                node.Signal(Signals.Terminate);
+                await writers.WaitForMoreWritesAsync(WritesBetweenSteps);
+                node.SendSignal(Signals.Terminate);
                 (await node.WaitForExitAsync()).Should().Be(0, node.Output);
-                await writers.WaitForMoreAsync(WritesWhileDown);
+                await writers.WaitForMoreWritesAsync(WritesWhileDown);
                 node.Program = program;
                 node.Start();
                 await node.WaitUntilReadyAsync();
-                await writers.WaitForMoreAsync(WritesBetweenSteps);
+                await writers.WaitForMoreWritesAsync(WritesBetweenSteps);
             });
         }
 
         await AssertNothingLostAsync();
     }
 
-    private async Task WriteAsync(string name, Func<RepeatingWriters, Task> whileWriting)
+    private async Task RunWithWritersAsync(string phaseName, Func<DuplicateWriteClients, Task> whileWriting)
     {
-        await using var writers = new RepeatingWriters(name, Addresses);
+        await using var writers = new DuplicateWriteClients(phaseName, Addresses);
         await whileWriting(writers);
         await writers.StopAsync();
         writers.Failures.Should().BeEmpty();
-        registered.AddRange(writers.Registered);
+        registeredAddresses.AddRange(writers.RegisteredAddresses);
     }
 
     private async Task AssertNothingLostAsync()
     {
-        (await cluster.StateHashesAsync()).Distinct().Should().ContainSingle("nodes of both builds hold the same state");
+        (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle("nodes of both builds hold the same state");
         foreach (var node in cluster.Nodes)
         {
             (await node.Client.ListRerankersAsync(new ListRerankersRequest())).Rerankers.Select(reranker => reranker.GrpcAddress)
-                .Should().BeEquivalentTo(registered, "nothing acknowledged may be missing on node {0}", node.NodeId);
+                .Should().BeEquivalentTo(registeredAddresses, "node {0} must have every acknowledged write", node.NodeId);
         }
 
-        NodeLog.ProblemsOf(cluster.Nodes).Should().BeEmpty();
+        NodeLog.FindErrors(cluster.Nodes).Should().BeEmpty();
     }
 }

@@ -13,21 +13,21 @@ public sealed class ExplainerTests
 {
     private readonly TestCluster cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 1 });
 
-    public ExplainerTests() => cluster.Create("docs");
+    public ExplainerTests() => cluster.CreateCollection("docs");
 
     [Fact]
-    public void Explain_ShardThatNeverHadALeader_WaitsForItsFirstLeader()
+    public void Explain_ShardThatNeverHadALeader_ReportsThatItWaitsForAnElection()
     {
-        var sentences = Explain();
+        var messages = Explain();
 
-        sentences[0].Should().Be("Shard 1 of collection 'docs' is at epoch 1 on workers "
+        messages[0].Should().Be("Shard 1 of collection 'docs' is at epoch 1 on workers "
             + $"{cluster.Shard(1).Replicas[0]}, {cluster.Shard(1).Replicas[1]} and {cluster.Shard(1).Replicas[2]}, 3 of 3 replicas; no leader was reported yet.");
-        sentences.Should().Contain("Worker 1 (follower) is live.");
-        sentences[^1].Should().StartWith("Its members cannot change before it has elected a leader.");
+        messages.Should().Contain("Worker 1 (follower) is live.");
+        messages[^1].Should().StartWith("Its members cannot change before it has elected a leader.");
     }
 
     [Fact]
-    public void Explain_HealthyShard_WaitsForNothing()
+    public void Explain_HealthyShard_ReportsThatNoMoveIsDue()
     {
         ReportLeader();
 
@@ -36,10 +36,10 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_SilentReplica_WaitsForThatReplica()
+    public void Explain_ReplicaOnASilentWorker_ReportsTheSilentWorker()
     {
         ReportLeader();
-        cluster.Silence(3);
+        cluster.MarkUnhealthy(3);
         ReportLeader(1, 2);
 
         Explain().Should().Contain("Worker 3 (follower) is silent: its last heartbeat came 30 s ago.");
@@ -60,12 +60,12 @@ public sealed class ExplainerTests
     {
         KillWorker3();
         cluster.Register(4);
-        cluster.Beat(4);
+        cluster.SendHeartbeat(4);
 
-        var sentences = Explain();
+        var messages = Explain();
 
-        sentences[^2].Should().StartWith("A repair of shard 1 from worker 3 to worker 4 is due: ");
-        sentences[^1].Should().Be("It starts next.");
+        messages[^2].Should().StartWith("A repair of shard 1 from worker 3 to worker 4 is due: ");
+        messages[^1].Should().Be("It starts next.");
     }
 
     [Fact]
@@ -73,8 +73,8 @@ public sealed class ExplainerTests
     {
         KillWorker3();
         cluster.Register(4);
-        cluster.Beat(4);
-        cluster.Do(new PauseScheduling(SchedulingKind.Repair, ""));
+        cluster.SendHeartbeat(4);
+        cluster.Apply(new PauseScheduling(SchedulingKind.Repair, ""));
 
         Explain()[^1].Should().Be("It waits: an operator has paused repair.");
     }
@@ -82,7 +82,7 @@ public sealed class ExplainerTests
     [Fact]
     public void Explain_WhileFrozen_ReportsTheFreeze()
     {
-        cluster.Do(new DeclareRestore(""));
+        cluster.Apply(new DeclareRestore(""));
 
         Explain()[^1].Should().Be("It is waiting for an operator to unfreeze the cluster: it was restored from a backup.");
     }
@@ -91,45 +91,45 @@ public sealed class ExplainerTests
     public void Explain_DeletedShard_NamesTheWorkersThatHaveNotReleasedIt()
     {
         ReportLeader();
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
         cluster.UnixMs += 10_000;
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
+        cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
 
         Explain()[^1].Should().StartWith("Its collection was deleted 10 s ago. It waits for workers ").And.EndWith(" to acknowledge that.");
     }
 
     [Fact]
-    public void Explain_WorkerThatReportsANewerState_SaysThatItsListIsWithheld()
+    public void Explain_WorkerThatReportsANewerState_SaysThatItsAssignmentsAreWithheld()
     {
         ReportLeader();
 
-        cluster.Do(TestCluster.Heartbeat(3) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
+        cluster.Apply(TestCluster.Heartbeat(3) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
 
-        ShouldGetNoList(3, "because it reports a state newer than the driver's");
+        AssertAssignmentsAreWithheld(3, "because it reports a state newer than the driver's");
     }
 
     [Fact]
-    public void Explain_HungLeader_DoesNotClaimThatItServes()
+    public void Explain_HungLeader_ReportsTheReplicaAsHung()
     {
         ReportLeader();
 
-        cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])])).IsAccepted.Should().BeTrue();
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])])).IsAccepted.Should().BeTrue();
 
         Explain().Should().Contain("Worker 2 (leader) sends heartbeats, but the replica is hung.");
     }
 
     [Fact]
-    public void Explain_WorkerThatRunsAnUnassignedShard_SaysThatItsListIsWithheld()
+    public void Explain_WorkerThatRunsAnUnassignedShard_SaysThatItsAssignmentsAreWithheld()
     {
         ReportLeader();
         cluster.Register(4);
-        cluster.Beat(4);
-        cluster.Create("other");
-        var worker = cluster.Shard(1).Replicas.Except(cluster.Shard(2).Replicas).Single();
+        cluster.SendHeartbeat(4);
+        cluster.CreateCollection("other");
+        var workerId = cluster.Shard(1).Replicas.Except(cluster.Shard(2).Replicas).Single();
 
-        cluster.Do(TestCluster.Heartbeat(worker) with { RunningShards = [1, 2] });
+        cluster.Apply(TestCluster.Heartbeat(workerId) with { RunningShards = [1, 2] });
 
-        ShouldGetNoList(worker, "because it runs shard 2, which was never given to it");
+        AssertAssignmentsAreWithheld(workerId, "because it runs shard 2, which was never assigned to it");
     }
 
     [Fact]
@@ -138,32 +138,32 @@ public sealed class ExplainerTests
         ReportLeader();
         cluster.Register(4);
 
-        var joining = Explainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(4));
-        cluster.Beat(4);
-        cluster.Do(new DrainWorker(4));
-        var draining = Explainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(4));
-        var member = Explainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(1));
+        var joiningExplanation = ShardExplainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(4));
+        cluster.SendHeartbeat(4);
+        cluster.Apply(new DrainWorker(4));
+        var drainingExplanation = ShardExplainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(4));
+        var memberExplanation = ShardExplainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(1));
 
-        joining.Sentences[^1].Should().StartWith("Not on worker 4: ");
-        joining.Decisions.Should().Contain(decision => decision.Verdict == Verdict.No);
-        draining.Sentences[^1].Should().StartWith("Not on worker 4: ").And.Contain("drain");
-        member.Sentences[^1].Should().Be("Worker 1 has the shard in its assignment list.");
-        member.Decisions.Should().BeEmpty();
+        joiningExplanation.Sentences[^1].Should().StartWith("Not on worker 4: ");
+        joiningExplanation.Decisions.Should().Contain(decision => decision.Verdict == Verdict.No);
+        drainingExplanation.Sentences[^1].Should().StartWith("Not on worker 4: ").And.Contain("drain");
+        memberExplanation.Sentences[^1].Should().Be("Worker 1 has the shard in its assignment list.");
+        memberExplanation.Decisions.Should().BeEmpty();
     }
 
-    private void ShouldGetNoList(ulong worker, string reason)
+    private void AssertAssignmentsAreWithheld(ulong workerId, string reason)
     {
         Explain().Should().ContainSingle(sentence => sentence.EndsWith($" It gets no assignment list, {reason}."))
-            .Which.Should().StartWith($"Worker {worker} ");
-        Explainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(worker)).Sentences[^1]
-            .Should().Be($"Worker {worker} should hold the shard, but gets no assignment list, {reason}.");
+            .Which.Should().StartWith($"Worker {workerId} ");
+        ShardExplainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(workerId)).Sentences[^1]
+            .Should().Be($"Worker {workerId} should hold the shard, but gets no assignment list, {reason}.");
     }
 
     private void ReportLeader()
     {
         foreach (var id in new ulong[] { 1, 2, 3 })
         {
-            cluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 2)] });
+            cluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 2)] });
         }
     }
 
@@ -174,13 +174,13 @@ public sealed class ExplainerTests
         ReportLeader(1, 2);
     }
 
-    private void ReportLeader(params ulong[] workers)
+    private void ReportLeader(params ulong[] workerIds)
     {
-        foreach (var id in workers)
+        foreach (var id in workerIds)
         {
-            cluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 2)] });
+            cluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 2)] });
         }
     }
 
-    private IReadOnlyList<string> Explain() => [.. Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];
+    private IReadOnlyList<string> Explain() => [.. ShardExplainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];
 }

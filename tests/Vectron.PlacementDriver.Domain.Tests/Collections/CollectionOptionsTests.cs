@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Collections;
 
-/// <summary>Six workers: 1 to 4 in zone east, 5 and 6 in zone west.</summary>
+/// <summary>Tests collection options. Workers 1 to 4 are in zone "east", and workers 5 and 6 are in zone "west".</summary>
 public sealed class CollectionOptionsTests
 {
     private static readonly CollectionOptions NoOptions = new(0, 0, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: false);
@@ -16,7 +16,7 @@ public sealed class CollectionOptionsTests
         for (var number = 1; number <= 6; number++)
         {
             cluster.Register(number, number <= 4 ? "east" : "west");
-            cluster.Beat((ulong)number);
+            cluster.SendHeartbeat((ulong)number);
         }
     }
 
@@ -31,7 +31,7 @@ public sealed class CollectionOptionsTests
     }
 
     [Fact]
-    public void Create_WithoutCounts_UsesTheClusterSettings()
+    public void Create_WithoutShardCountOrReplicationFactor_UsesTheClusterSettings()
     {
         Create(NoOptions);
 
@@ -56,13 +56,13 @@ public sealed class CollectionOptionsTests
     [InlineData(4_097, 0, "must be from 1 to 4096")]
     [InlineData(0, 8, "must be from 1 to 7")]
     [InlineData(0, 2, "must be odd")]
-    public void Create_WithCountsOutOfBounds_NamesTheBound(int shards, int factor, string bound) =>
-        Create(NoOptions with { Shards = shards, ReplicationFactor = factor }).Message.ToString().Should().Contain(bound);
+    public void Create_WithInvalidShardCountOrReplicationFactor_ReportsTheAllowedValues(int shards, int replicationFactor, string expectedError) =>
+        Create(NoOptions with { Shards = shards, ReplicationFactor = replicationFactor }).Message.ToString().Should().Contain(expectedError);
 
     [Fact]
-    public void Create_WithOptions_RequiresItsFeatureLevel() =>
+    public void Create_WithOptions_RequiresTheCollectionOptionsFeatureLevel() =>
         new CreateCollection("docs", 4, Distance.Dot) { Options = NoOptions }
-            .FindLevelObstacle(new TestCluster(FeatureLevels.CollectionOptions - 1).Current).Should().NotBeNull();
+            .CheckFeatureLevel(new TestCluster(FeatureLevels.CollectionOptions - 1).Current).Should().NotBeNull();
 
     [Fact]
     public void ShardThatNeverGetsALeader_IsReplacedUnderThePlacementRules()
@@ -70,7 +70,7 @@ public sealed class CollectionOptionsTests
         Create(NoOptions with { Shards = 1, ReplicationFactor = 1, Placement = InZones("west") });
         cluster.MarkDown(5);
 
-        cluster.Do(new ReplaceUnledShards([1]));
+        cluster.Apply(new ReplaceLeaderlessShards([1]));
 
         cluster.Shard(2).Replicas.Should().Equal(6);
     }
@@ -79,17 +79,17 @@ public sealed class CollectionOptionsTests
     public void Delete_IsRefusedWhileTheCollectionIsProtected()
     {
         Create(NoOptions with { DeleteProtected = true });
-        cluster.Create("other");
+        cluster.CreateCollection("other");
 
-        cluster.Delete("docs").Message.ToString().Should().EndWith("vectron-pd collections unprotect 'docs'");
-        cluster.Delete("other").IsAccepted.Should().BeTrue("protection is off by default");
-        cluster.Do(new SetDeleteProtection("other", IsProtected: true)).Reason.Should().Be(RejectionReason.NotFound);
+        cluster.DeleteCollection("docs").Message.ToString().Should().EndWith("vectron-pd collections unprotect 'docs'");
+        cluster.DeleteCollection("other").IsAccepted.Should().BeTrue("protection is off by default");
+        cluster.Apply(new SetDeleteProtection("other", IsProtected: true)).Reason.Should().Be(RejectionReason.NotFound);
 
-        cluster.Do(new SetDeleteProtection("docs", IsProtected: false));
-        cluster.Delete("docs").IsAccepted.Should().BeTrue();
+        cluster.Apply(new SetDeleteProtection("docs", IsProtected: false));
+        cluster.DeleteCollection("docs").IsAccepted.Should().BeTrue();
     }
 
     private static CollectionPlacement InZones(params string[] zones) => new([], [.. zones], []);
 
-    private CommandOutcome Create(CollectionOptions options) => cluster.Do(new CreateCollection("docs", 4, Distance.Dot) { Options = options });
+    private CommandOutcome Create(CollectionOptions options) => cluster.Apply(new CreateCollection("docs", 4, Distance.Dot) { Options = options });
 }

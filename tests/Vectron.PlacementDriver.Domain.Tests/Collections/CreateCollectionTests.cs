@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Domain.Tests.Collections;
 public sealed class CreateCollectionTests
 {
     [Fact]
-    public void Apply_ThreeWorkers_GivesSixteenShardsWithThreeReplicasEach()
+    public void Apply_ThreeWorkers_CreatesSixteenShardsWithThreeReplicasEach()
     {
         var cluster = TestCluster.WithWorkers(3);
 
-        cluster.Do(new CreateCollection("docs", 128, Distance.Euclidean)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new CreateCollection("docs", 128, Distance.Euclidean)).IsAccepted.Should().BeTrue();
 
         var collection = cluster.Current.Collections["docs"];
         collection.Should().Match<Collection>(actual =>
@@ -33,19 +33,19 @@ public sealed class CreateCollectionTests
     public void Apply_SecondCollection_ContinuesTheShardIds()
     {
         var cluster = TestCluster.WithWorkers(3);
-        cluster.Create("a");
+        cluster.CreateCollection("a");
 
-        cluster.Create("b");
+        cluster.CreateCollection("b");
 
         cluster.Current.Collections["b"].Routes.LowestShardId.Should().Be(17);
     }
 
     [Fact]
-    public void Apply_FewerWorkersThanReplicas_PlacesWhatItCanAndKeepsTheReplicationFactor()
+    public void Apply_FewerWorkersThanReplicas_PlacesFewerReplicasAndKeepsTheReplicationFactor()
     {
         var cluster = TestCluster.WithWorkers(2);
 
-        cluster.Create("docs").IsAccepted.Should().BeTrue();
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
 
         cluster.Current.Collections["docs"].ReplicationFactor.Should().Be(3);
         cluster.Shard(1).Replicas.Should().Equal(1, 2);
@@ -57,58 +57,58 @@ public sealed class CreateCollectionTests
     public void Apply_ExistingName_IsRefused()
     {
         var cluster = TestCluster.WithWorkers(3);
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
 
-        cluster.Create("docs").ShouldBeRejected(RejectionReason.AlreadyExists, "collection 'docs' already exists");
+        cluster.CreateCollection("docs").ShouldBeRejected(RejectionReason.AlreadyExists, "collection 'docs' already exists");
 
-        cluster.Create("Docs").IsAccepted.Should().BeTrue("names are case-sensitive");
+        cluster.CreateCollection("Docs").IsAccepted.Should().BeTrue("names are case-sensitive");
     }
 
     [Fact]
     public void Apply_NoEligibleWorker_IsRefusedWithTheReasons()
     {
         var cluster = TestCluster.WithWorkers(1);
-        cluster.Silence(1);
+        cluster.MarkUnhealthy(1);
         cluster.Register(2);
         cluster.Register(3, "", "search_only");
-        cluster.Beat(3);
+        cluster.SendHeartbeat(3);
 
-        var outcome = cluster.Create("docs");
+        var outcome = cluster.CreateCollection("docs");
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
         outcome.Message.Should().Be(
             "no worker is eligible for replicas of collection 'docs': 1 joining, 1 unhealthy, 0 draining or in maintenance, 1 search_only, "
             + "0 running unknown shards, 0 with a nearly full disk");
-        new TestCluster().Create("docs").Message.Should().EndWith("no worker has registered");
+        new TestCluster().CreateCollection("docs").Message.Should().EndWith("no worker has registered");
     }
 
     [Fact]
-    public void Apply_BeyondTheLimits_IsRefused()
+    public void Apply_CollectionOrShardLimitExceeded_IsRefused()
     {
         var cluster = TestCluster.WithWorkers(
             1, new ClusterSettings { MaxCollections = 2, MaxShards = 10, ShardsPerCollection = 4, ReplicationFactor = 1 });
-        cluster.Create("a");
-        cluster.Create("b");
+        cluster.CreateCollection("a");
+        cluster.CreateCollection("b");
 
-        cluster.Create("c").ShouldBeRejected(
+        cluster.CreateCollection("c").ShouldBeRejected(
             RejectionReason.LimitReached, "the cluster has 2 collections, at most 2 are allowed");
 
-        cluster.Do(UpdateSettings.To(cluster.Current.Settings with { MaxCollections = 3 }));
-        cluster.Create("c").ShouldBeRejected(
+        cluster.Apply(UpdateSettings.ForAll(cluster.Current.Settings with { MaxCollections = 3 }));
+        cluster.CreateCollection("c").ShouldBeRejected(
             RejectionReason.LimitReached,
             "the cluster has 8 shards and a collection needs 4, at most 10 are allowed");
     }
 
     [Fact]
-    public void Apply_ShardIdsUsedUp_IsRefused()
+    public void Apply_ShardIdsExhausted_IsRefused()
     {
         var cluster = TestCluster.WithWorkers(1, new ClusterSettings { ReplicationFactor = 1 });
         cluster.Machine.Restore(cluster.Current with { NextShardId = uint.MaxValue - 14 });
-        cluster.Create("last").Message.Should().Contain("used up");
+        cluster.CreateCollection("last").Message.Should().Contain("used up");
 
         cluster.Machine.Restore(cluster.Current with { NextShardId = uint.MaxValue - 15 });
-        cluster.Create("last").IsAccepted.Should().BeTrue();
-        cluster.Create("beyond").Reason.Should().Be(RejectionReason.LimitReached);
+        cluster.CreateCollection("last").IsAccepted.Should().BeTrue();
+        cluster.CreateCollection("beyond").Reason.Should().Be(RejectionReason.LimitReached);
     }
 
     [Theory]
@@ -122,7 +122,7 @@ public sealed class CreateCollectionTests
     {
         var cluster = TestCluster.WithWorkers(1);
 
-        var outcome = cluster.Do(new CreateCollection(name, dimension, Distance.Cosine));
+        var outcome = cluster.Apply(new CreateCollection(name, dimension, Distance.Cosine));
 
         outcome.Reason.Should().Be(RejectionReason.InvalidArgument);
         outcome.Message.Should().Contain(expected);
@@ -131,7 +131,7 @@ public sealed class CreateCollectionTests
     [Fact]
     public void Apply_NameOfOneMebibyte_IsRefusedWithAShortMessage()
     {
-        var outcome = TestCluster.WithWorkers(1).Create(new string('x', 1 << 20));
+        var outcome = TestCluster.WithWorkers(1).CreateCollection(new string('x', 1 << 20));
 
         outcome.Message.Should().EndWith("has 1048576 bytes, at most 255 are allowed").And.Match(message => message.Length < 200);
     }
@@ -139,16 +139,16 @@ public sealed class CreateCollectionTests
     [Theory]
     [InlineData(1)]
     [InlineData(255)]
-    public void Apply_NameAtItsBounds_IsAccepted(int length) =>
-        TestCluster.WithWorkers(1).Create(new string('x', length)).IsAccepted.Should().BeTrue();
+    public void Apply_NameOfMinimumOrMaximumLength_IsAccepted(int length) =>
+        TestCluster.WithWorkers(1).CreateCollection(new string('x', length)).IsAccepted.Should().BeTrue();
 
     [Fact]
     public void Apply_NameOf256Utf8Bytes_IsRefused() =>
-        TestCluster.WithWorkers(1).Create(new string('é', 128)).Reason.Should().Be(RejectionReason.InvalidArgument);
+        TestCluster.WithWorkers(1).CreateCollection(new string('é', 128)).Reason.Should().Be(RejectionReason.InvalidArgument);
 
     [Fact]
     public void Apply_UndefinedDistance_IsRefused() =>
-        TestCluster.WithWorkers(1).Do(new CreateCollection("a", 1, (Distance)9)).Message
+        TestCluster.WithWorkers(1).Apply(new CreateCollection("a", 1, (Distance)9)).Message
             .Should().Be("distance must be cosine, euclidean or dot");
 
     [Fact]
@@ -156,8 +156,8 @@ public sealed class CreateCollectionTests
     {
         var cluster = new TestCluster();
 
-        cluster.Delete("x").ShouldBeRejected(RejectionReason.NotFound, "collection 'x' not found");
-        cluster.Delete("").ShouldBeRejected(RejectionReason.InvalidArgument, "collection name is required");
+        cluster.DeleteCollection("x").ShouldBeRejected(RejectionReason.NotFound, "collection 'x' not found");
+        cluster.DeleteCollection("").ShouldBeRejected(RejectionReason.InvalidArgument, "collection name is required");
     }
 
     [Theory]

@@ -9,122 +9,122 @@ namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 /// <summary>Worker 3 has missed writes, and a scrub has marked its copy as incomplete.</summary>
 public sealed class ConfirmCopiesTests
 {
-    private readonly OneShard oneShard = new();
+    private readonly SingleShardFixture fixture = new();
 
     public ConfirmCopiesTests()
     {
-        oneShard.LetWorker3MissWrites();
-        oneShard.Mark(3);
+        fixture.LetWorker3MissWrites();
+        fixture.MarkIncomplete(3);
     }
 
     [Fact]
-    public void Confirm_MarksExistingCopiesCompleteButNotFutureCopies()
+    public void Confirm_MakesExistingCopiesCountAsCompleteButNotFutureCopies()
     {
-        oneShard.Cluster.Do(oneShard.Confirmation(3)).Should().Be(CommandOutcome.Accepted(1));
+        fixture.Cluster.Apply(fixture.CreateConfirmation(3)).Should().Be(CommandOutcome.Accepted(1));
 
-        oneShard.Targets.Should().Equal(1, 2, 3);
-        oneShard.Shard.MarkedCopies.Should().BeNull();
-        oneShard.Shard.MissingVectors.Should().BeNull();
-        oneShard.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.Shard.MarkedCopies.Should().BeNull();
+        fixture.Shard.MissingVectors.Should().BeNull();
+        fixture.Cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
     }
 
     [Fact]
     public void Confirm_KeepsTheMarksOfOtherWorkers()
     {
-        oneShard.Mark(1);
+        fixture.MarkIncomplete(1);
 
-        oneShard.Cluster.Do(oneShard.Confirmation(3));
+        fixture.Cluster.Apply(fixture.CreateConfirmation(3));
 
-        oneShard.Targets.Should().Equal(2, 3);
+        fixture.RouteTargets.Should().Equal(2, 3);
     }
 
     [Fact]
-    public void Confirm_RightAfterARefillAndRestart_IsNotUndoneByEarlierMissedWrites()
+    public void Confirm_RightAfterARestart_IsNotUndoneByWritesMissedEarlier()
     {
-        oneShard.Cluster.Register(3);
-        oneShard.Report(index: 900, 1, 2);
-        oneShard.Report(index: 0, 3);
+        fixture.Cluster.Register(3);
+        fixture.ReportAppliedIndex(index: 900, 1, 2);
+        fixture.ReportAppliedIndex(index: 0, 3);
 
-        oneShard.Cluster.Do(oneShard.Confirmation(3)).IsAccepted.Should().BeTrue();
-        oneShard.Cluster.UnixMs += 10_000;
-        oneShard.Report(index: 0, 3);
+        fixture.Cluster.Apply(fixture.CreateConfirmation(3)).IsAccepted.Should().BeTrue();
+        fixture.Cluster.UnixMs += 10_000;
+        fixture.ReportAppliedIndex(index: 0, 3);
 
-        oneShard.Targets.Should().Equal(1, 2, 3);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
-    public void Confirm_DoesNotCoverTheNextOutage()
+    public void Confirm_WhenTheWorkerMissesWritesAgain_NoLongerApplies()
     {
-        oneShard.Cluster.Register(3);
-        oneShard.Report(index: 0, 3);
-        oneShard.Cluster.Do(oneShard.Confirmation(3)).IsAccepted.Should().BeTrue();
+        fixture.Cluster.Register(3);
+        fixture.ReportAppliedIndex(index: 0, 3);
+        fixture.Cluster.Apply(fixture.CreateConfirmation(3)).IsAccepted.Should().BeTrue();
 
-        oneShard.LetWorker3MissWrites(index: 900);
+        fixture.LetWorker3MissWrites(index: 900);
 
-        oneShard.State.IsComplete(oneShard.Shard, 3).Should().BeFalse();
+        fixture.State.IsComplete(fixture.Shard, 3).Should().BeFalse();
     }
 
     [Theory]
     [InlineData("restarted", "it changed during the scrub: worker 3 registered again")]
     [InlineData("starting", "has not sent a heartbeat since it started")]
-    [InlineData("away", "it changed during the scrub: worker 3 is unhealthy")]
-    [InlineData("stopped", "it does not serve shard 1")]
-    [InlineData("epoch", "the members of shard 1 changed")]
-    [InlineData("forgotten", "the history does not reach back")]
-    public void Confirm_AfterAChangeDuringTheScrub_IsRefused(string change, string reason)
+    [InlineData("silent", "it changed during the scrub: worker 3 is unhealthy")]
+    [InlineData("replica stopped", "it does not serve shard 1")]
+    [InlineData("epoch changed", "the members of shard 1 changed")]
+    [InlineData("history truncated", "the history does not reach back")]
+    public void Confirm_AfterAChangeDuringTheScrub_IsRefused(string change, string expectedReason)
     {
-        var confirmation = oneShard.Confirmation(3);
+        var confirmation = fixture.CreateConfirmation(3);
         switch (change)
         {
             case "restarted" or "starting":
-                oneShard.Cluster.Register(3);
-                oneShard.Report(index: 300, change == "restarted" ? 3UL : 1UL);
+                fixture.Cluster.Register(3);
+                fixture.ReportAppliedIndex(index: 300, change == "restarted" ? 3UL : 1UL);
                 break;
-            case "away":
-                oneShard.Cluster.Silence(3);
-                oneShard.Report(index: 300, 3);
+            case "silent":
+                fixture.Cluster.MarkUnhealthy(3);
+                fixture.ReportAppliedIndex(index: 300, 3);
                 break;
-            case "stopped":
-                oneShard.Cluster.Do(TestCluster.Heartbeat(3));
+            case "replica stopped":
+                fixture.Cluster.Apply(TestCluster.Heartbeat(3));
                 break;
-            case "epoch":
-                oneShard.Cluster.Put(oneShard.Shard with { Epoch = 2 });
+            case "epoch changed":
+                fixture.Cluster.SetShard(fixture.Shard with { Epoch = 2 });
                 break;
             default:
-                oneShard.Cluster.Do(new UpdateSettings([new SettingValue("history_kept", 1)]));
-                oneShard.Cluster.Register(5);
-                oneShard.Cluster.Do(new UpdateSettings([new SettingValue("history_kept", 1_000)]));
+                fixture.Cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1)]));
+                fixture.Cluster.Register(5);
+                fixture.Cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1_000)]));
                 break;
         }
 
-        var outcome = oneShard.Cluster.Do(confirmation);
+        var outcome = fixture.Cluster.Apply(confirmation);
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
-        outcome.Message.ToString().Should().Contain(reason);
-        oneShard.Shard.IsMarkedOn(3).Should().BeTrue();
+        outcome.Message.ToString().Should().Contain(expectedReason);
+        fixture.Shard.IsMarkedOn(3).Should().BeTrue();
     }
 
     [Fact]
     public void Confirm_ThatOmitsAShardOfTheWorker_IsRefused() =>
-        oneShard.Cluster.Do(oneShard.Confirmation(3) with { Shards = [] }).Message.ToString().Should().EndWith("its copy of shard 1 was not checked");
+        fixture.Cluster.Apply(fixture.CreateConfirmation(3) with { Shards = [] }).Message.ToString().Should().EndWith("its copy of shard 1 was not checked");
 
     [Fact]
     public void Confirm_WhileAMemberIsJoining_IsRefused()
     {
-        var cluster = OneMove.CatchingUp();
+        var cluster = MoveScenario.CreateInCatchingUpPhase();
 
-        cluster.Do(new ConfirmCopies(4, cluster.Current.Revision, [new CheckedShard(1, 2)])).Reason.Should().Be(RejectionReason.Outdated);
+        cluster.Apply(new ConfirmCopies(4, cluster.Current.Revision, [new CheckedShard(1, 2)])).Reason.Should().Be(RejectionReason.Outdated);
     }
 
     [Fact]
     public void Confirm_OfASearchOnlyWorker_ClearsItsMark()
     {
-        oneShard.AddSearchOnly();
-        oneShard.Mark(6);
+        fixture.AddSearchOnlyWorker();
+        fixture.MarkIncomplete(6);
 
-        oneShard.Cluster.Do(oneShard.Confirmation(6)).Should().Be(CommandOutcome.Accepted(1));
+        fixture.Cluster.Apply(fixture.CreateConfirmation(6)).Should().Be(CommandOutcome.Accepted(1));
 
-        oneShard.Targets.Should().Equal(1, 2, 6);
-        oneShard.Shard.CompleteCopies!.Value.Should().Equal(1UL, 2UL);
+        fixture.RouteTargets.Should().Equal(1, 2, 6);
+        fixture.Shard.CompleteCopies!.Value.Should().Equal(1UL, 2UL);
     }
 }

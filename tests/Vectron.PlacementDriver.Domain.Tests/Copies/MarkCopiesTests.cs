@@ -16,83 +16,83 @@ public sealed class MarkCopiesTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Mark_RemovesTheCopyFromTheRouteUnlessAllCopiesAreMarked(bool trusted)
+    public void Mark_RemovesTheCopyFromTheRouteUnlessAllCopiesAreMarked(bool trustsReplicas)
     {
-        var oneShard = new OneShard(trusted);
+        var fixture = new SingleShardFixture(trustsReplicas);
 
-        oneShard.Mark(2);
-        oneShard.Targets.Should().Equal(1, 3);
-        oneShard.State.FindingOf("copies-marked")!.Problem.Should().Be("a scrub found that shard 1 lacks vectors on worker 2");
+        fixture.MarkIncomplete(2);
+        fixture.RouteTargets.Should().Equal(1, 3);
+        fixture.State.GetFinding("copies-marked")!.Problem.Should().Be("a scrub found that shard 1 lacks vectors on worker 2");
 
-        oneShard.Mark(1, 3);
-        oneShard.Targets.Should().Equal(1, 2, 3);
-        oneShard.State.FindingOf("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways use all replicas");
+        fixture.MarkIncomplete(1, 3);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.State.GetFinding("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways use all replicas");
     }
 
     [Fact]
-    public void Mark_SurvivesRestartsAndEqualVectorCounts()
+    public void Mark_AfterARestartWithMatchingVectorCounts_IsNotCleared()
     {
-        var oneShard = new OneShard(fullSnapshots: true);
-        oneShard.Mark(3);
+        var fixture = new SingleShardFixture(hasFullSnapshots: true);
+        fixture.MarkIncomplete(3);
 
-        oneShard.Cluster.Register(3, "", WorkerCapability.FullSnapshots);
-        oneShard.Cluster.UnixMs += 10_000;
-        foreach (var id in OneMove.Members)
+        fixture.Cluster.Register(3, "", WorkerCapability.FullSnapshots);
+        fixture.Cluster.UnixMs += 10_000;
+        foreach (var id in MoveScenario.InitialMembers)
         {
-            oneShard.Cluster.Do(OneMove.Report(id, epoch: 1, index: 150, leader: 2) with { ShardLoads = [new ShardLoad(1, 140, 0)] });
+            fixture.Cluster.Apply(MoveScenario.CreateHeartbeat(id, epoch: 1, index: 150, leader: 2) with { ShardLoads = [new ShardLoad(1, 140, 0)] });
         }
 
-        oneShard.Targets.Should().Equal(1, 2);
+        fixture.RouteTargets.Should().Equal(1, 2);
     }
 
     [Fact]
-    public void Mark_SkipsShardsThatAreNotHeldOrAlreadyMarked()
+    public void Mark_SkipsShardsThatTheWorkerDoesNotHoldAndCopiesAlreadyMarked()
     {
-        var oneShard = new OneShard();
+        var fixture = new SingleShardFixture();
 
-        oneShard.Cluster.Do(new MarkCopies(3, [1, 1, 77], ["a", "b", "c"])).Should().Be(CommandOutcome.Accepted(1));
-        oneShard.Cluster.Do(new MarkCopies(3, [1])).Should().Be(CommandOutcome.Accepted(0));
-        oneShard.Cluster.Do(new MarkCopies(4, [1])).Should().Be(CommandOutcome.Accepted(0));
-        oneShard.Cluster.Do(new MarkCopies(9, [1])).Reason.Should().Be(RejectionReason.NotFound);
-        oneShard.Cluster.Do(new MarkCopies(3, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
-        oneShard.Cluster.Do(new MarkCopies(3, [1], [])).Reason.Should().Be(RejectionReason.InvalidArgument);
+        fixture.Cluster.Apply(new MarkCopies(3, [1, 1, 77], ["a", "b", "c"])).Should().Be(CommandOutcome.Accepted(1));
+        fixture.Cluster.Apply(new MarkCopies(3, [1])).Should().Be(CommandOutcome.Accepted(0));
+        fixture.Cluster.Apply(new MarkCopies(4, [1])).Should().Be(CommandOutcome.Accepted(0));
+        fixture.Cluster.Apply(new MarkCopies(9, [1])).Reason.Should().Be(RejectionReason.NotFound);
+        fixture.Cluster.Apply(new MarkCopies(3, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
+        fixture.Cluster.Apply(new MarkCopies(3, [1], [])).Reason.Should().Be(RejectionReason.InvalidArgument);
 
-        oneShard.Shard.MarkedCopies!.Value.Should().Equal(3UL);
-        oneShard.Shard.MissingVectors!.Value.Should().Equal(new MissingVector(3, "a"));
+        fixture.Shard.MarkedCopies!.Value.Should().Equal(3UL);
+        fixture.Shard.MissingVectors!.Value.Should().Equal(new MissingVector(3, "a"));
     }
 
     [Fact]
     public void Mark_NeverMakesAnIrreplaceableReplicaReplaceable()
     {
         var allowedCount = 0;
-        foreach (var (trusted, fullSnapshots, missed, down) in
-            from trusted in (bool[])[false, true]
+        foreach (var (trustsReplicas, fullSnapshots, hasMissedWrites, downWorkerId) in
+            from trustsReplicas in (bool[])[false, true]
             from fullSnapshots in (bool[])[false, true]
-            from missed in (bool[])[false, true]
-            from down in (ulong[])[0, 1, 2, 3]
-            select (trusted, fullSnapshots, missed, down))
+            from hasMissedWrites in (bool[])[false, true]
+            from downWorkerId in (ulong[])[0, 1, 2, 3]
+            select (trustsReplicas, fullSnapshots, hasMissedWrites, downWorkerId))
         {
-            var oneShard = new OneShard(trusted, fullSnapshots);
-            if (missed)
+            var fixture = new SingleShardFixture(trustsReplicas, fullSnapshots);
+            if (hasMissedWrites)
             {
-                oneShard.LetWorker3MissWrites();
+                fixture.LetWorker3MissWrites();
             }
 
-            if (down != 0)
+            if (downWorkerId != 0)
             {
-                oneShard.Cluster.MarkDown(down);
+                fixture.Cluster.MarkDown(downWorkerId);
             }
 
-            foreach (var marks in (ulong[][])[[1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
+            foreach (var markedWorkerIds in (ulong[][])[[1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
             {
-                var marked = oneShard.Shard with { MarkedCopies = [.. marks] };
-                foreach (var (kind, source) in from kind in Enum.GetValues<MoveKind>() from source in OneMove.Members select (kind, source))
+                var markedShard = fixture.Shard with { MarkedCopies = [.. markedWorkerIds] };
+                foreach (var (kind, source) in from kind in Enum.GetValues<MoveKind>() from source in MoveScenario.InitialMembers select (kind, source))
                 {
-                    if (CopyRule.MayReplace(oneShard.State, marked, kind, source, target: null))
+                    if (CopyRule.MayReplace(fixture.State, markedShard, kind, source, target: null))
                     {
                         allowedCount++;
-                        CopyRule.MayReplace(oneShard.State, oneShard.Shard, kind, source, target: null).Should().BeTrue();
-                        marks.Should().Contain(source, "the other replicas hold the vectors that a marked replica lacks").And.HaveCountLessThan(3, "if all copies are marked, each copy may hold vectors that the others lack");
+                        CopyRule.MayReplace(fixture.State, fixture.Shard, kind, source, target: null).Should().BeTrue();
+                        markedWorkerIds.Should().Contain(source, "the other replicas hold the vectors that a marked replica lacks").And.HaveCountLessThan(3, "if all copies are marked, each copy may hold vectors that the others lack");
                     }
                 }
             }
@@ -104,58 +104,58 @@ public sealed class MarkCopiesTests
     [Fact]
     public void Drain_UnmarkedReplicaWhileAnotherIsMarked_IsRefusedEvenIfReplicasAreTrusted()
     {
-        var oneShard = new OneShard(trusted: true);
-        oneShard.Mark(3);
+        var fixture = new SingleShardFixture(trustsReplicas: true);
+        fixture.MarkIncomplete(3);
 
-        oneShard.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 is missing vectors from shard 1").And.EndWith("worker confirm 3");
+        fixture.Cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 is missing vectors from shard 1").And.EndWith("worker confirm 3");
     }
 
     [Fact]
     public void Repair_OfALostDisk_ProceedsDespiteMarks()
     {
-        var oneShard = new OneShard();
-        oneShard.Mark(3);
+        var fixture = new SingleShardFixture();
+        fixture.MarkIncomplete(3);
 
-        oneShard.Cluster.Do(new DeclareDiskLost(1));
+        fixture.Cluster.Apply(new DeclareDiskLost(1));
 
-        MovePlanner.Plan(oneShard.State).Should().ContainSingle().Which.SourceId.Should().Be(1);
+        MovePlanner.Plan(fixture.State).Should().ContainSingle().Which.SourceId.Should().Be(1);
     }
 
     [Fact]
-    public void Mark_WhileARemovalIsDue_KeepsTheUnmarkedSource()
+    public void Mark_OnTheTargetOfAMove_PreventsRemovalOfTheSourceReplica()
     {
-        var cluster = OneMove.RemovalDue();
-        cluster.Do(new MarkCopies(4, [1]));
+        var cluster = MoveScenario.CreateInRemovalDuePhase();
+        cluster.Apply(new MarkCopies(4, [1]));
 
-        OneMove.Beat(cluster, 2, epoch: 2, index: 10);
+        MoveScenario.SendHeartbeat(cluster, 2, epoch: 2, index: 10);
 
         cluster.Shard(1).Replicas.Should().Equal(1, 2, 3, 4);
-        MoveProgress.WaitsFor(cluster.Current, cluster.Shard(1)).Should().Contain("worker 4 is missing vectors");
+        MoveProgress.DescribeWait(cluster.Current, cluster.Shard(1)).Should().Contain("worker 4 is missing vectors");
     }
 
     [Fact]
     public void Mark_OfARemovedReplica_IsCleared()
     {
-        var cluster = OneMove.RemovalDue();
-        cluster.Do(new MarkCopies(1, [1]));
+        var cluster = MoveScenario.CreateInRemovalDuePhase();
+        cluster.Apply(new MarkCopies(1, [1]));
 
-        OneMove.Beat(cluster, 2, epoch: 2, index: 10);
+        MoveScenario.SendHeartbeat(cluster, 2, epoch: 2, index: 10);
 
         cluster.Shard(1).Replicas.Should().Equal(2, 3, 4);
         cluster.Shard(1).MarkedCopies.Should().BeNull();
     }
 
     [Fact]
-    public void MarkedLeader_IsNotCopiedBySearchOnlyWorkersOrNewReplicas()
+    public void MarkedLeader_IsNotTrustedAsADataSourceForSearchOnlyWorkersOrNewReplicas()
     {
-        var oneShard = new OneShard(fullSnapshots: true);
-        oneShard.AddSearchOnly();
-        var before = oneShard.Cluster.Worker(6).AssignmentsRevision;
+        var fixture = new SingleShardFixture(hasFullSnapshots: true);
+        fixture.AddSearchOnlyWorker();
+        var revisionBefore = fixture.Cluster.Worker(6).AssignmentsRevision;
 
-        oneShard.Mark(2);
+        fixture.MarkIncomplete(2);
 
-        oneShard.Cluster.List(6)[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(1);
-        oneShard.Cluster.Worker(6).AssignmentsRevision.Should().BeGreaterThan(before);
-        CopyRule.NewReplicaMayBeEmpty(oneShard.State, oneShard.Shard).Should().BeTrue();
+        fixture.Cluster.GetAssignments(6)[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(1);
+        fixture.Cluster.Worker(6).AssignmentsRevision.Should().BeGreaterThan(revisionBefore);
+        CopyRule.NewReplicaMayBeEmpty(fixture.State, fixture.Shard).Should().BeTrue();
     }
 }

@@ -18,7 +18,7 @@ public sealed class FreezeTests
 {
     private readonly TestCluster cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.First);
 
-    public static TheoryData<string, RecordHeartbeat> Evidence => new()
+    public static TheoryData<string, RecordHeartbeat> HeartbeatsWithNewerState => new()
     {
         { "worker 4", TestCluster.Heartbeat(4) },
         { "shard 2", TestCluster.Heartbeat(1) with { RunningShards = [1, 2] } },
@@ -29,7 +29,7 @@ public sealed class FreezeTests
         { "shard epoch 2", TestCluster.Heartbeat(1) with { Progress = [new ShardProgressReport(1, 1, 2)] } },
     };
 
-    public static TheoryData<RecordHeartbeat> NoEvidence =>
+    public static TheoryData<RecordHeartbeat> HeartbeatsWithoutNewerState =>
     [
         TestCluster.Heartbeat(3),
         TestCluster.Heartbeat(ulong.MaxValue),
@@ -42,17 +42,17 @@ public sealed class FreezeTests
     ];
 
     [Theory]
-    [MemberData(nameof(Evidence))]
+    [MemberData(nameof(HeartbeatsWithNewerState))]
     public void Heartbeat_ThatRevealsANewerState_FreezesTheCluster(string evidenceText, RecordHeartbeat heartbeat)
     {
         var epoch = cluster.Current.AssignmentsEpoch;
 
-        cluster.Do(heartbeat);
+        cluster.Apply(heartbeat);
 
         cluster.Current.Freeze!.Reason.Should().Be(
             $"a heartbeat of worker {heartbeat.WorkerId} shows {evidenceText}, which this state has not come to yet: it is older than the world");
-        cluster.ListJson(1).Should().Be("[]");
-        cluster.ListJson(3).Should().Be("[]");
+        cluster.GetAssignmentsJson(1).Should().Be("[]");
+        cluster.GetAssignmentsJson(3).Should().Be("[]");
         cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1);
         cluster.Current.History.Entries.Last().Text.Should().StartWith("the cluster is frozen");
     }
@@ -60,29 +60,29 @@ public sealed class FreezeTests
     [Theory]
     [InlineData(int.MaxValue, 1)]
     [InlineData(1, int.MaxValue)]
-    public void Heartbeat_WithTheHighestIds_StillAllowsLeavingTheFreeze(ulong worker, ulong shard)
+    public void Heartbeat_WithTheHighestPlausibleIds_StillAllowsLeavingTheFreeze(ulong worker, ulong shard)
     {
-        cluster.Do(TestCluster.Heartbeat(worker) with { RunningShards = [shard] });
+        cluster.Apply(TestCluster.Heartbeat(worker) with { RunningShards = [shard] });
         cluster.Current.Freeze.Should().NotBeNull();
 
-        cluster.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
         cluster.Current.Freeze.Should().BeNull();
     }
 
     [Theory]
-    [MemberData(nameof(NoEvidence))]
+    [MemberData(nameof(HeartbeatsWithoutNewerState))]
     public void Heartbeat_ThatRevealsNothingNewer_DoesNotFreeze(RecordHeartbeat heartbeat)
     {
-        cluster.Do(heartbeat);
+        cluster.Apply(heartbeat);
 
         cluster.Current.Freeze.Should().BeNull();
     }
 
     [Fact]
-    public void Frozen_CommandsThatRelyOnTheState_AreRefused()
+    public void CommandsThatNeedAnUpToDateState_WhileFrozen_AreRefused()
     {
-        cluster.Do(new DeclareRestore("night backup"));
+        cluster.Apply(new DeclareRestore("night backup"));
         cluster.Register(9);
 
         var commands = new Command[]
@@ -92,56 +92,56 @@ public sealed class FreezeTests
             new DeleteCollection("docs"),
             new RemoveWorker(1),
             new DeclareDiskLost(1),
-            new StartMoves([new MoveStart(1, MoveKind.Rebalance, 1, 2, 1, CodedMessage.OfText("why"))]),
+            new StartMoves([new MoveStart(1, MoveKind.Rebalance, 1, 2, 1, CodedMessage.FromText("why"))]),
             new ReviewMoves([1]),
         };
 
         foreach (var command in commands)
         {
-            var outcome = cluster.Do(command);
-            outcome.Reason.Should().Be(RejectionReason.FailedPrecondition, "of {0}", command);
+            var outcome = cluster.Apply(command);
+            outcome.Reason.Should().Be(RejectionReason.FailedPrecondition, "{0} is not allowed during a freeze", command);
             outcome.Message.Should().EndWith("while the cluster is frozen: it was restored from a backup: night backup");
         }
 
         cluster.Current.MaySchedule(SchedulingKind.Repair).Should().BeFalse();
         cluster.Register(2).Id.Should().Be(2, "a known worker may register again");
-        cluster.Beat(2, (1, 2)).IsAccepted.Should().BeTrue();
+        cluster.SendHeartbeat(2, (1, 2)).IsAccepted.Should().BeTrue();
         cluster.Worker(2).IsServing.Should().BeTrue();
     }
 
     [Fact]
-    public void Leave_AfterEvidenceOfANewerState_RaisesCountersAboveAllReportedValues()
+    public void LeaveFreeze_AfterEvidenceOfANewerState_RaisesCountersAboveAllReportedValues()
     {
-        cluster.Do(TestCluster.Heartbeat(40));
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [50], Progress = [new ShardProgressReport(1, 1, 60)] });
-        cluster.Do(TestCluster.Heartbeat(20));
+        cluster.Apply(TestCluster.Heartbeat(40));
+        cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [50], Progress = [new ShardProgressReport(1, 1, 60)] });
+        cluster.Apply(TestCluster.Heartbeat(20));
         var epoch = cluster.Current.AssignmentsEpoch;
 
-        cluster.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
         cluster.Current.Freeze.Should().BeNull();
         cluster.Current.NextWorkerId.Should().BeGreaterThan(40);
         cluster.Current.NextShardId.Should().BeGreaterThan(50);
         cluster.Shard(1).Epoch.Should().BeGreaterThan(60);
         cluster.Current.AssignmentsEpoch.Should().BeGreaterThan(epoch + 1_000_000);
-        cluster.List(2)[0].GetProperty("shard_info").GetProperty("epoch").GetUInt64().Should().Be(cluster.Shard(1).Epoch);
+        cluster.GetAssignments(2)[0].GetProperty("shard_info").GetProperty("epoch").GetUInt64().Should().Be(cluster.Shard(1).Epoch);
         cluster.Register(9).Id.Should().BeGreaterThan(40);
     }
 
     [Fact]
-    public void Leave_LeadersReportDifferentMembers_AdoptsTheReportedMembers()
+    public void LeaveFreeze_LeadersReportDifferentMembers_AdoptsTheReportedMembers()
     {
         cluster.ReportLeaders();
         cluster.Register(4);
-        cluster.Do(new DeclareRestore(""));
-        cluster.Do(new LeaveFreeze(Force: false)).Message.Should().StartWith(
+        cluster.Apply(new DeclareRestore(""));
+        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().StartWith(
             "leaders of 1 shards have not said since the freeze who their members are, first that of shard 1, which was on workers ");
-        cluster.Do(TestCluster.Heartbeat(2) with { Memberships = [new ShardMembershipReport(1, ulong.MaxValue, [1, 2, 3])] });
-        cluster.Do(TestCluster.Heartbeat(4) with { Memberships = [new ShardMembershipReport(1, 9, [1, 4, 2])] });
-        cluster.Do(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 8, [1, 2, 3])] });
-        cluster.Do(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 10, [1, 2, 4])] });
+        cluster.Apply(TestCluster.Heartbeat(2) with { Memberships = [new ShardMembershipReport(1, ulong.MaxValue, [1, 2, 3])] });
+        cluster.Apply(TestCluster.Heartbeat(4) with { Memberships = [new ShardMembershipReport(1, 9, [1, 4, 2])] });
+        cluster.Apply(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 8, [1, 2, 3])] });
+        cluster.Apply(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 10, [1, 2, 4])] });
 
-        cluster.Do(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("outdated and impossible reports, and reports from non-members, are ignored");
+        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("outdated and impossible reports, and reports from non-members, are ignored");
 
         var shard = cluster.Shard(1);
         shard.Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2, 4 });
@@ -150,93 +150,93 @@ public sealed class FreezeTests
         shard.Reported.Should().BeNull();
         cluster.Worker(4).Shards.Should().Equal(1UL);
         cluster.Worker(3).Shards.Should().BeEmpty();
-        cluster.List(4)[0].GetProperty("initial_members").EnumerateObject().Select(member => member.Name).Should().Equal("1", "2", "4");
+        cluster.GetAssignments(4)[0].GetProperty("initial_members").EnumerateObject().Select(member => member.Name).Should().Equal("1", "2", "4");
         cluster.Current.History.Entries.Should().Contain(entry => entry.Text.ToString().StartsWith("shard 1 is on workers "));
     }
 
     [Fact]
-    public void Leave_WithAnUnfinishedMove_ContinuesTheMove()
+    public void LeaveFreeze_WithAnUnfinishedMove_ContinuesTheMove()
     {
         var movingCluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
-        movingCluster.Create("docs");
+        movingCluster.CreateCollection("docs");
         movingCluster.ReportLeaders();
         var shard = movingCluster.Shard(1);
         var nonMemberId = new ulong[] { 1, 2, 3, 4 }.Single(id => !shard.Replicas.Contains(id));
-        movingCluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, shard.Replicas[1], nonMemberId, shard.Epoch, CodedMessage.OfText("why"))])).Id.Should().Be(1);
-        movingCluster.Do(TestCluster.Heartbeat(nonMemberId) with { RunningShards = [1] });
+        movingCluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, shard.Replicas[1], nonMemberId, shard.Epoch, CodedMessage.FromText("why"))])).Id.Should().Be(1);
+        movingCluster.Apply(TestCluster.Heartbeat(nonMemberId) with { RunningShards = [1] });
         movingCluster.ReportLeaders();
         movingCluster.ReportLeaders();
         movingCluster.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
-        movingCluster.Do(new DeclareRestore(""));
-        movingCluster.Do(TestCluster.Heartbeat(shard.Replicas[0]) with { Memberships = [new ShardMembershipReport(1, 9, shard.Replicas)] });
+        movingCluster.Apply(new DeclareRestore(""));
+        movingCluster.Apply(TestCluster.Heartbeat(shard.Replicas[0]) with { Memberships = [new ShardMembershipReport(1, 9, shard.Replicas)] });
 
-        movingCluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
+        movingCluster.Apply(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
 
         movingCluster.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
         movingCluster.Shard(1).Replicas.Should().Contain(nonMemberId);
     }
 
     [Fact]
-    public void Leave_WorkersRunShardsThatWereLost_KeepsTheShardsUnlessForced()
+    public void LeaveFreeze_WorkersRunUnknownShards_IsRefusedUnlessForced()
     {
         cluster.ReportLeaders();
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
-        cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 1, [1, 2, 3])], RunningShards = [1, 17] });
+        cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
+        cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 1, [1, 2, 3])], RunningShards = [1, 17] });
 
-        cluster.Do(new LeaveFreeze(Force: false)).Message.Should().StartWith(
+        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().StartWith(
             "workers run shards that this state never had, up to shard 17: they would delete them. Wait for them");
-        cluster.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
+        cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
         cluster.Worker(1).StrangeShardId.Should().Be(0, "the operator discarded shard 17 by forcing the freeze to end");
     }
 
     [Fact]
-    public void Leave_WorkerWithLostShardsReportsAfterwards_WithholdsOnlyThatWorkersList()
+    public void LeaveFreeze_WorkerLaterReportsAnUnknownShard_WithholdsOnlyThatWorkersAssignments()
     {
         cluster.ReportLeaders();
-        cluster.Do(new DeclareRestore(""));
-        cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 1, [1, 2, 3])] });
-        cluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new DeclareRestore(""));
+        cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 1, [1, 2, 3])] });
+        cluster.Apply(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
 
-        cluster.Do(TestCluster.Heartbeat(3) with { RunningShards = [1, 17] });
+        cluster.Apply(TestCluster.Heartbeat(3) with { RunningShards = [1, 17] });
 
         cluster.Current.Freeze.Should().BeNull();
         cluster.Worker(3).StrangeShardId.Should().Be(17);
-        cluster.ListJson(3).Should().Be("[]");
-        cluster.ListJson(2).Should().NotBe("[]");
-        cluster.Do(new DeclareRestore(""));
-        cluster.Do(TestCluster.Heartbeat(3) with { RunningShards = [1, 17] });
+        cluster.GetAssignmentsJson(3).Should().Be("[]");
+        cluster.GetAssignmentsJson(2).Should().NotBe("[]");
+        cluster.Apply(new DeclareRestore(""));
+        cluster.Apply(TestCluster.Heartbeat(3) with { RunningShards = [1, 17] });
         cluster.Current.Freeze!.SeenShardId.Should().Be(17, "shard 17 prevents the new freeze from ending");
     }
 
     [Fact]
-    public void Leave_ReportedMembersCannotBeAdopted_IsRefusedUnlessForced()
+    public void LeaveFreeze_ReportedMembersCannotBeAdopted_IsRefusedUnlessForced()
     {
         cluster.ReportLeaders();
-        cluster.Do(new DeclareRestore(""));
-        cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1, 2, 9])] });
+        cluster.Apply(new DeclareRestore(""));
+        cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1, 2, 9])] });
 
-        var outcome = cluster.Do(new LeaveFreeze(Force: false));
+        var outcome = cluster.Apply(new LeaveFreeze(Force: false));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
         outcome.Message.Should().StartWith(
             "leaders of 1 shards report members that this state cannot take over, first that of shard 1: 1, 2, 9, of which worker 9 is not known here");
-        cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1])] });
-        cluster.Do(new LeaveFreeze(Force: false)).Message.Should().Contain("shard 1: only 1, where this state has ");
-        cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1, 2, 9])] });
-        cluster.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
+        cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1])] });
+        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().Contain("shard 1: only 1, where this state has ");
+        cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1, 2, 9])] });
+        cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
         cluster.Shard(1).Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2 }, "the known members of the group are adopted");
     }
 
     [Fact]
-    public void Leave_WithoutAFreeze_IsRefused() =>
-        cluster.Do(new LeaveFreeze(Force: true)).Message.Should().Be("the cluster is not frozen");
+    public void LeaveFreeze_WhenNotFrozen_IsRefused() =>
+        cluster.Apply(new LeaveFreeze(Force: true)).Message.Should().Be("the cluster is not frozen");
 
     [Fact]
-    public void DeclareRestore_OnABackup_FreezesTheClusterBeforeAnyWorkerGetsAList()
+    public void DeclareRestore_OnABackup_FreezesTheClusterBeforeAnyWorkerGetsAssignments()
     {
-        var restored = DeclareRestore.In(cluster.Current, "tape 7");
+        var restored = DeclareRestore.FreezeSnapshot(cluster.Current, "tape 7");
 
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
         restored.AppliedIndex.Should().Be(cluster.Current.AppliedIndex);
@@ -244,15 +244,15 @@ public sealed class FreezeTests
     }
 
     [Fact]
-    public void Frozen_RunningMove_DoesNotAdvance()
+    public void RunningMove_WhileFrozen_DoesNotAdvance()
     {
         var movingCluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
-        movingCluster.Create("docs");
+        movingCluster.CreateCollection("docs");
         var replicas = movingCluster.Shard(1).Replicas;
         movingCluster.ReportLeaders();
         var nonMemberId = new ulong[] { 1, 2, 3, 4 }.Single(id => !replicas.Contains(id));
-        movingCluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, replicas[1], nonMemberId, 1, CodedMessage.OfText("why"))])).Id.Should().Be(1);
-        movingCluster.Do(new DeclareRestore(""));
+        movingCluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, replicas[1], nonMemberId, 1, CodedMessage.FromText("why"))])).Id.Should().Be(1);
+        movingCluster.Apply(new DeclareRestore(""));
         var before = movingCluster.Shard(1);
 
         for (var round = 0; round < 20; round++)
@@ -260,7 +260,7 @@ public sealed class FreezeTests
             movingCluster.UnixMs += 5_000;
             foreach (var id in replicas.Add(nonMemberId))
             {
-                movingCluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, replicas[0])] });
+                movingCluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, replicas[0])] });
             }
         }
 

@@ -24,25 +24,25 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
     private readonly Random random = new(seed);
 
     /// <summary>
-    /// Fuzzes a parser until the time is up. The parser must accept each input or throw <typeparamref
-    /// name="TRefusal"/>.
+    /// Fuzzes a parser until the time is up. The parser must accept each input or throw
+    /// <typeparamref name="TExpectedException"/>.
     /// </summary>
     /// <returns>How many inputs were tried, and how many the parser accepted.</returns>
-    public (long Tried, long Accepted) Run<TRefusal>(Action<byte[]> parser)
-        where TRefusal : Exception
+    public (long Tried, long Accepted) Run<TExpectedException>(Action<byte[]> parser)
+        where TExpectedException : Exception
     {
         var seconds = double.TryParse(
             Environment.GetEnvironmentVariable("VECTRON_FUZZ_SECONDS"), CultureInfo.InvariantCulture, out var configured) ? configured : 0.2;
         var (tried, accepted, startTimestamp) = (0L, 0L, Stopwatch.GetTimestamp());
         for (; Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds < seconds; tried++)
         {
-            var input = Next();
+            var input = CreateMutatedInput();
             try
             {
                 parser(input);
                 accepted++;
             }
-            catch (TRefusal)
+            catch (TExpectedException)
             {
                 // The parser rejected the input with the expected exception.
             }
@@ -55,18 +55,18 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
         return (tried, accepted);
     }
 
-    private byte[] Next()
+    private byte[] CreateMutatedInput()
     {
         var input = new List<byte>(corpus[random.Next(corpus.Count)]);
-        for (var changes = random.Next(1, 5); changes > 0; changes--)
+        for (var remainingMutations = random.Next(1, 5); remainingMutations > 0; remainingMutations--)
         {
-            Change(input);
+            Mutate(input);
         }
 
         return [.. input];
     }
 
-    private void Change(List<byte> input)
+    private void Mutate(List<byte> input)
     {
         var position = random.Next(input.Count + 1);
         var length = Math.Min(random.Next(1, 40), input.Count - position);
@@ -88,9 +88,9 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
                 input.RemoveRange(position, input.Count - position);
                 break;
             case 5:
-                var other = corpus[random.Next(corpus.Count)];
-                var from = random.Next(other.Length + 1);
-                input.InsertRange(position, other[from..Math.Min(other.Length, from + random.Next(60))]);
+                var otherInput = corpus[random.Next(corpus.Count)];
+                var start = random.Next(otherInput.Length + 1);
+                input.InsertRange(position, otherInput[start..Math.Min(otherInput.Length, start + random.Next(60))]);
                 break;
             case 6:
                 ReplaceNumber(input, position);
@@ -103,7 +103,7 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
 
     private void ReplaceNumber(List<byte> input, int position)
     {
-        var begin = input.FindIndex(position, each => char.IsAsciiDigit((char)each));
+        var begin = input.FindIndex(position, value => char.IsAsciiDigit((char)value));
         if (begin < 0)
         {
             return;

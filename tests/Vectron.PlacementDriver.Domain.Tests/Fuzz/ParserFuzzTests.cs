@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Fuzz;
 
 /// <summary>
 /// Applies a sequence of mutated log entries. Each entry must either be rejected as unreadable or apply without an
-/// exception. The fuzz targets cover each parser on its own.
+/// exception. Separate fuzz targets test each parser in isolation.
 /// </summary>
 public sealed class ParserFuzzTests(ITestOutputHelper output)
 {
@@ -16,16 +16,16 @@ public sealed class ParserFuzzTests(ITestOutputHelper output)
     {
         var machine = new PlacementStateMachine();
         var index = 0L;
-        Run("batch-v1-*", bytes =>
+        Fuzz("batch-v1-*", bytes =>
         {
             var batch = CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes));
             _ = machine.Apply(batch, ++index);
             if (index % 50 == 0)
             {
-                using var written = new MemoryStream();
-                SnapshotCodec.Write(machine.Current, written);
-                written.Position = 0;
-                SnapshotCodec.Hash(SnapshotCodec.Read(written)).Should().Be(SnapshotCodec.Hash(machine.Current));
+                using var snapshotStream = new MemoryStream();
+                SnapshotCodec.Write(machine.Current, snapshotStream);
+                snapshotStream.Position = 0;
+                SnapshotCodec.ComputeHash(SnapshotCodec.Read(snapshotStream)).Should().Be(SnapshotCodec.ComputeHash(machine.Current));
             }
 
             if (index % 2_000 == 0)
@@ -35,7 +35,7 @@ public sealed class ParserFuzzTests(ITestOutputHelper output)
         });
     }
 
-    private void Run(string filePattern, Action<byte[]> parser)
+    private void Fuzz(string filePattern, Action<byte[]> parser)
     {
         byte[][] corpus = [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Golden"), filePattern).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)];
         corpus.Should().NotBeEmpty();

@@ -7,77 +7,77 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>A running cluster whose workers have zones, racks and disks of 100 GiB.</summary>
+/// <summary>A running cluster of simulated workers. Each worker has a zone, an optional rack and a 100 GiB disk.</summary>
 internal sealed class Fleet
 {
-    public const long Minute = 60_000;
+    public const long MinuteMs = 60_000;
     public const long DiskBytes = 100L << 30;
 
     /// <summary>
     /// Starts one worker for each space-separated location: "a" is a zone, and "a/1" is a zone and a rack.
     /// </summary>
-    public Fleet(string places, int featureLevel = FeatureLevels.Newest)
+    public Fleet(string locations, int featureLevel = FeatureLevels.Newest)
     {
-        Cluster = TestCluster.WithWorkers(0, MovingCluster.Settings, featureLevel);
-        Workers = new HonestWorkers(Cluster);
-        Add(places);
+        Cluster = TestCluster.WithWorkers(0, MoveTestCluster.Settings, featureLevel);
+        Workers = new SimulatedWorkers(Cluster);
+        AddWorkers(locations);
     }
 
     public TestCluster Cluster { get; }
 
-    public HonestWorkers Workers { get; }
+    public SimulatedWorkers Workers { get; }
 
     public PlacementSnapshot State => Cluster.Current;
 
     public IEnumerable<Shard> Shards => State.Shards.Values;
 
-    public Fleet Add(string places)
+    public Fleet AddWorkers(string locations)
     {
-        foreach (var place in places.Split(' ').Select(place => place.Split('/')))
+        foreach (var location in locations.Split(' ').Select(location => location.Split('/')))
         {
-            var id = Cluster.Do(TestCluster.Registration((int)State.NextWorkerId) with
+            var id = Cluster.Apply(TestCluster.Registration((int)State.NextWorkerId) with
             {
-                Location = new WorkerLocation(place.ElementAtOrDefault(1) ?? "", place[0], ""),
+                Location = new WorkerLocation(location.ElementAtOrDefault(1) ?? "", location[0], ""),
                 Resources = new WorkerResources(4, 16L << 30, DiskBytes),
             }).Id;
-            Workers.Beat(id);
+            Workers.SendHeartbeat(id);
         }
 
         return this;
     }
 
-    public Fleet Create(string name = "docs")
+    public Fleet CreateCollection(string name = "docs")
     {
-        Cluster.Create(name).IsAccepted.Should().BeTrue();
+        Cluster.CreateCollection(name).IsAccepted.Should().BeTrue();
         Workers.Bootstrap();
         return this;
     }
 
-    public void Run(int minutes) => Workers.Run(minutes * Minute);
+    public void RunMinutes(int minutes) => Workers.RunFor(minutes * MinuteMs);
 
-    public void Stop(params ulong[] ids) => Workers.Dead.UnionWith(ids);
+    public void StopWorkers(params ulong[] ids) => Workers.DeadWorkers.UnionWith(ids);
 
-    public void Start(params ulong[] ids)
+    public void StartWorkers(params ulong[] ids)
     {
         foreach (var id in ids)
         {
-            Workers.Dead.Remove(id);
+            Workers.DeadWorkers.Remove(id);
             Workers.Restart(id);
-            Workers.Beat(id);
+            Workers.SendHeartbeat(id);
         }
     }
 
     /// <summary>Applies a command and returns its warnings.</summary>
-    public string[] Change(Command command)
+    public string[] ApplyAndGetWarnings(Command command)
     {
         var before = State;
-        Cluster.Do(command).IsAccepted.Should().BeTrue();
+        Cluster.Apply(command).IsAccepted.Should().BeTrue();
         return [.. ChangeWarnings.Of(command, before, State)];
     }
 
     public int CountZones(Shard shard) => shard.Replicas.Select(id => State.Workers[id].Location.Zone).Distinct().Count();
 
-    public string Explain(ulong shardId) => string.Join('\n', Explainer.Explain(State, State.Shards[shardId]).Sentences);
+    public string ExplainShard(ulong shardId) => string.Join('\n', ShardExplainer.Explain(State, State.Shards[shardId]).Sentences);
 
-    public string Progress() => string.Join('\n', MoveProgress.Of(State).Describe(State));
+    public string DescribeMoveProgress() => string.Join('\n', MoveProgress.Of(State).Describe(State));
 }

@@ -14,12 +14,12 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 /// </summary>
 public sealed class RandomClusterTests
 {
-    private const int HighWater = 85_000;
-    private const int LowWater = 80_000;
+    private const int HighWaterMilliPercent = 85_000;
+    private const int LowWaterMilliPercent = 80_000;
 
     private static readonly string[] Zones = ["a", "b", "c", "d"];
 
-    /// <summary>The seeds to run. <c>VECTRON_CLUSTER_SEEDS</c> sets their number, which is 20 by default.</summary>
+    /// <summary>The seeds to run. <c>VECTRON_CLUSTER_SEEDS</c> sets how many; the default is 20.</summary>
     public static TheoryData<int> Seeds =>
         [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("VECTRON_CLUSTER_SEEDS") ?? "20", CultureInfo.InvariantCulture))];
 
@@ -28,99 +28,99 @@ public sealed class RandomClusterTests
     public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed)
     {
         var fleet = CreateFleetWithRandomEvents(new Random(seed));
-        var addedBefore = fleet.Workers.Added;
+        var addedBefore = fleet.Workers.AddedReplicaCount;
 
-        // Run until nothing has happened for 11 minutes, because the longest timed wait is 10 minutes.
+        // Run until nothing has happened for 11 minutes, because the driver's longest delay is 10 minutes.
         for (var (minutes, quietMinutes) = (0, 0); quietMinutes < 11; minutes++)
         {
-            minutes.Should().BeLessThan(120, "the moves must end:\n{0}", minutes < 120 ? "" : RecentHistory(fleet));
-            var entries = fleet.State.History.Count;
-            fleet.Run(1);
-            quietMinutes = fleet.State.History.Count == entries ? quietMinutes + 1 : 0;
+            minutes.Should().BeLessThan(120, "the moves must end:\n{0}", minutes < 120 ? "" : FormatRecentHistory(fleet));
+            var historyCount = fleet.State.History.Count;
+            fleet.RunMinutes(1);
+            quietMinutes = fleet.State.History.Count == historyCount ? quietMinutes + 1 : 0;
         }
 
-        var (added, report) = (fleet.Workers.Added, HealthReport.Of(fleet.State));
+        var (addedAfter, report) = (fleet.Workers.AddedReplicaCount, HealthReport.Of(fleet.State));
         fleet.Workers.Violations.Should().BeEmpty();
-        (added - addedBefore).Should().BeLessThanOrEqualTo(fleet.Shards.Sum(shard => shard.ReplicationFactor), "on average no replica moves twice");
+        (addedAfter - addedBefore).Should().BeLessThanOrEqualTo(fleet.Shards.Sum(shard => shard.ReplicationFactor), "each replica should move at most once on average");
         foreach (var shard in fleet.Shards)
         {
             if (shard.IsMoving)
             {
                 ShardTally.Of(fleet.State, shard).Health.Should().BeOneOf(
-                    [ShardHealth.NoMajority, ShardHealth.None], "only a lost majority may hold up a move:\n{0}", fleet.Explain(shard.Id));
-                fleet.Workers[shard.Id].HasQuorum(id => !fleet.Workers.Dead.Contains(id)).Should().BeFalse();
+                    [ShardHealth.NoMajority, ShardHealth.None], "only a lost majority may hold up a move:\n{0}", fleet.ExplainShard(shard.Id));
+                fleet.Workers[shard.Id].HasQuorum(id => !fleet.Workers.DeadWorkers.Contains(id)).Should().BeFalse();
             }
 
             // Skip stuck moves and the shards that wait for them. A stuck move still counts towards the move limits, so
             // it can block other moves.
-            if (shard.IsMoving || (!fleet.State.MovingShards.IsEmpty && fleet.Explain(shard.Id).EndsWith("It waits until fewer moves are in progress.", StringComparison.Ordinal)))
+            if (shard.IsMoving || (!fleet.State.MovingShards.IsEmpty && fleet.ExplainShard(shard.Id).EndsWith("It waits until fewer moves are in progress.", StringComparison.Ordinal)))
             {
                 continue;
             }
 
             foreach (var (check, workerId, isFixable) in FindViolations(fleet.State, shard))
             {
-                isFixable.Should().BeFalse("{0} should have been fixed:\n{1}", check, fleet.Explain(shard.Id));
+                isFixable.Should().BeFalse("{0} should have been fixed:\n{1}", check, fleet.ExplainShard(shard.Id));
                 report.Findings.Should()
-                    .ContainSingle(finding => finding.Check == check && (finding.ShardIds.Contains(shard.Id) || finding.WorkerIds.Contains(workerId)))
-                    .Which.Outlook.Should().Contain(" waits. ");
-                fleet.Explain(shard.Id).Should().MatchRegex("(No eligible worker|without a live majority|must be replaced first|must have exactly).*$");
+                    .ContainSingle(finding => finding.CheckName == check && (finding.ShardIds.Contains(shard.Id) || finding.WorkerIds.Contains(workerId)))
+                    .Which.Outlook.Should().Contain(" is waiting. ");
+                fleet.ExplainShard(shard.Id).Should().MatchRegex("(No eligible worker|without a live majority|must be replaced first|must have exactly).*$");
             }
         }
 
-        fleet.Run(5);
-        fleet.Workers.Added.Should().Be(added, "nothing may move again:\n{0}", RecentHistory(fleet));
+        fleet.RunMinutes(5);
+        fleet.Workers.AddedReplicaCount.Should().Be(addedAfter, "nothing may move again:\n{0}", FormatRecentHistory(fleet));
     }
 
-    private static string RecentHistory(Fleet fleet) => string.Join('\n', fleet.State.History.Entries.TakeLast(10).Select(entry => entry.Text));
+    private static string FormatRecentHistory(Fleet fleet) => string.Join('\n', fleet.State.History.Entries.TakeLast(10).Select(entry => entry.Text));
 
     private static Fleet CreateFleetWithRandomEvents(Random random)
     {
-        var (zones, racks) = (random.Next(1, 5), random.Next(0, 3));
-        var fleet = new Fleet(string.Join(' ', Enumerable.Range(0, random.Next(4, 9)).Select(_ => RandomLocation(zones))));
+        var (usedZoneCount, racks) = (random.Next(1, 5), random.Next(0, 3));
+        var fleet = new Fleet(string.Join(' ', Enumerable.Range(0, random.Next(4, 9)).Select(_ => CreateRandomLocation(usedZoneCount))));
         var otherDiskUsage = new SortedDictionary<ulong, int>();
-        fleet.Workers.DiskOf = (id, replicas) => Math.Min(otherDiskUsage.GetValueOrDefault(id, 5_000) + (replicas * 3_000), 100_000);
-        fleet.Cluster.Do(new UpdateSettings([new SettingValue("shards_per_collection", 4)]));
-        fleet.Create().Create("more");
+        fleet.Workers.DiskUsageProvider = (id, replicas) => Math.Min(otherDiskUsage.GetValueOrDefault(id, 5_000) + (replicas * 3_000), 100_000);
+        fleet.Cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 4)]));
+        fleet.CreateCollection().CreateCollection("more");
         for (var step = 0; step < 6; step++)
         {
             var worker = fleet.State.Workers.Values.ElementAt(random.Next(fleet.State.Workers.Count));
-            ulong[] zone = [.. fleet.State.Workers.Values.Where(other => other.Location.Zone == worker.Location.Zone).Select(other => other.Id)];
+            ulong[] workerIdsInZone = [.. fleet.State.Workers.Values.Where(other => other.Location.Zone == worker.Location.Zone).Select(other => other.Id)];
             Action[] events =
             [
-                () => fleet.Stop(worker.Id),
-                () => fleet.Stop(zone),
-                () => fleet.Start([.. fleet.Workers.Dead]),
-                () => fleet.Add($"{RandomLocation(Zones.Length)} {RandomLocation(Zones.Length)}"),
+                () => fleet.StopWorkers(worker.Id),
+                () => fleet.StopWorkers(workerIdsInZone),
+                () => fleet.StartWorkers([.. fleet.Workers.DeadWorkers]),
+                () => fleet.AddWorkers($"{CreateRandomLocation(Zones.Length)} {CreateRandomLocation(Zones.Length)}"),
                 () => otherDiskUsage[worker.Id] = random.Next(60_000, 90_000),
-                () => fleet.Cluster.Do(worker.IsDraining ? new UndrainWorker(worker.Id) : new DrainWorker(worker.Id)),
-                () => fleet.Cluster.Do(new SetCollectionPlacement(
+                () => fleet.Cluster.Apply(worker.IsDraining ? new UndrainWorker(worker.Id) : new DrainWorker(worker.Id)),
+                () => fleet.Cluster.Apply(new SetCollectionPlacement(
                     "docs", random.Next(2) == 0 ? 3 : 5, new CollectionPlacement([], [], [Zones[random.Next(Zones.Length)]]), Forced: false)),
             ];
             events[random.Next(events.Length)]();
-            fleet.Workers.Run(random.Next(1, 40) * 5_000);
+            fleet.Workers.RunFor(random.Next(1, 40) * 5_000);
         }
 
-        fleet.Start([.. fleet.Workers.Dead.Where(_ => random.Next(3) > 0)]);
+        fleet.StartWorkers([.. fleet.Workers.DeadWorkers.Where(_ => random.Next(3) > 0)]);
         return fleet;
 
-        string RandomLocation(int zoneCount) => Zones[random.Next(zoneCount)] + (racks == 0 ? "" : "/" + "123"[random.Next(racks + 1)]);
+        string CreateRandomLocation(int zoneCount) => Zones[random.Next(zoneCount)] + (racks == 0 ? "" : "/" + "123"[random.Next(racks + 1)]);
     }
 
     private static IEnumerable<(string Check, ulong WorkerId, bool IsFixable)> FindViolations(PlacementSnapshot state, Shard shard)
     {
-        var avoided = state.Collections[shard.Collection].Placement.AvoidZones;
+        var avoidedZones = state.Collections[shard.Collection].Placement.AvoidZones;
         Worker[] members = [.. shard.Replicas.Select(id => state.Workers[id])];
-        Worker[] allowed = [.. state.Workers.Values.Where(worker => !avoided.Contains(worker.Location.Zone))];
-        Worker[] others = [.. allowed.Where(worker => !shard.IsHost(worker.Id))];
-        Worker[] targets = [.. others.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWater } && !shard.IsFormerHost(worker.Id) && !worker.IsUnsteadyAt(state.ClockUnixMs))];
-        Worker[] targetsWithSpace = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWater && worker.DiskWasFull is null && worker.StartFailedUnixMs == 0)];
-        var live = members.Count(worker => worker.IsServing);
-        var isIntact = live == members.Length && live == shard.ReplicationFactor;
-        var zoneShare = (int)Math.Ceiling(members.Length / (double)Math.Max(allowed.DistinctBy(worker => worker.Location.Zone).Count(), 1));
-        if (live < shard.ReplicationFactor)
+        Worker[] allowedWorkers = [.. state.Workers.Values.Where(worker => !avoidedZones.Contains(worker.Location.Zone))];
+        Worker[] nonHosts = [.. allowedWorkers.Where(worker => !shard.IsHost(worker.Id))];
+        Worker[] targets = [.. nonHosts.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWaterMilliPercent } && !shard.IsFormerHost(worker.Id) && !worker.IsUnstableAt(state.ClockUnixMs))];
+        Worker[] targetsWithSpace = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWaterMilliPercent && worker.DiskWasFull is null && worker.StartFailedUnixMs == 0)];
+        var liveCount = members.Count(worker => worker.IsServing);
+        var isIntact = liveCount == members.Length && liveCount == shard.ReplicationFactor;
+        var maxReplicasPerZone = (int)Math.Ceiling(members.Length / (double)Math.Max(allowedWorkers.DistinctBy(worker => worker.Location.Zone).Count(), 1));
+        if (liveCount < shard.ReplicationFactor)
         {
-            yield return ("shards-under-replicated", 0, live > members.Length / 2 && targets.Length > 0);
+            yield return ("shards-under-replicated", 0, liveCount > members.Length / 2 && targets.Length > 0);
         }
 
         foreach (var member in members)
@@ -130,30 +130,30 @@ public sealed class RandomClusterTests
             {
                 yield return ("worker-draining", member.Id, isIntact && targets.Length > 0);
             }
-            else if (member is { IsServing: true, Load.DiskMilliPercent: >= HighWater })
+            else if (member is { IsServing: true, Load.DiskMilliPercent: >= HighWaterMilliPercent })
             {
                 yield return ("worker-disk-full", member.Id, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).CompareTo(currentNeighbours) <= 0));
             }
 
-            if (avoided.Contains(member.Location.Zone))
+            if (avoidedZones.Contains(member.Location.Zone))
             {
                 yield return ("collection-rules", 0, isIntact && targets.Length > 0);
             }
 
-            if (members.Length <= shard.ReplicationFactor && currentNeighbours.InZone + 1 > zoneShare && others.Any(other => CountNeighbours(other, member).InZone < currentNeighbours.InZone))
+            if (members.Length <= shard.ReplicationFactor && currentNeighbours.InZone + 1 > maxReplicasPerZone && nonHosts.Any(other => CountNeighbours(other, member).InZone < currentNeighbours.InZone))
             {
                 yield return ("zone-spread", 0, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).InZone < currentNeighbours.InZone));
             }
 
             if (members.Length <= shard.ReplicationFactor && member.Location.Rack.Length > 0 && currentNeighbours.InRack > 0
-                && others.Any(other => other.Location.Zone == member.Location.Zone && CountNeighbours(other, member).InRack < currentNeighbours.InRack))
+                && nonHosts.Any(other => other.Location.Zone == member.Location.Zone && CountNeighbours(other, member).InRack < currentNeighbours.InRack))
             {
                 yield return ("rack-spread", 0, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).CompareTo(currentNeighbours) < 0));
             }
         }
 
-        (int InZone, int InRack) CountNeighbours(Worker place, Worker leaving) => (
-            members.Count(other => other != leaving && other.Location.Zone == place.Location.Zone),
-            members.Count(other => other != leaving && other.Location == place.Location));
+        (int InZone, int InRack) CountNeighbours(Worker candidate, Worker leavingMember) => (
+            members.Count(other => other != leavingMember && other.Location.Zone == candidate.Location.Zone),
+            members.Count(other => other != leavingMember && other.Location == candidate.Location));
     }
 }

@@ -4,42 +4,42 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>Tests the cost of searches that find no target.</summary>
+/// <summary>Tests that the search for a move target stays cheap when no worker is suitable.</summary>
 public sealed class TargetSearchTests
 {
-    private readonly PlacementSnapshot state = new Fleet(string.Join(' ', Enumerable.Repeat("a", 100))).Create().State;
+    private readonly PlacementSnapshot state = new Fleet(string.Join(' ', Enumerable.Repeat("a", 100))).CreateCollection().State;
 
     [Fact]
     public void ManyFailingSearches_EvaluateFewWorkers()
     {
-        var planning = new MovePlanning(state, isLimited: true);
+        var planning = new MovePlanning(state, enforcesMoveLimits: true);
         var evaluations = 0;
 
         for (var i = 0; i < 10_000; i++)
         {
-            Find(planning, _ => ++evaluations < 0).Should().BeNull();
+            FindTarget(planning, _ => ++evaluations < 0).Should().BeNull();
         }
 
         evaluations.Should().BeLessThan(100_000, "a full search each time would evaluate a million workers");
     }
 
     [Fact]
-    public void OnlySuitableWorker_IsFoundByALaterPlan()
+    public void SampledSearch_ThatMissesTheOnlySuitableWorker_FindsItInALaterPlan()
     {
-        var found = Enumerable.Range(0, 25).Select(second =>
+        var foundIds = Enumerable.Range(0, 25).Select(elapsedSeconds =>
         {
-            var planning = new MovePlanning(state with { ClockUnixMs = state.ClockUnixMs + (second * 1000) }, isLimited: true);
+            var planning = new MovePlanning(state with { ClockUnixMs = state.ClockUnixMs + (elapsedSeconds * 1000) }, enforcesMoveLimits: true);
             for (var i = 0; i < 1_100; i++)
             {
-                Find(planning, _ => false);
+                FindTarget(planning, _ => false);
             }
 
-            return Find(planning, candidate => candidate.Id == 77)?.Id;
+            return FindTarget(planning, candidate => candidate.Id == 77)?.Id;
         });
 
-        found.Should().Contain(77).And.Contain((ulong?)null);
+        foundIds.Should().Contain(77).And.Contain((ulong?)null);
     }
 
-    private static Candidate? Find(MovePlanning planning, Func<Candidate, bool> accepts) => planning.Targets.Find(
-        planning.Snapshot.Shards[1], MoveKind.Repair, sourceId: 0, neighbourLimit: null, accepts, test => planning.Pool.All.FirstOrDefault(test));
+    private static Candidate? FindTarget(MovePlanning planning, Func<Candidate, bool> accepts) => planning.Targets.Find(
+        planning.Snapshot.Shards[1], MoveKind.Repair, sourceId: 0, neighbourLimit: null, accepts, predicate => planning.Pool.All.FirstOrDefault(predicate));
 }

@@ -9,12 +9,12 @@ public sealed class MessageTableTests
 
     [Theory]
     [MemberData(nameof(Codes))]
-    public void EveryCode_HasATemplateWithTheSameArgumentsAsAtLevel1(string name)
+    public void EveryCode_HasATemplateWithTheSameArgumentCountAsAtFeatureLevel1(string name)
     {
         var code = Enum.Parse<MessageCode>(name);
 
-        EnglishMessages.Table.Find(code).Should().NotBeNullOrEmpty();
-        if (Level1Messages.Table.Find(code) is not null)
+        EnglishMessages.Table.FindTemplate(code).Should().NotBeNullOrEmpty();
+        if (Level1Messages.Table.FindTemplate(code) is not null)
         {
             EnglishMessages.Table.CountArguments(code).Should().Be(
                 Level1Messages.Table.CountArguments(code), "rewording a message must not change its arguments");
@@ -36,22 +36,22 @@ public sealed class MessageTableTests
         MessageCode.CollectionNotFound.With("a\nb").ToString().Should().Be(@"collection 'a\u000ab' not found");
 
     [Fact]
-    public void Text_WithBraces_IsUnchanged() => CodedMessage.OfText("{0} {").ToString().Should().Be("{0} {");
+    public void Render_PlainTextWithBraces_IsUnchanged() => CodedMessage.FromText("{0} {").ToString().Should().Be("{0} {");
 
     [Fact]
-    public void At_Level1_IsTheTextOfTheFirstRelease()
+    public void Message_AtFeatureLevel1_UsesTheTextOfTheFirstRelease()
     {
-        var level1Message = MessageCode.WorkerUndrained.With(4, 3).At(1);
+        var level1Message = MessageCode.WorkerUndrained.With(4, 3).ToFeatureLevel(1);
 
         level1Message.Code.Should().BeNull();
         level1Message.Text.Should().Be("worker 4 is draining no more: it keeps 3 replicas");
     }
 
     [Fact]
-    public void Is_TextOfTheFirstRelease_MatchesItsCode()
+    public void Message_StoredAsLevel1Text_StillMatchesItsCode()
     {
-        MessageCode.BackupBeingRestored.With().At(1).Is(MessageCode.BackupBeingRestored).Should().BeTrue();
-        MessageCode.BackupBeingRestored.With().Is(MessageCode.BackupBeingRestored).Should().BeTrue();
-        CodedMessage.OfText("another").Is(MessageCode.BackupBeingRestored).Should().BeFalse();
+        MessageCode.BackupBeingRestored.With().ToFeatureLevel(1).HasCode(MessageCode.BackupBeingRestored).Should().BeTrue();
+        MessageCode.BackupBeingRestored.With().HasCode(MessageCode.BackupBeingRestored).Should().BeTrue();
+        CodedMessage.FromText("another").HasCode(MessageCode.BackupBeingRestored).Should().BeFalse();
     }
 }

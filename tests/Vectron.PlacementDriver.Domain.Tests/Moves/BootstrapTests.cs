@@ -8,14 +8,14 @@ public sealed class BootstrapTests
     [Fact]
     public void InitialMember_ThatNeverStartsTheShard_IsReplacedOnceTheOthersElectALeader()
     {
-        var cluster = TestCluster.WithWorkers(5, MovingCluster.Settings);
-        cluster.Create("docs");
-        var workers = new HonestWorkers(cluster);
+        var cluster = TestCluster.WithWorkers(5, MoveTestCluster.Settings);
+        cluster.CreateCollection("docs");
+        var workers = new SimulatedWorkers(cluster);
         workers.FailingToStart.Add(1);
-        workers.Run(60_000);
+        workers.RunFor(60_000);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Bootstrapped && shard.Epoch == 1);
 
-        workers.Run(1_800_000);
+        workers.RunFor(1_800_000);
 
         cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().BeEmpty();
@@ -24,12 +24,12 @@ public sealed class BootstrapTests
     [Fact]
     public void Shard_MostInitialMembersDieBeforeRunningIt_IsReplacedUnderANewId()
     {
-        var cluster = TestCluster.WithWorkers(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
-        cluster.Create("docs");
-        var workers = new HonestWorkers(cluster);
-        workers.Dead.UnionWith(cluster.Shard(1).Replicas.Take(2));
+        var cluster = TestCluster.WithWorkers(6, MoveTestCluster.Settings with { ShardsPerCollection = 1 });
+        cluster.CreateCollection("docs");
+        var workers = new SimulatedWorkers(cluster);
+        workers.DeadWorkers.UnionWith(cluster.Shard(1).Replicas.Take(2));
 
-        workers.Run(600_000);
+        workers.RunFor(600_000);
 
         cluster.ShouldBeHealthy(workers);
         cluster.Current.Collections["docs"].Routes.ShardIds.Should().Equal(2);
@@ -40,40 +40,40 @@ public sealed class BootstrapTests
     [Fact]
     public void Shard_MostInitialMembersNeverStartIt_IsReplacedUnderANewId()
     {
-        var cluster = TestCluster.WithWorkers(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
-        cluster.Create("docs");
-        var workers = new HonestWorkers(cluster);
+        var cluster = TestCluster.WithWorkers(6, MoveTestCluster.Settings with { ShardsPerCollection = 1 });
+        cluster.CreateCollection("docs");
+        var workers = new SimulatedWorkers(cluster);
         workers.FailingToStart.UnionWith(cluster.Shard(1).Replicas.Take(2));
-        workers.Run(300_000);
+        workers.RunFor(300_000);
         cluster.Current.Shards.Keys.Should().Equal([1], "the initial members may be busy with other shards");
 
-        workers.Run(900_000);
+        workers.RunFor(900_000);
 
         cluster.ShouldBeHealthy(workers);
         cluster.Current.Collections["docs"].Routes.ShardIds.Should().Equal(2);
     }
 
     [Fact]
-    public void Shard_MostInitialMembersNeverStartIt_GoesToOtherWorkersEvenIfThoseHoldMoreReplicas()
+    public void Shard_MostInitialMembersNeverStartIt_IsRecreatedOnOtherWorkersEvenIfTheyAreMoreLoaded()
     {
-        var cluster = TestCluster.WithWorkers(3, MovingCluster.Settings with { ShardsPerCollection = 1 });
-        cluster.Create("first");
-        cluster.Create("second");
+        var cluster = TestCluster.WithWorkers(3, MoveTestCluster.Settings with { ShardsPerCollection = 1 });
+        cluster.CreateCollection("first");
+        cluster.CreateCollection("second");
         for (var number = 4; number <= 6; number++)
         {
             cluster.Register(number);
-            cluster.Beat((ulong)number);
+            cluster.SendHeartbeat((ulong)number);
         }
 
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
         cluster.Shard(3).Replicas.Should().BeEquivalentTo([4ul, 5ul, 6ul]);
         for (var endUnixMs = cluster.UnixMs + (6 * cluster.Current.Settings.DownAfterMs); cluster.UnixMs <= endUnixMs; cluster.UnixMs += 5_000)
         {
-            cluster.Beat(4);
-            cluster.Beat(5);
+            cluster.SendHeartbeat(4);
+            cluster.SendHeartbeat(5);
         }
 
-        cluster.Do(new ReplaceUnledShards([3])).IsAccepted.Should().BeTrue();
+        cluster.Apply(new ReplaceLeaderlessShards([3])).IsAccepted.Should().BeTrue();
 
         cluster.Shard(4).Replicas.Should().NotContain([4ul, 5ul]);
     }
@@ -81,17 +81,17 @@ public sealed class BootstrapTests
     [Fact]
     public void Shard_MostInitialMembersRanItBeforeTheyDied_WaitsForAnOperator()
     {
-        var cluster = TestCluster.WithWorkers(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
-        cluster.Create("docs");
+        var cluster = TestCluster.WithWorkers(6, MoveTestCluster.Settings with { ShardsPerCollection = 1 });
+        cluster.CreateCollection("docs");
         var initialMembers = cluster.Shard(1).Replicas;
         foreach (var id in initialMembers.Take(2))
         {
-            cluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [1] });
+            cluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [1] });
         }
 
-        var workers = new HonestWorkers(cluster);
-        workers.Dead.UnionWith(initialMembers.Take(2));
-        workers.Run(600_000);
+        var workers = new SimulatedWorkers(cluster);
+        workers.DeadWorkers.UnionWith(initialMembers.Take(2));
+        workers.RunFor(600_000);
 
         cluster.Current.Shards.Keys.Should().Equal(1);
         cluster.Shard(1).Replicas.Should().Equal(initialMembers);

@@ -7,65 +7,65 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 /// <summary>A drain that could never finish is refused, so that the operator does not wait in vain.</summary>
 public sealed class DrainCheckTests
 {
-    private static readonly ClusterSettings OneShard = MovingCluster.Settings with { ShardsPerCollection = 1 };
+    private static readonly ClusterSettings SingleShardSettings = MoveTestCluster.Settings with { ShardsPerCollection = 1 };
 
     [Fact]
-    public void Drain_WhileOnlyAFormerMemberIsFree_IsRefused()
+    public void Drain_WhenTheOnlyPossibleTargetIsAFormerMember_IsRefused()
     {
-        var (cluster, workers) = MovingCluster.Create(4, OneShard);
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
-        workers.Run(600_000);
+        var (cluster, workers) = MoveTestCluster.Create(4, SingleShardSettings);
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        workers.RunFor(600_000);
         cluster.Shard(1).Replicas.Should().BeEquivalentTo([2UL, 3UL, 4UL]);
-        cluster.Do(new UndrainWorker(1)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new UndrainWorker(1)).IsAccepted.Should().BeTrue();
 
-        ShouldBeRefused(cluster, 2).Should().Contain("1 former members");
+        AssertDrainIsRefused(cluster, 2).Should().Contain("1 former members");
     }
 
     [Fact]
     public void Drain_WhileTheRulesAllowNoOtherWorker_IsRefused()
     {
-        var (cluster, workers) = MovingCluster.Create(5, OneShard);
+        var (cluster, workers) = MoveTestCluster.Create(5, SingleShardSettings);
         for (var number = 6; number <= 8; number++)
         {
             cluster.Register(number, "", "gpu");
         }
 
-        cluster.Do(new SetCollectionPlacement("docs", 3, new CollectionPlacement(["gpu"], [], []), Forced: false))
+        cluster.Apply(new SetCollectionPlacement("docs", 3, new CollectionPlacement(["gpu"], [], []), Forced: false))
             .IsAccepted.Should().BeTrue();
-        workers.Run(3_600_000);
+        workers.RunFor(3_600_000);
         cluster.Shard(1).Replicas.Should().BeEquivalentTo([6UL, 7UL, 8UL]);
 
-        ShouldBeRefused(cluster, 6).Should().Contain("2 excluded by the collection's rules");
+        AssertDrainIsRefused(cluster, 6).Should().Contain("2 excluded by the collection's rules");
     }
 
     [Fact]
-    public void Drain_OfTwoWorkersWithOneFreeTarget_IsRefusedForTheSecondWorker()
+    public void Drain_OfTwoWorkersWithOneAvailableTarget_IsRefusedForTheSecondWorker()
     {
-        var (cluster, workers) = MovingCluster.Create(4, OneShard);
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        var (cluster, workers) = MoveTestCluster.Create(4, SingleShardSettings);
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
 
-        ShouldBeRefused(cluster, 2);
-        workers.Run(30_000);
+        AssertDrainIsRefused(cluster, 2);
+        workers.RunFor(30_000);
         cluster.Shard(1).Move.Should().NotBeNull();
-        ShouldBeRefused(cluster, 2);
+        AssertDrainIsRefused(cluster, 2);
     }
 
     [Fact]
     public void Drain_OfAWorkerWithSurplusReplicas_NeedsNoTarget()
     {
-        var (cluster, workers) = MovingCluster.Create(3, OneShard);
-        cluster.Do(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false)).IsAccepted.Should().BeTrue();
+        var (cluster, workers) = MoveTestCluster.Create(3, SingleShardSettings);
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false)).IsAccepted.Should().BeTrue();
 
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
 
-        workers.Run(600_000);
+        workers.RunFor(600_000);
         cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().BeEmpty();
     }
 
-    private static string ShouldBeRefused(TestCluster cluster, ulong worker)
+    private static string AssertDrainIsRefused(TestCluster cluster, ulong worker)
     {
-        var outcome = cluster.Do(new DrainWorker(worker));
+        var outcome = cluster.Apply(new DrainWorker(worker));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
         outcome.Message.Should().Contain("of its 1 replicas have nowhere to go").And.Contain("add a worker");

@@ -12,7 +12,7 @@ public sealed class ManualMoveTests
     {
         var (cluster, workers, source, target) = StartManualMove();
 
-        workers.Run(300_000);
+        workers.RunFor(300_000);
 
         cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Should().Contain(target).And.NotContain(source);
@@ -25,16 +25,16 @@ public sealed class ManualMoveTests
     [InlineData(1, 5, 4, "worker 5 has no replica of shard 1")]
     [InlineData(1, 1, 2, "worker 2 already holds shard 1")]
     [InlineData(1, 1, 4, "a new replica of shard 1 might be empty")]
-    public void Move_ThatBreaksARule_IsRefusedWithTheReason(ulong shard, ulong source, ulong target, string reason) =>
-        new OneShard().Cluster.Do(new MoveReplica(shard, source, target)).Message.ToString().Should().StartWith(reason);
+    public void Move_ThatBreaksARule_IsRefusedWithTheReason(ulong shard, ulong source, ulong target, string expectedReason) =>
+        new SingleShardFixture().Cluster.Apply(new MoveReplica(shard, source, target)).Message.ToString().Should().StartWith(expectedReason);
 
     [Fact]
     public void Move_WhileAReplicaIsSilent_IsRefused()
     {
-        var oneShard = new OneShard(trusted: true);
-        oneShard.Cluster.Silence(1);
+        var oneShard = new SingleShardFixture(trustsReplicas: true);
+        oneShard.Cluster.MarkUnhealthy(1);
 
-        oneShard.Cluster.Do(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 3 replicas (2 live)");
+        oneShard.Cluster.Apply(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 3 replicas (2 live)");
     }
 
     [Theory]
@@ -42,21 +42,21 @@ public sealed class ManualMoveTests
     [InlineData(MovePhase.Adding, true)]
     [InlineData(MovePhase.CatchingUp, true)]
     [InlineData(MovePhase.RemovalDue, true)]
-    public void Cancel_BeforeTheRemoval_RestoresTheReplicas(MovePhase phase, bool hasJoined)
+    public void Cancel_BeforeTheSourceIsRemoved_RestoresTheOriginalReplicas(MovePhase phase, bool hasTargetJoined)
     {
         var (cluster, workers, source, target) = StartManualMove();
         for (var step = 0UL; cluster.Shard(1).Move!.Phase != phase; step++)
         {
             cluster.UnixMs += 1_000;
-            workers.Beat((step % 5) + 1);
+            workers.SendHeartbeat((step % 5) + 1);
         }
 
-        cluster.Do(new CancelMove(1)).Should().Be(CommandOutcome.Accepted(hasJoined ? target : 0));
-        workers.Run(300_000);
+        cluster.Apply(new CancelMove(1)).Should().Be(CommandOutcome.Accepted(hasTargetJoined ? target : 0));
+        workers.RunFor(300_000);
 
         cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Should().Contain(source).And.NotContain(target);
-        cluster.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().Be(hasJoined);
+        cluster.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().Be(hasTargetJoined);
         cluster.Worker(target).StartFailedUnixMs.Should().Be(0);
     }
 
@@ -64,53 +64,53 @@ public sealed class ManualMoveTests
     public void Move_RightAfterACancellation_IsRefusedWithoutReportingATargetFailure()
     {
         var (cluster, _, source, target) = StartManualMove();
-        cluster.Do(new CancelMove(1));
+        cluster.Apply(new CancelMove(1));
 
-        cluster.Do(new MoveReplica(1, source, target)).Message.ToString().Should().Contain("was given up recently, so it is not retried for 10 min");
+        cluster.Apply(new MoveReplica(1, source, target)).Message.ToString().Should().Contain("was given up recently, so it is not retried for 10 min");
     }
 
     [Fact]
-    public void Cancel_AfterTheRemovalWasOrdered_IsRefused()
+    public void Cancel_AfterTheRemovalStartedOrWithoutAMove_IsRefused()
     {
-        OneMove.Removing().Do(new CancelMove(1)).Message.ToString().Should().Contain("was already told to remove worker 1");
-        OneMove.WithLeader().Do(new CancelMove(1)).Message.ToString().Should().Be("shard 1 has no move in progress");
-        OneMove.WithLeader().Do(new CancelMove(9)).Reason.Should().Be(RejectionReason.NotFound);
+        MoveScenario.CreateInRemovingPhase().Apply(new CancelMove(1)).Message.ToString().Should().Contain("was already told to remove worker 1");
+        MoveScenario.CreateWithLeader().Apply(new CancelMove(1)).Message.ToString().Should().Be("shard 1 has no move in progress");
+        MoveScenario.CreateWithLeader().Apply(new CancelMove(9)).Reason.Should().Be(RejectionReason.NotFound);
     }
 
     [Fact]
     public void Cancel_OfARepair_IsPossibleOnlyUntilTheDeadReplicaIsRemoved()
     {
-        var (cluster, workers) = MovingCluster.Create(5);
-        var dead = cluster.Shard(1).Replicas[1];
-        workers.Dead.Add(dead);
-        cluster.Do(new DeclareDiskLost(dead));
-        workers.Schedule();
-        cluster.Do(new CancelMove(1)).Should().Be(CommandOutcome.Accepted());
+        var (cluster, workers) = MoveTestCluster.Create(5);
+        var deadWorkerId = cluster.Shard(1).Replicas[1];
+        workers.DeadWorkers.Add(deadWorkerId);
+        cluster.Apply(new DeclareDiskLost(deadWorkerId));
+        workers.RunScheduledTasks();
+        cluster.Apply(new CancelMove(1)).Should().Be(CommandOutcome.Accepted());
 
         while (cluster.Shard(1).Move?.Phase != MovePhase.Starting && cluster.Shard(1).FormerHosts.Length < 2)
         {
-            workers.Run(5_000);
+            workers.RunFor(5_000);
         }
 
-        cluster.Do(new CancelMove(1)).Message.ToString().Should().Contain($"was already told to remove worker {dead}");
+        cluster.Apply(new CancelMove(1)).Message.ToString().Should().Contain($"was already told to remove worker {deadWorkerId}");
     }
 
     [Fact]
     public void Cancel_ThatWouldKeepASilentSourceAndDropItsReplacement_IsRefused()
     {
-        var cluster = OneMove.RemovalDue();
-        cluster.Silence(1);
+        var cluster = MoveScenario.CreateInRemovalDuePhase();
+        cluster.MarkUnhealthy(1);
 
-        cluster.Do(new CancelMove(1)).Message.ToString().Should().Contain("the one on worker 1 is silent or may lack vectors");
+        cluster.Apply(new CancelMove(1)).Message.ToString().Should().Contain("the one on worker 1 is silent or may lack vectors");
     }
 
-    private static (TestCluster Cluster, HonestWorkers Workers, ulong Source, ulong Target) StartManualMove()
+    private static (TestCluster Cluster, SimulatedWorkers Workers, ulong Source, ulong Target) StartManualMove()
     {
-        var (cluster, workers) = MovingCluster.Create(5);
-        cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, ""));
+        var (cluster, workers) = MoveTestCluster.Create(5);
+        cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
         var shard = cluster.Shard(1);
         var (source, target) = (shard.Replicas.First(id => id != shard.LeaderId), cluster.Current.Workers.Keys.First(id => !shard.IsHost(id)));
-        cluster.Do(new MoveReplica(1, source, target)).Should().Be(CommandOutcome.Accepted());
+        cluster.Apply(new MoveReplica(1, source, target)).Should().Be(CommandOutcome.Accepted());
         return (cluster, workers, source, target);
     }
 }

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>The limits on concurrent moves: in total, per leader, per worker and per zone.</summary>
+/// <summary>Tests the limits on concurrent moves: in total, per leader, per worker and per zone.</summary>
 public sealed class MoveLimitTests
 {
     // Shards 1 to 3 are on workers 1 to 3, and worker 2 leads shard 1. Workers 4 and 5 are empty and in zone "z". Shard
@@ -17,26 +17,26 @@ public sealed class MoveLimitTests
     [InlineData("max_moves_per_worker", 3UL, 1UL, 5UL, "worker 1 has reached the limit of 1 concurrent moves")]
     [InlineData("max_moves_per_worker", 3UL, 2UL, 4UL, "worker 4 has reached the limit of 1 concurrent moves")]
     [InlineData("max_moves_per_zone", 3UL, 2UL, 5UL, "zone 'z' has reached the limit of 1 concurrent moves")]
-    public void Start_BeyondALimit_IsRefusedAndNamesTheLimit(string setting, ulong leader, ulong source, ulong target, string expectedError)
+    public void StartMoves_BeyondALimit_IsRefusedAndNamesTheLimit(string setting, ulong leader, ulong source, ulong target, string expectedError)
     {
-        var second = new MoveStart(2, MoveKind.Drain, source, target, 1, CodedMessage.OfText("second"));
-        var limited = Create(leader);
-        limited.Do(new UpdateSettings([new SettingValue(setting, 1)], "test")).IsAccepted.Should().BeTrue();
-        var unlimited = Create(leader);
+        var secondMove = new MoveStart(2, MoveKind.Drain, source, target, 1, CodedMessage.FromText("second"));
+        var limitedCluster = CreateCluster(leader);
+        limitedCluster.Apply(new UpdateSettings([new SettingValue(setting, 1)], "test")).IsAccepted.Should().BeTrue();
+        var defaultCluster = CreateCluster(leader);
 
-        var outcome = Start(limited, second);
+        var outcome = StartFirstAndSecondMove(limitedCluster, secondMove);
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
         outcome.Message.Should().Be(expectedError);
-        Start(unlimited, second).Should().Be(CommandOutcome.Accepted(1), "only this limit blocks the move");
+        StartFirstAndSecondMove(defaultCluster, secondMove).Should().Be(CommandOutcome.Accepted(1), "only this limit blocks the move");
     }
 
     [Fact]
-    public void Start_OfThreeShardsWithOneLeader_BeginsTwoByDefault()
+    public void StartMoves_ForThreeShardsWithTheSameLeader_StartsOnlyTwoByDefault()
     {
-        var cluster = Create(otherShardsLeader: 2);
+        var cluster = CreateCluster(otherShardsLeader: 2);
 
-        cluster.Do(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why")))]))
+        cluster.Apply(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("why")))]))
             .Should().Be(CommandOutcome.Accepted(2));
 
         cluster.Current.MovingShards.Should().Equal(1, 2);
@@ -46,16 +46,16 @@ public sealed class MoveLimitTests
     [Fact]
     public void Leader_WithTwoMembershipChangesInProgress_IsNotGivenAThirdChange()
     {
-        var cluster = Create(otherShardsLeader: 3);
-        cluster.Do(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why")))]))
+        var cluster = CreateCluster(otherShardsLeader: 3);
+        cluster.Apply(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("why")))]))
             .Should().Be(CommandOutcome.Accepted(3), "two shards are led by worker 3 and one by worker 2");
-        Beat(cluster, 1, 2, 2, 2);
-        Beat(cluster, 2, 2, 2, 2);
-        Beat(cluster, 3, 2, 2, 2);
+        ReportLeaders(cluster, 1, 2, 2, 2);
+        ReportLeaders(cluster, 2, 2, 2, 2);
+        ReportLeaders(cluster, 3, 2, 2, 2);
         cluster.Shard(3).LeaderId.Should().Be(2, "worker 2 now leads all three shards");
-        Beat(cluster, 4, 2, 2, 2);
+        ReportLeaders(cluster, 4, 2, 2, 2);
 
-        Beat(cluster, 2, 2, 2, 2);
+        ReportLeaders(cluster, 2, 2, 2, 2);
 
         cluster.Current.Shards.Values.Count(shard => shard.Move!.Phase == MovePhase.Adding).Should().Be(2);
         MoveObstacle.Find(cluster.Current, cluster.Shard(3)).Should()
@@ -63,15 +63,15 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
-    public void PlanWhole_AfterTwoWorkersDie_StartsWithTheShardsThatHaveFewestLiveReplicas()
+    public void PlanAll_AfterTwoWorkersDie_RepairsTheShardsWithTheFewestLiveReplicasFirst()
     {
         var cluster = TestCluster.WithWorkers(9, new ClusterSettings { ShardsPerCollection = 18, ReplicationFactor = 5 });
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
         cluster.ReportLeaders();
         cluster.MarkDown(3, 7);
         foreach (var (id, worker) in cluster.Current.Workers.Where(entry => !entry.Value.IsDown))
         {
-            cluster.Do(TestCluster.Heartbeat(id) with
+            cluster.Apply(TestCluster.Heartbeat(id) with
             {
                 RunningShards = [.. worker.Shards],
                 Leaders = [.. worker.Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas.First(entry => entry is not 3 and not 7)))],
@@ -85,34 +85,34 @@ public sealed class MoveLimitTests
         liveReplicaCounts.Distinct().Should().Equal(3, 4);
     }
 
-    private static TestCluster Create(ulong otherShardsLeader)
+    private static TestCluster CreateCluster(ulong otherShardsLeader)
     {
         var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 3 });
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
         for (var number = 4; number <= 5; number++)
         {
             cluster.Register(number, "z");
-            cluster.Beat((ulong)number);
+            cluster.SendHeartbeat((ulong)number);
         }
 
         for (ulong id = 1; id <= 3; id++)
         {
-            Beat(cluster, id, 2, otherShardsLeader, otherShardsLeader);
+            ReportLeaders(cluster, id, 2, otherShardsLeader, otherShardsLeader);
         }
 
         return cluster;
     }
 
-    private static void Beat(TestCluster cluster, ulong worker, params ulong[] leaders) => cluster.Do(TestCluster.Heartbeat(worker) with
+    private static void ReportLeaders(TestCluster cluster, ulong worker, params ulong[] leaderPerShard) => cluster.Apply(TestCluster.Heartbeat(worker) with
     {
         RunningShards = [1, 2, 3],
-        Leaders = [.. leaders.Select((leader, i) => new ShardLeaderReport((ulong)i + 1, leader))],
-        Progress = [.. leaders.Select((_, i) => new ShardProgressReport((ulong)i + 1, 0, 1))],
+        Leaders = [.. leaderPerShard.Select((leader, i) => new ShardLeaderReport((ulong)i + 1, leader))],
+        Progress = [.. leaderPerShard.Select((_, i) => new ShardProgressReport((ulong)i + 1, 0, 1))],
     }).IsAccepted.Should().BeTrue();
 
-    private static CommandOutcome Start(TestCluster cluster, MoveStart second)
+    private static CommandOutcome StartFirstAndSecondMove(TestCluster cluster, MoveStart secondMove)
     {
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("first"))])).Should().Be(CommandOutcome.Accepted(1));
-        return cluster.Do(new StartMoves([second]));
+        cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("first"))])).Should().Be(CommandOutcome.Accepted(1));
+        return cluster.Apply(new StartMoves([secondMove]));
     }
 }

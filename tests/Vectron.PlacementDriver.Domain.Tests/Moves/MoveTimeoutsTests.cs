@@ -4,55 +4,55 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
-using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
+using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
-/// Timeouts of a move of shard 1 from worker 1 to worker 4. Each retry doubles the timeout. What happens after the last
-/// retry depends on the phase.
+/// Tests the timeouts of a move that takes shard 1 from worker 1 to worker 4. Each retry doubles the timeout. What
+/// happens after the last retry depends on the phase.
 /// </summary>
 public sealed class MoveTimeoutsTests
 {
     private static readonly long TimeoutMs = ClusterSettings.Default.MovePatienceMs;
 
     [Fact]
-    public void Start_WithoutProgress_IsRetriedThreeTimesWithBackoffAndThenAbandoned()
+    public void StartingPhase_WithoutProgress_IsRetriedThreeTimesWithBackoffAndThenAbandoned()
     {
-        var cluster = Starting();
+        var cluster = CreateInStartingPhase();
 
         ExpectRetries(cluster, 1, 2, 4);
-        ExpectAfter(cluster, 8 * TimeoutMs, MoveAction.GiveUp);
+        ExpectActionAfter(cluster, 8 * TimeoutMs, MoveAction.GiveUp);
 
         cluster.Shard(1).Move.Should().BeNull();
-        cluster.Shard(1).Replicas.Should().Equal(Members);
+        cluster.Shard(1).Replicas.Should().Equal(InitialMembers);
         cluster.Shard(1).FormerHosts.Should().ContainSingle(former => former.WorkerId == 4 && !former.WasMember, "worker 4 may be tried again later");
     }
 
     [Fact]
-    public void Start_ThatFailsRepeatedly_IsRecordedOnce()
+    public void Target_ThatRepeatedlyFailsToStart_IsRecordedOnceAsAFormerHost()
     {
-        var cluster = WithLeader();
+        var cluster = CreateWithLeader();
         for (var attempt = 0; attempt < 3; attempt++)
         {
             cluster.UnixMs += MoveLimits.FailureCooldownMs;
-            cluster.Do(TestCluster.Heartbeat(4));
-            cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why"))])).Should().Be(CommandOutcome.Accepted(1));
+            cluster.Apply(TestCluster.Heartbeat(4));
+            cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("why"))])).Should().Be(CommandOutcome.Accepted(1));
             ExpectRetries(cluster, 1, 2, 4);
-            ExpectAfter(cluster, 8 * TimeoutMs, MoveAction.GiveUp);
+            ExpectActionAfter(cluster, 8 * TimeoutMs, MoveAction.GiveUp);
         }
 
         cluster.Shard(1).FormerHosts.Should().ContainSingle().Which.UnixMs.Should().Be(cluster.UnixMs);
     }
 
     [Fact]
-    public void Add_WithoutProgress_IsRetriedSixTimesAndThenRolledBack()
+    public void AddingPhase_WithoutProgress_IsRetriedSixTimesAndThenRolledBack()
     {
-        var cluster = Adding();
+        var cluster = CreateInAddingPhase();
 
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32);
         cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
-        ExpectAfter(cluster, 64 * TimeoutMs, MoveAction.RollBack);
+        ExpectActionAfter(cluster, 64 * TimeoutMs, MoveAction.RollBack);
 
         cluster.Shard(1).Move.Should().BeEquivalentTo(new { Phase = MovePhase.RemovalDue, SourceId = 4UL, TargetId = 0UL, IsRollBack = true });
     }
@@ -62,48 +62,48 @@ public sealed class MoveTimeoutsTests
     [InlineData(true, MoveAction.RollBack)]
     public void CatchUp_OfAHungReplica_IsRolledBackOnlyIfAnotherWorkerIsEligible(bool hasAnotherEligibleWorker, MoveAction expected)
     {
-        var cluster = CatchingUp();
+        var cluster = CreateInCatchingUpPhase();
         if (hasAnotherEligibleWorker)
         {
             cluster.Register(5);
-            cluster.Beat(5);
+            cluster.SendHeartbeat(5);
         }
 
-        cluster.Do(new MarkHungReplicas([new HungReplicas(4, [1])]));
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(4, [1])]));
 
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32);
-        ExpectAfter(cluster, 64 * TimeoutMs, expected);
+        ExpectActionAfter(cluster, 64 * TimeoutMs, expected);
     }
 
     [Fact]
     public void Removal_WhileTheCompleteNewReplicaRestarts_IsRetried()
     {
-        var cluster = RemovalDue();
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.Put(cluster.Shard(1) with { CompleteCopies = [1, 2, 3, 4] });
+        var cluster = CreateInRemovalDuePhase();
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.SetShard(cluster.Shard(1) with { CompleteCopies = [1, 2, 3, 4] });
         cluster.UnixMs += TimeoutMs;
         cluster.Register(4);
 
-        ExpectAfter(cluster, 0, MoveAction.Retry);
+        ExpectActionAfter(cluster, 0, MoveAction.Retry);
     }
 
     [Fact]
     public void RollBack_AfterAnotherReplicaDied_RemovesTheDeadReplicaAsARepair()
     {
-        var cluster = Adding();
+        var cluster = CreateInAddingPhase();
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32);
-        ExpectAfter(cluster, 64 * TimeoutMs, MoveAction.RollBack);
+        ExpectActionAfter(cluster, 64 * TimeoutMs, MoveAction.RollBack);
         cluster.MarkDown(3);
 
-        ExpectAfter(cluster, 0, MoveAction.RemoveInstead);
+        ExpectActionAfter(cluster, 0, MoveAction.RemoveInstead);
 
         cluster.Shard(1).Move.Should().BeEquivalentTo(new { Kind = MoveKind.Repair, SourceId = 3UL, IsRollBack = false });
     }
 
     [Fact]
-    public void Removal_OnceOrdered_IsNeverRolledBackAndTheTimeoutDoublesAtMostSixTimes()
+    public void RemovingPhase_IsNeverRolledBackAndItsTimeoutDoublesAtMostSixTimes()
     {
-        var cluster = Removing();
+        var cluster = CreateInRemovingPhase();
 
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32, 64, 64, 64);
 
@@ -114,13 +114,13 @@ public sealed class MoveTimeoutsTests
     [Fact]
     public void Removal_AfterAnotherReplicaDied_RemovesTheDeadReplicaInstead()
     {
-        var cluster = RemovalDue();
+        var cluster = CreateInRemovalDuePhase();
         cluster.MarkDown(3);
 
-        ExpectAfter(cluster, 0, MoveAction.RemoveInstead);
+        ExpectActionAfter(cluster, 0, MoveAction.RemoveInstead);
         foreach (var id in new ulong[] { 1, 4, 2 })
         {
-            Beat(cluster, id, epoch: 2, index: 10);
+            SendHeartbeat(cluster, id, epoch: 2, index: 10);
         }
 
         cluster.Shard(1).Replicas.Should().Equal([1, 2, 4], "the live source replica is still needed");
@@ -128,49 +128,49 @@ public sealed class MoveTimeoutsTests
     }
 
     [Fact]
-    public void Trim_AfterTheFactorIsRaisedAgain_IsAbandoned()
+    public void SurplusReplicaRemoval_AfterTheReplicationFactorIsRaisedAgain_IsAbandoned()
     {
         var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = 5 });
-        cluster.Create("docs");
-        HeartbeatAll();
-        cluster.Do(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false));
-        cluster.Do(new StartMoves(MovePlanner.Plan(cluster.Current))).Should().Be(CommandOutcome.Accepted(1));
+        cluster.CreateCollection("docs");
+        SendHeartbeatFromEachReplica();
+        cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Should().Be(CommandOutcome.Accepted(1));
         cluster.Shard(1).Move!.Kind.Should().Be(MoveKind.Trim);
-        cluster.Do(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false));
-        HeartbeatAll();
+        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false));
+        SendHeartbeatFromEachReplica();
 
-        ExpectAfter(cluster, 0, MoveAction.GiveUp);
+        ExpectActionAfter(cluster, 0, MoveAction.GiveUp);
 
         cluster.Shard(1).Move.Should().BeNull();
         cluster.Shard(1).Replicas.Should().HaveCount(5);
 
-        void HeartbeatAll()
+        void SendHeartbeatFromEachReplica()
         {
             foreach (var id in cluster.Shard(1).Replicas)
             {
-                Beat(cluster, id, epoch: 1);
+                SendHeartbeat(cluster, id, epoch: 1);
             }
         }
     }
 
-    private static void ExpectRetries(TestCluster cluster, params int[] multipliers)
+    private static void ExpectRetries(TestCluster cluster, params int[] timeoutMultipliers)
     {
-        foreach (var multiplier in multipliers)
+        foreach (var multiplier in timeoutMultipliers)
         {
-            ExpectAfter(cluster, multiplier * TimeoutMs, MoveAction.Retry);
+            ExpectActionAfter(cluster, multiplier * TimeoutMs, MoveAction.Retry);
         }
     }
 
-    private static void ExpectAfter(TestCluster cluster, long waitMs, MoveAction action)
+    private static void ExpectActionAfter(TestCluster cluster, long waitMs, MoveAction action)
     {
-        var since = cluster.UnixMs;
+        var startUnixMs = cluster.UnixMs;
         if (waitMs > 0)
         {
-            MoveTimeouts.FindDue(cluster.Current, since + waitMs - 1).Should().BeEmpty();
+            MoveTimeouts.FindShardsToReview(cluster.Current, startUnixMs + waitMs - 1).Should().BeEmpty();
         }
 
-        cluster.UnixMs = since + waitMs;
+        cluster.UnixMs = startUnixMs + waitMs;
         MoveTimeouts.Evaluate(cluster.Current, cluster.Shard(1), cluster.UnixMs).Action.Should().Be(action);
-        cluster.Do(new ReviewMoves(MoveTimeouts.FindDue(cluster.Current, cluster.UnixMs))).IsAccepted.Should().BeTrue();
+        cluster.Apply(new ReviewMoves(MoveTimeouts.FindShardsToReview(cluster.Current, cluster.UnixMs))).IsAccepted.Should().BeTrue();
     }
 }

@@ -9,78 +9,80 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 /// <summary>Injects random faults and operator requests. After the faults end, the cluster must recover.</summary>
 public sealed class RandomFaultTests
 {
-    private const int Workers = 8;
+    private const int WorkerCount = 8;
 
-    private const int ShortRuns = 4;
+    private const int ShortRunCount = 4;
 
-    /// <summary>The variable that sets the number of random runs in the long test. A failing run prints its seed.</summary>
-    private const string RunsVariable = "VECTRON_FAULT_RUNS";
+    /// <summary>
+    /// The environment variable that sets the number of random runs in the long test. A failing run prints its seed.
+    /// </summary>
+    private const string RunCountVariable = "VECTRON_FAULT_RUNS";
 
-    private static readonly int Runs = int.Parse(Environment.GetEnvironmentVariable(RunsVariable) ?? "25", CultureInfo.InvariantCulture);
+    private static readonly int LongRunCount = int.Parse(Environment.GetEnvironmentVariable(RunCountVariable) ?? "25", CultureInfo.InvariantCulture);
 
-    private static readonly Gen<(int Kind, ulong Worker, int Steps)> FaultEvent =
-        Gen.Select(Gen.Int[0, 9], Gen.ULong[1, Workers], Gen.Int[1, 30]);
+    private static readonly Gen<(int Kind, ulong Worker, int Steps)> FaultEventGenerator =
+        Gen.Select(Gen.Int[0, 9], Gen.ULong[1, WorkerCount], Gen.Int[1, 30]);
 
     [Fact]
-    public void RandomFaults_CauseNoViolationAndEndInFullRedundancy() => Play(ShortRuns);
+    public void RandomFaults_CauseNoViolationAndEndInFullRedundancy() => RunRandomScenarios(ShortRunCount);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void RandomFaults_InManyRuns_CauseNoViolationAndEndInFullRedundancy() => Play(Runs);
+    public void RandomFaults_InManyRuns_CauseNoViolationAndEndInFullRedundancy() => RunRandomScenarios(LongRunCount);
 
-    private static void Play(int runs) => FaultEvent.Array[1, 12].Sample(
+    private static void RunRandomScenarios(int runCount) => FaultEventGenerator.Array[1, 12].Sample(
         events =>
         {
-            var (cluster, workers) = MovingCluster.Create(Workers);
-            foreach (var (kind, worker, steps) in events)
+            var (cluster, workers) = MoveTestCluster.Create(WorkerCount);
+            foreach (var (eventKind, worker, steps) in events)
             {
-                Inject(cluster, workers, kind, worker);
+                InjectEvent(cluster, workers, eventKind, worker);
                 for (var step = 0; step < steps; step++)
                 {
-                    workers.Run(5_000);
+                    workers.RunFor(5_000);
                     CheckInvariants(cluster, workers);
                 }
             }
 
             workers.FailingToStart.Clear();
             workers.LosingResponses.Clear();
-            workers.CutOff.Clear();
-            workers.Dead.Clear();
-            workers.Run(7_200_000);
+            workers.CutOffFromDriver.Clear();
+            workers.DeadWorkers.Clear();
+            workers.RunFor(7_200_000);
             workers.Violations.Should().BeEmpty();
             cluster.Current.MovingShards.Should().BeEmpty();
-            cluster.Current.MisreplicatedShards.All(id => HasNoCandidate(cluster, id)).Should().BeTrue();
+            cluster.Current.MisreplicatedShards.All(id => HasNoEligibleWorker(cluster, id)).Should().BeTrue();
             foreach (var shard in cluster.Current.Shards.Values)
             {
                 workers[shard.Id].Members.Should().BeEquivalentTo(shard.Replicas);
             }
         },
-        iter: runs);
+        iter: runCount);
 
-    // Many failures and drains may use up all candidates, because a group never readmits a former member.
-    private static bool HasNoCandidate(TestCluster cluster, ulong shardId)
+    // Many failures and drains may leave no eligible worker, because a former member can never rejoin a shard.
+    private static bool HasNoEligibleWorker(TestCluster cluster, ulong shardId)
     {
         var context = new PlacementContext(cluster.Current);
         return cluster.Current.Workers.Values.All(worker => DeciderChain.Evaluate(
-            new PlacementQuestion(context, worker, cluster.Shard(shardId), MoveKind.FillUp)) != Verdict.Yes);
+            new PlacementRequest(context, worker, cluster.Shard(shardId), MoveKind.FillUp)) != Verdict.Yes);
     }
 
     // At most one worker is dead or cut off and at most one fails to start shards, so every shard keeps its majority.
-    private static void Inject(TestCluster cluster, HonestWorkers workers, int kind, ulong worker)
+    private static void InjectEvent(TestCluster cluster, SimulatedWorkers workers, int eventKind, ulong worker)
     {
-        switch (kind)
+        switch (eventKind)
         {
-            case 0 or 1 when workers.Dead.Count + workers.CutOff.Count == 0:
-                workers.Dead.Add(worker);
+            case 0 or 1 when workers.DeadWorkers.Count + workers.CutOffFromDriver.Count == 0:
+                workers.DeadWorkers.Add(worker);
                 break;
             case 2:
-                workers.Dead.Clear();
+                workers.DeadWorkers.Clear();
                 break;
-            case 3 when workers.Dead.Count + workers.CutOff.Count == 0:
-                workers.CutOff.Add(worker);
+            case 3 when workers.DeadWorkers.Count + workers.CutOffFromDriver.Count == 0:
+                workers.CutOffFromDriver.Add(worker);
                 break;
             case 4:
-                workers.CutOff.Clear();
+                workers.CutOffFromDriver.Clear();
                 break;
             case 5 when workers.FailingToStart.Count == 0:
                 workers.FailingToStart.Add(worker);
@@ -93,15 +95,15 @@ public sealed class RandomFaultTests
                 workers.LosingResponses.Add(worker);
                 break;
             case 8:
-                cluster.Do(new DrainWorker(worker));
+                cluster.Apply(new DrainWorker(worker));
                 break;
             default:
-                cluster.Do(new UndrainWorker(worker));
+                cluster.Apply(new UndrainWorker(worker));
                 break;
         }
     }
 
-    private static void CheckInvariants(TestCluster cluster, HonestWorkers workers)
+    private static void CheckInvariants(TestCluster cluster, SimulatedWorkers workers)
     {
         workers.Violations.Should().BeEmpty();
         foreach (var shard in cluster.Current.Shards.Values)

@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
-using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
+using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
@@ -8,14 +8,14 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 public sealed class StartMovesTests
 {
     [Fact]
-    public void Start_OnAFormerMember_IsRefusedByIdAndByAddress()
+    public void StartMoves_WithAFormerMemberAsTarget_IsRefused()
     {
-        var cluster = Removing();
-        Beat(cluster, 2, epoch: 3);
-        Beat(cluster, 2, epoch: 3, members: [2, 3, 4], change: 8);
-        Beat(cluster, 1, epoch: 0);
+        var cluster = CreateInRemovingPhase();
+        SendHeartbeat(cluster, 2, epoch: 3);
+        SendHeartbeat(cluster, 2, epoch: 3, members: [2, 3, 4], configChangeId: 8);
+        SendHeartbeat(cluster, 1, epoch: 0);
 
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 2, 1, 3, CodedMessage.Empty)])).Message
+        cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 2, 1, 3, CodedMessage.Empty)])).Message
             .Should().Contain("was a member of shard 1 before");
     }
 
@@ -25,11 +25,11 @@ public sealed class StartMovesTests
     [InlineData(1UL, 3UL, 1UL, "worker 3 already holds shard 1")]
     [InlineData(1UL, 9UL, 1UL, "worker 9 is gone")]
     [InlineData(0UL, 0UL, 1UL, "names neither source nor target")]
-    public void Start_ThatTheStateDoesNotAllow_IsRefused(ulong source, ulong target, ulong epoch, string expectedError)
+    public void StartMoves_WithAnOutdatedOrInvalidMove_IsRefused(ulong source, ulong target, ulong epoch, string expectedError)
     {
-        var cluster = WithLeader();
+        var cluster = CreateWithLeader();
 
-        var outcome = cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, source, target, epoch, CodedMessage.Empty)]));
+        var outcome = cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, source, target, epoch, CodedMessage.Empty)]));
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
         outcome.Message.Should().Contain(expectedError);
@@ -37,10 +37,10 @@ public sealed class StartMovesTests
     }
 
     [Fact]
-    public void Start_InAShardThatNeverHadALeader_IsRefused()
+    public void StartMoves_ForAShardThatNeverHadALeader_IsRefused()
     {
-        var cluster = WithoutLeader();
+        var cluster = CreateWithoutLeader();
 
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.Should().Contain("its initial members cannot change yet");
+        cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.Should().Contain("its initial members cannot change yet");
     }
 }

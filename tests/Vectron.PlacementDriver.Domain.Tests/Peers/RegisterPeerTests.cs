@@ -7,12 +7,12 @@ public sealed class RegisterPeerTests
     private static readonly RegisterPeer ValidPeer = new(2, "node-2:6001", "node-2:7001", "i", "0.1.0");
 
     [Fact]
-    public void Apply_NewOrMovedNode_StoresItsLatestAddress()
+    public void Apply_NodeWithAChangedAddress_StoresTheNewAddress()
     {
         var cluster = new TestCluster();
-        cluster.Do(ValidPeer);
+        cluster.Apply(ValidPeer);
 
-        cluster.Do(ValidPeer with { GrpcAddress = "moved:6001" }).Should().Be(CommandOutcome.Accepted(2));
+        cluster.Apply(ValidPeer with { GrpcAddress = "moved:6001" }).Should().Be(CommandOutcome.Accepted(2));
 
         cluster.Current.Peers[2].Should().Be(new Peer(2, "moved:6001", "node-2:7001", "i", "0.1.0"));
     }
@@ -21,9 +21,9 @@ public sealed class RegisterPeerTests
     public void Apply_SameRegistrationAgain_ChangesNothing()
     {
         var cluster = new TestCluster();
-        cluster.Do(ValidPeer);
+        cluster.Apply(ValidPeer);
 
-        cluster.Do(ValidPeer).IsAccepted.Should().BeTrue();
+        cluster.Apply(ValidPeer).IsAccepted.Should().BeTrue();
 
         cluster.Current.Revision.Should().Be(1);
     }
@@ -31,7 +31,7 @@ public sealed class RegisterPeerTests
     [Fact]
     public void Apply_InvalidValue_IsRefused()
     {
-        RegisterPeer[] invalid =
+        RegisterPeer[] invalidCommands =
         [
             ValidPeer with { NodeId = 0 },
             ValidPeer with { GrpcAddress = "" },
@@ -40,6 +40,6 @@ public sealed class RegisterPeerTests
             ValidPeer with { Version = new string('1', 256) },
         ];
 
-        invalid.Select(command => new TestCluster().Do(command).Reason).Should().AllBeEquivalentTo(RejectionReason.InvalidArgument);
+        invalidCommands.Select(command => new TestCluster().Apply(command).Reason).Should().AllBeEquivalentTo(RejectionReason.InvalidArgument);
     }
 }

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
 /// A complete copy is never replaced by one that may be empty. The cluster has five workers and one shard on workers 1,
-/// 2 and 3, led by 2.
+/// 2 and 3. Worker 2 leads the shard.
 /// </summary>
 public sealed class CopyRuleTests
 {
@@ -23,9 +23,9 @@ public sealed class CopyRuleTests
 
     public CopyRuleTests()
     {
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.Create("docs");
-        Report(index: 150);
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.CreateCollection("docs");
+        ReportAppliedIndex(index: 150);
     }
 
     private Shard Shard => cluster.Shard(1);
@@ -33,11 +33,11 @@ public sealed class CopyRuleTests
     [Fact]
     public void DrainWorker_WhereANewReplicaMightBeEmpty_IsRefusedUnlessReplicasAreTrusted()
     {
-        cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty").And.EndWith(Advice);
+        cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty").And.EndWith(Advice);
 
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 1)]));
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 1)]));
 
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
     }
 
     [Theory]
@@ -47,14 +47,14 @@ public sealed class CopyRuleTests
     public void DrainWorker_IsAcceptedOnlyBeforeTheLogIsCompacted(ulong index, bool isAccepted)
     {
         var newCluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1 });
-        newCluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        newCluster.Create("docs");
-        foreach (var id in OneMove.Members)
+        newCluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        newCluster.CreateCollection("docs");
+        foreach (var id in MoveScenario.InitialMembers)
         {
-            OneMove.Beat(newCluster, id, epoch: 1, index);
+            MoveScenario.SendHeartbeat(newCluster, id, epoch: 1, index);
         }
 
-        newCluster.Do(new DrainWorker(1)).IsAccepted.Should().Be(isAccepted);
+        newCluster.Apply(new DrainWorker(1)).IsAccepted.Should().Be(isAccepted);
     }
 
     [Fact]
@@ -65,12 +65,12 @@ public sealed class CopyRuleTests
             cluster.UnixMs += 20_000;
             cluster.Register(number);
             cluster.Register(number);
-            cluster.Beat((ulong)number);
+            cluster.SendHeartbeat((ulong)number);
         }
 
-        Report(index: 0);
+        ReportAppliedIndex(index: 0);
 
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeFalse("the indexes reported before the restart still count");
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeFalse("the log indexes reported before the restart show that the log was compacted");
     }
 
     [Fact]
@@ -78,26 +78,26 @@ public sealed class CopyRuleTests
     {
         AnnounceFullSnapshots();
 
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
     }
 
     [Fact]
-    public void Member_ThatLeadsBeforeItIsKnownToHaveCaughtUp_CountsAsComplete()
+    public void NewMember_ThatBecomesLeaderDuringCatchUp_CountsAsComplete()
     {
         AnnounceFullSnapshots();
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why"))])).Should().Be(CommandOutcome.Accepted(1));
+        cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("why"))])).Should().Be(CommandOutcome.Accepted(1));
         foreach (var id in (ulong[])[1, 3, 4, 2])
         {
-            OneMove.Beat(cluster, id, epoch: 1, index: id == 4 ? 0UL : 150);
+            MoveScenario.SendHeartbeat(cluster, id, epoch: 1, index: id == 4 ? 0UL : 150);
         }
 
-        OneMove.Beat(cluster, 2, epoch: 2, index: 150);
-        OneMove.Beat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
+        MoveScenario.SendHeartbeat(cluster, 2, epoch: 2, index: 150);
+        MoveScenario.SendHeartbeat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
         Shard.Move!.Phase.Should().Be(MovePhase.CatchingUp);
 
         foreach (var id in (ulong[])[1, 2, 3, 4, 4])
         {
-            cluster.Do(OneMove.Report(id, epoch: 2, index: 150, leader: 4));
+            cluster.Apply(MoveScenario.CreateHeartbeat(id, epoch: 2, index: 150, leader: 4));
         }
 
         Shard.LeaderId.Should().Be(4);
@@ -105,10 +105,10 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Plan_ForAWorkerThatIsSilentForLong_KeepsItsReplica()
+    public void Plan_ForAWorkerThatIsDown_KeepsItsReplica()
     {
         cluster.MarkDown(1);
-        Report(index: 151, 2, 3);
+        ReportAppliedIndex(index: 151, 2, 3);
 
         MovePlanner.Plan(cluster.Current).Should().BeEmpty("the worker's disk may hold a complete copy, and a removed member can never rejoin");
     }
@@ -116,37 +116,37 @@ public sealed class CopyRuleTests
     [Fact]
     public void Plan_ForALostDisk_ReplacesTheReplicaAtOnce()
     {
-        cluster.Do(new DeclareDiskLost(1));
-        Report(index: 151, 2, 3);
+        cluster.Apply(new DeclareDiskLost(1));
+        ReportAppliedIndex(index: 151, 2, 3);
 
         var move = MovePlanner.Plan(cluster.Current).Should().ContainSingle().Subject;
 
         (move.Kind, move.SourceId).Should().Be((MoveKind.Repair, 1ul));
-        cluster.Do(new StartMoves([move])).Should().Be(CommandOutcome.Accepted(1));
+        cluster.Apply(new StartMoves([move])).Should().Be(CommandOutcome.Accepted(1));
     }
 
     [Fact]
     public void Plan_ForALostDisk_MayUseTheNewWorkerAtTheOldAddress()
     {
-        var threeWorkers = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
-        threeWorkers.Create("docs");
-        threeWorkers.ReportLeaders();
-        threeWorkers.Do(new DeclareDiskLost(3));
-        threeWorkers.Register(3).Id.Should().Be(4);
-        threeWorkers.Beat(4);
+        var threeWorkerCluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
+        threeWorkerCluster.CreateCollection("docs");
+        threeWorkerCluster.ReportLeaders();
+        threeWorkerCluster.Apply(new DeclareDiskLost(3));
+        threeWorkerCluster.Register(3).Id.Should().Be(4);
+        threeWorkerCluster.SendHeartbeat(4);
 
-        var move = MovePlanner.Plan(threeWorkers.Current).Should().ContainSingle().Subject;
+        var move = MovePlanner.Plan(threeWorkerCluster.Current).Should().ContainSingle().Subject;
 
         (move.SourceId, move.TargetId).Should().Be((3ul, 4ul));
     }
 
     [Fact]
-    public void Member_ThatMissedMoreThanTheLogKept_CountsAsIncomplete()
+    public void Member_ThatMissedMoreEntriesThanTheLogRetains_CountsAsIncomplete()
     {
         cluster.Register(3);
-        Report(index: 300, 1, 2);
+        ReportAppliedIndex(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
-        Report(index: 300, 1, 2, 3);
+        ReportAppliedIndex(index: 300, 1, 2, 3);
 
         cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
         cluster.Current.IsComplete(Shard, 1).Should().BeTrue();
@@ -157,13 +157,13 @@ public sealed class CopyRuleTests
     {
         cluster.Register(3);
         cluster.UnixMs += 10_000;
-        Report(index: 0, 3);
+        ReportAppliedIndex(index: 0, 3);
         cluster.Current.IsComplete(Shard, 3).Should().BeTrue("the member missed no writes");
 
         cluster.Register(3);
-        Report(index: 300, 1, 2);
+        ReportAppliedIndex(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
-        Report(index: 300, 3);
+        ReportAppliedIndex(index: 300, 3);
 
         cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
@@ -173,11 +173,11 @@ public sealed class CopyRuleTests
     {
         cluster.Register(3);
         cluster.UnixMs += 10_000;
-        cluster.Beat(3);
+        cluster.SendHeartbeat(3);
         cluster.Current.IsComplete(Shard, 3).Should().BeTrue("nothing was written yet");
 
-        Report(index: 300, 1, 2);
-        Report(index: 300, 3);
+        ReportAppliedIndex(index: 300, 1, 2);
+        ReportAppliedIndex(index: 300, 3);
 
         cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
@@ -185,10 +185,10 @@ public sealed class CopyRuleTests
     [Fact]
     public void Member_ThatHangsDuringManyWrites_CountsAsIncompleteWhenItResumes()
     {
-        Report(index: 300, 1, 2);
-        cluster.Do(new MarkHungReplicas([new HungReplicas(3, [1])]));
-        Report(index: 300, 3);
-        cluster.Do(new MarkHungReplicas([new HungReplicas(3, [])]));
+        ReportAppliedIndex(index: 300, 1, 2);
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [1])]));
+        ReportAppliedIndex(index: 300, 3);
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [])]));
 
         cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
@@ -196,11 +196,11 @@ public sealed class CopyRuleTests
     [Fact]
     public void Member_ThatHangsButHasTheOnlyCompleteCopy_StaysComplete()
     {
-        cluster.Put(Shard with { CompleteCopies = [3] });
-        Report(index: 300, 1, 2);
-        cluster.Do(new MarkHungReplicas([new HungReplicas(3, [1])]));
+        cluster.SetShard(Shard with { CompleteCopies = [3] });
+        ReportAppliedIndex(index: 300, 1, 2);
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [1])]));
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("an error is better than an answer from an empty replica");
+        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("an error is better than a response from an empty replica");
     }
 
     [Fact]
@@ -208,14 +208,14 @@ public sealed class CopyRuleTests
     {
         AnnounceFullSnapshots();
         cluster.UnixMs += 10_000;
-        Report(index: 150);
-        cluster.Put(Shard with { CompleteCopies = [1, 3] });
+        ReportAppliedIndex(index: 150);
+        cluster.SetShard(Shard with { CompleteCopies = [1, 3] });
         Shard.LeaderId.Should().Be(2);
 
         cluster.Register(3, "", WorkerCapability.FullSnapshots);
-        Report(index: 300, 1, 2);
+        ReportAppliedIndex(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
-        Report(index: 300, 1, 2, 3);
+        ReportAppliedIndex(index: 300, 1, 2, 3);
 
         cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
@@ -224,10 +224,10 @@ public sealed class CopyRuleTests
     public void Member_ThatMissedFewWrites_CountsAsCompleteAgain()
     {
         cluster.Register(3);
-        Report(index: 200, 1, 2);
+        ReportAppliedIndex(index: 200, 1, 2);
         cluster.Current.IsComplete(Shard, 3).Should().BeFalse("the driver does not know yet how many writes the member missed");
         cluster.UnixMs += 10_000;
-        Report(index: 200, 1, 2, 3);
+        ReportAppliedIndex(index: 200, 1, 2, 3);
 
         cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
     }
@@ -236,25 +236,25 @@ public sealed class CopyRuleTests
     public void Route_WhileTheLeaderMayBeEmpty_UsesACompleteReplica()
     {
         cluster.Register(2);
-        Report(index: 300, 1, 3);
+        ReportAppliedIndex(index: 300, 1, 3);
         cluster.UnixMs += 10_000;
-        Report(index: 300, 1, 2, 3);
+        ReportAppliedIndex(index: 300, 1, 2, 3);
         Shard.LeaderId.Should().Be(2);
 
-        ShardRouter.RouteOf(cluster.Current, Shard).Shard.LeaderId.Should().Be(1);
+        ShardRouter.GetRoute(cluster.Current, Shard).Shard.LeaderId.Should().Be(1);
     }
 
     [Fact]
-    public void Route_WhileOnlyAPossiblyEmptyReplicaServes_UsesASilentCompleteReplica()
+    public void Route_WhenTheOnlyLiveReplicaMayBeEmpty_UsesACompleteReplicaOnASilentWorker()
     {
         cluster.Register(2);
-        Report(index: 300, 1, 3);
+        ReportAppliedIndex(index: 300, 1, 3);
         cluster.UnixMs += 10_000;
-        Report(index: 300, 1, 2, 3);
-        cluster.Silence(1, 3);
-        Report(index: 300, 2);
+        ReportAppliedIndex(index: 300, 1, 2, 3);
+        cluster.MarkUnhealthy(1, 3);
+        ReportAppliedIndex(index: 300, 2);
 
-        ShardRouter.RouteOf(cluster.Current, Shard).Shard.LeaderId.Should().Be(1, "an error from worker 1 is better than missing results from worker 2");
+        ShardRouter.GetRoute(cluster.Current, Shard).Shard.LeaderId.Should().Be(1, "an error from worker 1 is better than missing results from worker 2");
         ShardRouter.Find(cluster.Current, cluster.Current.Collections.Values.Single(), "").Worker.Should().BeNull();
     }
 
@@ -262,7 +262,7 @@ public sealed class CopyRuleTests
     public void Member_ThatHoldsAsManyVectorsAsTheOthers_CountsAsComplete()
     {
         cluster.Register(3);
-        Report(index: 300, 1, 2);
+        ReportAppliedIndex(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
         ReportVectorCount(1, 290);
         ReportVectorCount(3, 150);
@@ -273,17 +273,17 @@ public sealed class CopyRuleTests
         cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
     }
 
-    private void Report(ulong index, params ulong[] workers)
+    private void ReportAppliedIndex(ulong index, params ulong[] workers)
     {
-        foreach (var id in workers.Length == 0 ? OneMove.Members : workers)
+        foreach (var id in workers.Length == 0 ? MoveScenario.InitialMembers : workers)
         {
-            OneMove.Beat(cluster, id, epoch: 1, index);
+            MoveScenario.SendHeartbeat(cluster, id, epoch: 1, index);
         }
     }
 
-    private void ReportVectorCount(ulong worker, long vectors) => cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with
+    private void ReportVectorCount(ulong worker, long vectorCount) => cluster.Apply(MoveScenario.CreateHeartbeat(worker, epoch: 1, index: 300, leader: 2) with
     {
-        ShardLoads = [new ShardLoad(1, vectors, 0)],
+        ShardLoads = [new ShardLoad(1, vectorCount, 0)],
     });
 
     private void AnnounceFullSnapshots()
@@ -291,9 +291,9 @@ public sealed class CopyRuleTests
         for (var number = 1; number <= 5; number++)
         {
             cluster.Register(number, "", WorkerCapability.FullSnapshots);
-            cluster.Beat((ulong)number);
+            cluster.SendHeartbeat((ulong)number);
         }
 
-        Report(index: 150);
+        ReportAppliedIndex(index: 150);
     }
 }

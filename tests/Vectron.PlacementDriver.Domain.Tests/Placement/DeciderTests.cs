@@ -12,101 +12,100 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
-/// Tests each decider with one allowed and one refused worker. The cluster has five workers, and shard 1 is on workers
-/// 1 to 3.
+/// Tests when each decider allows or refuses a worker. The cluster has five workers, and shard 1 is on workers 1 to 3.
 /// </summary>
 public sealed class DeciderTests
 {
     private readonly TestCluster cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1 });
 
-    public DeciderTests() => cluster.Create("docs");
+    public DeciderTests() => cluster.CreateCollection("docs");
 
     [Fact]
     public void Explain_EligibleWorker_GetsYesFromEveryDecider() =>
-        Explain(5).Should().OnlyContain(decision => decision.Verdict == Verdict.Yes && decision.Sentence.Length > 10);
+        GetDecisionsForShard1(5).Should().OnlyContain(decision => decision.Verdict == Verdict.Yes && decision.Reason.Length > 10);
 
     [Fact]
     public void Explain_WithoutAShard_AsksOnlyTheWorkerDeciders() =>
-        DeciderChain.Explain(new PlacementQuestion(new PlacementContext(cluster.Current), cluster.Worker(5)))
+        DeciderChain.Explain(new PlacementRequest(new PlacementContext(cluster.Current), cluster.Worker(5)))
             .Should().HaveCount(DeciderChain.WorkerDeciders.Length);
 
     [Fact]
-    public void Joined_WorkerWithoutAHeartbeat_SaysNo()
+    public void JoinedDecider_WorkerWithoutAHeartbeat_ReturnsNo()
     {
         cluster.Register(5);
 
-        ShouldRefuse(5, "joined", "worker 5 has registered but not sent a heartbeat yet");
+        AssertRefused(5, "joined", "worker 5 has registered but not sent a heartbeat yet");
     }
 
     [Fact]
-    public void Alive_SilentWorker_SaysNo()
+    public void AliveDecider_SilentWorker_ReturnsNo()
     {
-        cluster.Silence(5);
+        cluster.MarkUnhealthy(5);
 
-        ShouldRefuse(5, "alive", "worker 5 has been silent for 30 s");
+        AssertRefused(5, "alive", "worker 5 has been silent for 30 s");
     }
 
     [Fact]
-    public void Staying_DrainingWorker_SaysNo()
+    public void DrainOrMaintenanceDecider_DrainingWorker_ReturnsNo()
     {
-        cluster.Do(new DrainWorker(5)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new DrainWorker(5)).IsAccepted.Should().BeTrue();
 
-        ShouldRefuse(5, "staying", "worker 5 is draining");
+        AssertRefused(5, "staying", "worker 5 is draining");
     }
 
     [Fact]
-    public void Role_SearchOnlyWorker_SaysNo()
+    public void RoleDecider_SearchOnlyWorker_ReturnsNo()
     {
         cluster.Register(6, "", WorkerCapability.SearchOnly);
-        cluster.Beat(6);
+        cluster.SendHeartbeat(6);
 
-        ShouldRefuse(6, "role", "worker 6 only serves searches");
+        AssertRefused(6, "role", "worker 6 only serves searches");
     }
 
     [Fact]
-    public void History_WorkerThatRunsAnUnassignedShard_SaysNo()
+    public void ForeignDiskDecider_WorkerThatRunsAnUnassignedShard_ReturnsNo()
     {
-        cluster.Do(TestCluster.Heartbeat(5) with { RunningShards = [1] });
+        cluster.Apply(TestCluster.Heartbeat(5) with { RunningShards = [1] });
 
-        ShouldRefuse(5, "history", "worker 5 runs shard 1, which was never assigned to it");
+        AssertRefused(5, "history", "worker 5 runs shard 1, which was never assigned to it");
     }
 
     [Fact]
-    public void Disk_NearlyFull_SaysNo()
+    public void DiskUsageDecider_NearlyFullDisk_ReturnsNo()
     {
-        cluster.Do(TestCluster.Heartbeat(5) with { Load = WorkerLoad.None with { DiskMilliPercent = 90_500 } });
+        cluster.Apply(TestCluster.Heartbeat(5) with { Load = WorkerLoad.None with { DiskMilliPercent = 90_500 } });
 
-        Explain(5).First(decision => decision.Verdict != Verdict.Yes)
+        GetDecisionsForShard1(5).First(decision => decision.Verdict != Verdict.Yes)
             .Should().Be(new Decision("disk", Verdict.No, "the disk of worker 5 is 90 % full and must be below 85 %"));
     }
 
     [Fact]
-    public void Member_WorkerThatAlreadyHasTheShard_SaysNo() => ShouldRefuse(2, "member", "worker 2 already holds shard 1");
+    public void MemberDecider_WorkerThatAlreadyHasTheShard_ReturnsNo() => AssertRefused(2, "member", "worker 2 already holds shard 1");
 
     [Fact]
-    public void FormerMember_SameWorkerId_SaysNo()
+    public void FormerMemberDecider_SameWorkerId_ReturnsNo()
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "elsewhere:1", true, 1)] };
 
-        ShouldRefuse(5, "former-member", "worker 5 at worker-5:9191 was a member of shard 1 before, and a removed member cannot rejoin. It could join with an empty disk and a new id: vectron-pd worker disk-lost 5", shard);
+        AssertRefused(5, "former-member", "worker 5 at worker-5:9191 was a member of shard 1 before, and a removed member cannot rejoin. It could join with an empty disk and a new id: vectron-pd worker disk-lost 5", shard);
     }
 
     [Fact]
-    public void FormerMember_AtTheAddressOfAMemberWhoseDiskIsLost_SaysNo()
+    public void FormerMemberDecider_WorkerAtTheAddressOfAMemberWithALostDisk_ReturnsNo()
     {
-        cluster.Do(new DeclareDiskLost(2)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new DeclareDiskLost(2)).IsAccepted.Should().BeTrue();
         cluster.Register(2).Id.Should().Be(6);
-        cluster.Beat(6);
+        cluster.SendHeartbeat(6);
 
-        ShouldRefuse(6, "former-member", "worker 6 has the address worker-2:9191 of another member of shard 1, which must be removed first");
+        AssertRefused(6, "former-member", "worker 6 has the address worker-2:9191 of another member of shard 1, which must be removed first");
     }
 
     [Fact]
-    public void FailedStart_RecentFailure_SaysNo()
+    public void FailedStartDecider_RecentFailure_ReturnsNo()
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "worker-5:9191", false, cluster.UnixMs - 1)] };
 
-        Decide(5, shard).Single(decision => decision.Decider == "failed-start").Verdict.Should().Be(Verdict.No);
+        GetDecisions(5, shard).Single(decision => decision.Decider == "failed-start").Verdict.Should().Be(Verdict.No);
     }
 
     [Theory]
@@ -114,72 +113,72 @@ public sealed class DeciderTests
     [InlineData("", "a,b", "", "worker 5 lacks one of the zones a, b, which collection 'docs' requires")]
     [InlineData("", "", "c", "worker 5 lacks a zone other than 'c', which collection 'docs' requires")]
     [InlineData("avx512", "a,c", "b", null)]
-    public void Rules_SayNoUnlessTheWorkerMeetsThem(string capabilities, string use, string avoid, string? sentence)
+    public void CollectionRulesDecider_ReturnsNoUnlessTheWorkerMeetsTheRules(string capabilities, string allowedZones, string avoidedZones, string? expectedReason)
     {
         cluster.Register(5, "c", "avx512");
-        cluster.Beat(5);
-        cluster.Do(new SetCollectionPlacement("docs", 3, new CollectionPlacement(List(capabilities), List(use), List(avoid)), Forced: false))
+        cluster.SendHeartbeat(5);
+        cluster.Apply(new SetCollectionPlacement("docs", 3, new CollectionPlacement(SplitList(capabilities), SplitList(allowedZones), SplitList(avoidedZones)), Forced: false))
             .IsAccepted.Should().BeTrue();
 
-        Decide(5, cluster.Shard(1)).Single(decision => decision.Decider == "collection-rules").Should().Be(sentence is null
+        GetDecisions(5, cluster.Shard(1)).Single(decision => decision.Decider == "collection-rules").Should().Be(expectedReason is null
             ? new Decision("collection-rules", Verdict.Yes, "worker 5 meets the rules of collection 'docs'")
-            : new Decision("collection-rules", Verdict.No, sentence));
+            : new Decision("collection-rules", Verdict.No, expectedReason));
 
-        static ImmutableArray<string> List(string text) => [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries)];
+        static ImmutableArray<string> SplitList(string text) => [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries)];
     }
 
     [Fact]
-    public void Spread_BalancingMoveIntoAnotherReplicasZone_SaysNo()
+    public void SpreadDecider_BalancingMoveIntoAnotherReplicasZone_ReturnsNo()
     {
         cluster.Register(2, "b");
-        cluster.Beat(2);
+        cluster.SendHeartbeat(2);
         cluster.Register(5, "b");
-        cluster.Beat(5);
+        cluster.SendHeartbeat(5);
 
-        Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
+        GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
             .Should().Be(new Decision("spread", Verdict.Yes, "worker 5 would share its zone with 1 other replicas and its rack with 1"));
         cluster.Register(1, "a");
-        cluster.Beat(1);
-        Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
+        cluster.SendHeartbeat(1);
+        GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
             .Should().Be(new Decision("spread", Verdict.No, "worker 5 would share its zone with 1 other replicas and its rack with 1, which is too crowded"));
-        Decide(5, cluster.Shard(1), MoveKind.Drain, 1).Single(decision => decision.Decider == "spread").Verdict.Should().Be(Verdict.Yes);
+        GetDecisions(5, cluster.Shard(1), MoveKind.Drain, 1).Single(decision => decision.Decider == "spread").Verdict.Should().Be(Verdict.Yes);
     }
 
     [Fact]
-    public void Spare_LastUnusedWorker_SaysNoOnlyToBalancingAndOnlyIfReserved()
+    public void SpareWorkerDecider_LastSpareWorker_RefusesOnlyBalancingAndOnlyIfASpareIsReserved()
     {
-        cluster.Silence(4);
-        Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);
+        cluster.MarkUnhealthy(4);
+        GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);
 
-        cluster.Do(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
+        cluster.Apply(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
 
-        Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.No);
-        Decide(5, cluster.Shard(1), MoveKind.Repair, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);
+        GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.No);
+        GetDecisions(5, cluster.Shard(1), MoveKind.Repair, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);
     }
 
     [Fact]
-    public void MoveLimits_WhenReached_SayThrottle()
+    public void MoveLimitDecider_LimitReached_ReturnsThrottle()
     {
-        cluster.Do(UpdateSettings.To(new ClusterSettings { ShardsPerCollection = 1, MaxMovesPerWorker = 1 }));
-        cluster.Create("more");
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 1)] });
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 5, 1, CodedMessage.OfText("why"))])).IsAccepted.Should().BeTrue();
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { ShardsPerCollection = 1, MaxMovesPerWorker = 1 }));
+        cluster.CreateCollection("more");
+        cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 1)] });
+        cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 5, 1, CodedMessage.FromText("why"))])).IsAccepted.Should().BeTrue();
 
-        var other = cluster.Shard(2) with { Replicas = [2, 3, 4], LeaderId = 2 };
-        Decide(5, other, MoveKind.Drain, 2).Single(decision => decision.Decider == "move-limits")
+        var otherShard = cluster.Shard(2) with { Replicas = [2, 3, 4], LeaderId = 2 };
+        GetDecisions(5, otherShard, MoveKind.Drain, 2).Single(decision => decision.Decider == "move-limits")
             .Should().Be(new Decision("move-limits", Verdict.Throttle, "worker 5 has reached the limit of 1 concurrent moves"));
     }
 
     [Fact]
-    public void Names_AreDistinct() =>
+    public void DeciderNames_AreUnique() =>
         DeciderChain.WorkerDeciders.Concat(DeciderChain.ShardDeciders).Select(decider => decider.Name).Should().OnlyHaveUniqueItems();
 
-    private void ShouldRefuse(ulong worker, string decider, string sentence, Shard? shard = null) =>
-        Decide(worker, shard ?? cluster.Shard(1)).Where(decision => decision.Verdict != Verdict.Yes)
-            .Should().Equal(new Decision(decider, Verdict.No, sentence));
+    private void AssertRefused(ulong worker, string decider, string expectedReason, Shard? shard = null) =>
+        GetDecisions(worker, shard ?? cluster.Shard(1)).Where(decision => decision.Verdict != Verdict.Yes)
+            .Should().Equal(new Decision(decider, Verdict.No, expectedReason));
 
-    private ImmutableArray<Decision> Explain(ulong worker) => Decide(worker, cluster.Shard(1));
+    private ImmutableArray<Decision> GetDecisionsForShard1(ulong worker) => GetDecisions(worker, cluster.Shard(1));
 
-    private ImmutableArray<Decision> Decide(ulong worker, Shard shard, MoveKind kind = MoveKind.Repair, ulong source = 0) =>
-        DeciderChain.Explain(new PlacementQuestion(new PlacementContext(cluster.Current), cluster.Worker(worker), shard, kind, source));
+    private ImmutableArray<Decision> GetDecisions(ulong worker, Shard shard, MoveKind kind = MoveKind.Repair, ulong source = 0) =>
+        DeciderChain.Explain(new PlacementRequest(new PlacementContext(cluster.Current), cluster.Worker(worker), shard, kind, source));
 }

@@ -15,8 +15,8 @@ public sealed class LateInitialMemberTests
         var testCluster = CreateShardAfterWorkersStarted();
         ReportFromWorkers2And3(testCluster, index: 150);
 
-        testCluster.Beat(1);
-        OneMove.Beat(testCluster, 1, epoch: 1, index: 150);
+        testCluster.SendHeartbeat(1);
+        MoveScenario.SendHeartbeat(testCluster, 1, epoch: 1, index: 150);
 
         testCluster.Shard(1).CompleteCopies!.Value.Should().Equal(2, 3);
     }
@@ -27,25 +27,25 @@ public sealed class LateInitialMemberTests
         var testCluster = CreateShardAfterWorkersStarted();
         ReportFromWorkers2And3(testCluster, index: 20);
 
-        testCluster.Beat(1);
+        testCluster.SendHeartbeat(1);
         testCluster.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "worker 1 does not run the shard yet");
-        OneMove.Beat(testCluster, 1, epoch: 1, index: 30);
+        MoveScenario.SendHeartbeat(testCluster, 1, epoch: 1, index: 30);
 
         testCluster.Shard(1).CompleteCopies!.Value.Should().Equal(1, 2, 3);
     }
 
     [Fact]
-    public void InitialMember_ThatWasAwayDuringTheFirstWrites_IsNotComplete()
+    public void InitialMember_ThatWasOfflineDuringTheFirstWrites_IsNotComplete()
     {
         var testCluster = CreateShardAfterWorkersStarted();
-        OneMove.Beat(testCluster, 1, epoch: 1, index: 0);
+        MoveScenario.SendHeartbeat(testCluster, 1, epoch: 1, index: 0);
         testCluster.UnixMs += 60_000;
         testCluster.Register(1);
-        OneMove.Beat(testCluster, 1, epoch: 1, index: 0);
+        MoveScenario.SendHeartbeat(testCluster, 1, epoch: 1, index: 0);
         ReportFromWorkers2And3(testCluster, index: 150);
 
         testCluster.UnixMs += 20_000;
-        OneMove.Beat(testCluster, 1, epoch: 1, index: 150);
+        MoveScenario.SendHeartbeat(testCluster, 1, epoch: 1, index: 150);
 
         testCluster.Shard(1).CompleteCopies!.Value.Should().Equal(2, 3);
     }
@@ -54,14 +54,14 @@ public sealed class LateInitialMemberTests
     public void InitialMember_ThatStillNeedsASnapshot_IsNotComplete()
     {
         var testCluster = CreateShardAfterWorkersStarted();
-        OneMove.Beat(testCluster, 1, epoch: 1, index: 20);
+        MoveScenario.SendHeartbeat(testCluster, 1, epoch: 1, index: 20);
         ReportFromWorkers2And3(testCluster, index: 20);
         testCluster.UnixMs += 60_000;
         testCluster.Register(1);
         ReportFromWorkers2And3(testCluster, index: 300);
 
         testCluster.UnixMs += 20_000;
-        OneMove.Beat(testCluster, 1, epoch: 1, index: 20);
+        MoveScenario.SendHeartbeat(testCluster, 1, epoch: 1, index: 20);
 
         testCluster.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "the log entries that the member still needs were compacted");
     }
@@ -71,31 +71,31 @@ public sealed class LateInitialMemberTests
     {
         var testCluster = CreateShardAfterWorkersStarted(workers: 5);
         var replicas = testCluster.Shard(1).Replicas;
-        OneMove.Beat(testCluster, replicas[1], epoch: 1, index: 150);
-        OneMove.Beat(testCluster, replicas[2], epoch: 1, index: 150);
-        testCluster.Beat(replicas[0]);
-        OneMove.Beat(testCluster, replicas[0], epoch: 1, index: 150);
+        MoveScenario.SendHeartbeat(testCluster, replicas[1], epoch: 1, index: 150);
+        MoveScenario.SendHeartbeat(testCluster, replicas[2], epoch: 1, index: 150);
+        testCluster.SendHeartbeat(replicas[0]);
+        MoveScenario.SendHeartbeat(testCluster, replicas[0], epoch: 1, index: 150);
         testCluster.Shard(1).CompleteCopies!.Value.Should().NotContain(replicas[0]);
 
         testCluster.MarkDown(replicas[0]);
-        OneMove.Beat(testCluster, replicas[1], epoch: 1, index: 151);
-        OneMove.Beat(testCluster, replicas[2], epoch: 1, index: 151);
+        MoveScenario.SendHeartbeat(testCluster, replicas[1], epoch: 1, index: 151);
+        MoveScenario.SendHeartbeat(testCluster, replicas[2], epoch: 1, index: 151);
 
         MovePlanner.Plan(testCluster.Current).Should().BeEmpty("the member may have received the whole log before its first heartbeat");
     }
 
     private static void ReportFromWorkers2And3(TestCluster testCluster, ulong index)
     {
-        OneMove.Beat(testCluster, 2, epoch: 1, index);
-        OneMove.Beat(testCluster, 3, epoch: 1, index);
+        MoveScenario.SendHeartbeat(testCluster, 2, epoch: 1, index);
+        MoveScenario.SendHeartbeat(testCluster, 3, epoch: 1, index);
     }
 
     private static TestCluster CreateShardAfterWorkersStarted(int workers = 3)
     {
         var cluster = TestCluster.WithWorkers(workers, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.UnixMs += 1_000;
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
         cluster.UnixMs += 5_000;
         return cluster;
     }

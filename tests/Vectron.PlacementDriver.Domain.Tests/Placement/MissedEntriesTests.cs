@@ -20,11 +20,11 @@ public sealed class MissedEntriesTests
     [Fact]
     public void Leader_ThatHangsWhileTheOthersAdvance_CountsAsIncompleteWhenItResumes()
     {
-        cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])]));
-        Report(index: 300, 1, 3);
-        Report(index: 150, 2);
-        Report(index: 300, 2);
-        cluster.Do(new MarkHungReplicas([new HungReplicas(2, [])]));
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])]));
+        ReportAppliedIndex(index: 300, 1, 3);
+        ReportAppliedIndex(index: 150, 2);
+        ReportAppliedIndex(index: 300, 2);
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [])]));
 
         IsComplete(2).Should().BeFalse();
     }
@@ -39,18 +39,18 @@ public sealed class MissedEntriesTests
         CreateShard(index: 0);
         if (isSilent)
         {
-            cluster.Silence(3);
+            cluster.MarkUnhealthy(3);
         }
         else
         {
             ReportNoLeader(3, index: 0);
         }
 
-        Report(index: 300, 1, 2);
+        ReportAppliedIndex(index: 300, 1, 2);
         IsComplete(3).Should().BeTrue();
 
         ReportNoLeader(3, index: 0);
-        Report(index: 300, 3);
+        ReportAppliedIndex(index: 300, 3);
 
         IsComplete(3).Should().BeFalse();
     }
@@ -60,11 +60,11 @@ public sealed class MissedEntriesTests
     [InlineData(160)]
     public void Member_ThatReturnsFarBehindWithoutARestart_CountsAsIncomplete(ulong index)
     {
-        cluster.Silence(3);
-        Report(index: 300, 1, 2);
+        cluster.MarkUnhealthy(3);
+        ReportAppliedIndex(index: 300, 1, 2);
 
-        Report(index, 3);
-        Report(index: 300, 3);
+        ReportAppliedIndex(index, 3);
+        ReportAppliedIndex(index: 300, 3);
 
         IsComplete(3).Should().BeFalse();
     }
@@ -72,10 +72,10 @@ public sealed class MissedEntriesTests
     [Fact]
     public void Member_ThatWasOnlyCutOffFromTheDriver_StaysComplete()
     {
-        cluster.Silence(3);
-        Report(index: 300, 1, 2);
+        cluster.MarkUnhealthy(3);
+        ReportAppliedIndex(index: 300, 1, 2);
 
-        Report(index: 300, 3);
+        ReportAppliedIndex(index: 300, 3);
 
         IsComplete(3).Should().BeTrue();
     }
@@ -86,20 +86,20 @@ public sealed class MissedEntriesTests
     public void Member_ThatIsCutOffOnlyFromItsGroup_StaysCompleteWhileTheLogHasTheMissedEntries(ulong othersIndex, bool isComplete)
     {
         ReportNoLeader(3);
-        Report(othersIndex, 1, 2);
+        ReportAppliedIndex(othersIndex, 1, 2);
         ReportNoLeader(3);
 
-        Report(othersIndex, 3);
+        ReportAppliedIndex(othersIndex, 3);
 
         IsComplete(3).Should().Be(isComplete);
     }
 
     [Fact]
-    public void Member_ThatKnewNoLeaderDuringAnElection_StaysComplete()
+    public void Member_ThatReportedNoLeaderDuringAnElection_StaysComplete()
     {
         ReportNoLeader(3);
 
-        Report(index: 300, 1, 2, 3);
+        ReportAppliedIndex(index: 300, 1, 2, 3);
 
         IsComplete(3).Should().BeTrue();
     }
@@ -107,49 +107,49 @@ public sealed class MissedEntriesTests
     [Fact]
     public void Member_WithAStaleHeartbeatAfterManyWrites_StaysComplete()
     {
-        Report(index: 300, 1, 2);
+        ReportAppliedIndex(index: 300, 1, 2);
 
-        Report(index: 150, 3);
+        ReportAppliedIndex(index: 150, 3);
 
         IsComplete(3).Should().BeTrue();
     }
 
     [Fact]
-    public void Heartbeat_WhileAnotherMemberKnowsNoLeader_IsWrittenToTheLog()
+    public void Heartbeat_WhileAnotherMemberReportsNoLeader_IsWrittenToTheLog()
     {
-        var heartbeat = OneMove.Report(1, epoch: 1, index: 300, leader: 2);
-        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, heard: null, cluster.UnixMs).Should().NotBeNull();
+        var heartbeat = MoveScenario.CreateHeartbeat(1, epoch: 1, index: 300, leader: 2);
+        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, bufferedWorker: null, cluster.UnixMs).Should().NotBeNull();
 
         ReportNoLeader(3);
 
-        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, heard: null, cluster.UnixMs).Should().BeNull("this index is needed to tell how much worker 3 missed");
+        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, bufferedWorker: null, cluster.UnixMs).Should().BeNull("the driver needs worker 1's index to determine how many entries worker 3 missed");
     }
 
     [Fact]
     public void Member_ThatRestartsShortlyBeforeItsLeaderIsUpgraded_CountsAsIncomplete()
     {
-        Upgrade(1);
+        RestartWithFullSnapshots(1);
         cluster.UnixMs += 10_000;
-        Report(index: 150, 1);
-        Upgrade(3);
-        Report(index: 300, 1, 2);
+        ReportAppliedIndex(index: 150, 1);
+        RestartWithFullSnapshots(3);
+        ReportAppliedIndex(index: 300, 1, 2);
         cluster.UnixMs += 5_000;
-        Upgrade(2);
+        RestartWithFullSnapshots(2);
         cluster.UnixMs += 5_000;
-        Report(index: 300, 1, 2, 3);
+        ReportAppliedIndex(index: 300, 1, 2, 3);
 
         IsComplete(3).Should().BeFalse("before its upgrade, worker 2 may have sent a snapshot without vectors");
         cluster.UnixMs += 5_000;
-        Report(index: 300, 2);
-        IsComplete(2).Should().BeTrue("it missed nothing");
+        ReportAppliedIndex(index: 300, 2);
+        IsComplete(2).Should().BeTrue("worker 2 missed no entries");
     }
 
     [Fact]
     public void Member_ThatMatchesTheStaleVectorCountOfASilentMember_IsNotComplete()
     {
-        cluster.Put(cluster.Shard(1) with { CompleteCopies = [3] });
+        cluster.SetShard(cluster.Shard(1) with { CompleteCopies = [3] });
         ReportVectorCount(3, 290);
-        cluster.Silence(3);
+        cluster.MarkUnhealthy(3);
 
         ReportVectorCount(1, 300);
 
@@ -158,25 +158,25 @@ public sealed class MissedEntriesTests
 
     private void CreateShard(ulong index)
     {
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.Create("docs");
-        Report(index, 1, 2, 3);
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.CreateCollection("docs");
+        ReportAppliedIndex(index, 1, 2, 3);
     }
 
     private bool IsComplete(ulong worker) => cluster.Current.IsComplete(cluster.Shard(1), worker);
 
-    private void Upgrade(int worker) => cluster.Register(worker, "", WorkerCapability.FullSnapshots);
+    private void RestartWithFullSnapshots(int worker) => cluster.Register(worker, "", WorkerCapability.FullSnapshots);
 
-    private void Report(ulong index, params ulong[] workers)
+    private void ReportAppliedIndex(ulong index, params ulong[] workers)
     {
         foreach (var id in workers)
         {
-            OneMove.Beat(cluster, id, epoch: 1, index);
+            MoveScenario.SendHeartbeat(cluster, id, epoch: 1, index);
         }
     }
 
-    private void ReportNoLeader(ulong worker, ulong index = 150) => cluster.Do(OneMove.Report(worker, epoch: 1, index, leader: 0));
+    private void ReportNoLeader(ulong worker, ulong index = 150) => cluster.Apply(MoveScenario.CreateHeartbeat(worker, epoch: 1, index, leader: 0));
 
-    private void ReportVectorCount(ulong worker, long vectors) =>
-        cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with { ShardLoads = [new ShardLoad(1, vectors, 0)] });
+    private void ReportVectorCount(ulong worker, long vectorCount) =>
+        cluster.Apply(MoveScenario.CreateHeartbeat(worker, epoch: 1, index: 300, leader: 2) with { ShardLoads = [new ShardLoad(1, vectorCount, 0)] });
 }

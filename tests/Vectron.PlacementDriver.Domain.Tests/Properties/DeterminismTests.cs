@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>The same log gives the same state everywhere.</summary>
+/// <summary>Applying the same log must produce the same state on every node.</summary>
 public sealed class DeterminismTests
 {
     [Fact]
@@ -15,8 +15,8 @@ public sealed class DeterminismTests
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
 
-        return InAnotherCultureAndTimeZone(() => SnapshotCodec.Hash(Replay(log, 0, PlacementSnapshot.Empty)))
-            == SnapshotCodec.Hash(machine.Current);
+        return RunInAnotherCultureAndTimeZone(() => SnapshotCodec.ComputeHash(Replay(log, 0, PlacementSnapshot.Empty)))
+            == SnapshotCodec.ComputeHash(machine.Current);
     });
 
     [Fact]
@@ -25,14 +25,14 @@ public sealed class DeterminismTests
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
 
-        var copied = log.Select(batch =>
+        var roundTrippedLog = log.Select(batch =>
         {
             var bytes = new ArrayBufferWriter<byte>();
             CommandBatchCodec.Write(batch, FeatureLevels.First, bytes);
             return CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes.WrittenMemory));
         }).ToArray();
 
-        return SnapshotCodec.Hash(Replay(copied, 0, PlacementSnapshot.Empty)) == SnapshotCodec.Hash(machine.Current);
+        return SnapshotCodec.ComputeHash(Replay(roundTrippedLog, 0, PlacementSnapshot.Empty)) == SnapshotCodec.ComputeHash(machine.Current);
     });
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class DeterminismTests
 
             var finalState = Replay(log.Skip(length), length, SnapshotCodec.Read(bytes));
 
-            return SnapshotCodec.Hash(finalState) == SnapshotCodec.Hash(machine.Current);
+            return SnapshotCodec.ComputeHash(finalState) == SnapshotCodec.ComputeHash(machine.Current);
         });
 
     [Fact]
@@ -57,26 +57,26 @@ public sealed class DeterminismTests
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
 
-        var single = log.SelectMany(batch => batch.Proposals.Select(proposal => batch with { Proposals = [proposal] }));
+        var singleCommandLog = log.SelectMany(batch => batch.Proposals.Select(proposal => batch with { Proposals = [proposal] }));
 
-        var finalState = Replay(single, 0, PlacementSnapshot.Empty) with { AppliedIndex = machine.Current.AppliedIndex };
-        return SnapshotCodec.Hash(finalState) == SnapshotCodec.Hash(machine.Current);
+        var finalState = Replay(singleCommandLog, 0, PlacementSnapshot.Empty) with { AppliedIndex = machine.Current.AppliedIndex };
+        return SnapshotCodec.ComputeHash(finalState) == SnapshotCodec.ComputeHash(machine.Current);
     });
 
-    private static PlacementSnapshot Replay(IEnumerable<CommandBatch> log, long index, PlacementSnapshot start)
+    private static PlacementSnapshot Replay(IEnumerable<CommandBatch> log, long lastAppliedIndex, PlacementSnapshot initialState)
     {
         var machine = new PlacementStateMachine();
-        machine.Restore(start);
+        machine.Restore(initialState);
         foreach (var batch in log)
         {
-            machine.Apply(batch, ++index);
+            machine.Apply(batch, ++lastAppliedIndex);
         }
 
         return machine.Current;
     }
 
     // The runtime has no culture data, so this builds a custom culture with unusual number and date formats.
-    private static T InAnotherCultureAndTimeZone<T>(Func<T> work)
+    private static T RunInAnotherCultureAndTimeZone<T>(Func<T> work)
     {
         var culture = CultureInfo.CurrentCulture;
         var zone = Environment.GetEnvironmentVariable("TZ");

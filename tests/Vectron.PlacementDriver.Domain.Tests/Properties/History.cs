@@ -9,20 +9,20 @@ internal static class History
     /// <summary>
     /// Generates entries of up to four steps each. The leader's clock usually advances, but sometimes goes back.
     /// </summary>
-    public static Gen<(long PassedMs, Step[] Steps)[]> Any { get; } =
+    public static Gen<(long ElapsedMs, Step[] Steps)[]> Any { get; } =
         Gen.Select(Gen.Long[-2_000, 20_000], Steps.AnyWithMoves.Array[1, 4]).Array[1, 60];
 
     /// <summary>Applies a history and passes each entry to a callback, with the states before and after it.</summary>
     public static IReadOnlyList<CommandBatch> Run(
-        (long PassedMs, Step[] Steps)[] history,
+        (long ElapsedMs, Step[] Steps)[] history,
         PlacementStateMachine machine,
         Action<PlacementSnapshot, CommandBatch, ImmutableArray<CommandOutcome>, PlacementSnapshot>? inspect = null)
     {
         var log = new List<CommandBatch>();
         var unixMs = 1_000_000L;
-        foreach (var (passedMs, steps) in history)
+        foreach (var (elapsedMs, steps) in history)
         {
-            unixMs += passedMs;
+            unixMs += elapsedMs;
             var before = machine.Current;
             var batch = new CommandBatch(unixMs, [.. steps.Select((step, i) => ToProposal(step(before), log.Count, i))]);
             log.Add(batch);
@@ -34,9 +34,9 @@ internal static class History
     }
 
     // Some writes get an idempotency key, and some keys are used twice.
-    private static Proposal ToProposal(Command command, int entry, int position)
+    private static Proposal ToProposal(Command command, int entryIndex, int position)
     {
-        var number = ((uint)entry * 7) + (uint)position;
+        var number = ((uint)entryIndex * 7) + (uint)position;
         return new Proposal(
             new Guid(number, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
             command,

@@ -4,21 +4,22 @@ using CsCheck;
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
 /// <summary>
-/// The map behaves like a sorted dictionary, for any distribution of ids and any number of snapshots from a builder.
+/// <c>IdDictionary</c> behaves like a sorted dictionary, however the ids are distributed and however many immutable
+/// maps are created from one builder.
 /// </summary>
 public sealed class IdDictionaryTests
 {
     private static readonly ulong[] Boundaries = [0, 31, 32, 1_023, 1_024, ulong.MaxValue];
 
-    // Dense ids as the cluster assigns them, high ids as after a restore, and boundary values.
+    // Generates small consecutive ids (the usual case), large ids (assigned after a restore), and boundary values.
     private static readonly Gen<ulong> Id = Gen.OneOf(
         Gen.ULong[1, 70], Gen.ULong[1, 2_000], Gen.ULong[1_048_570, 1_048_600], Gen.ULong,
         Gen.Int[0, Boundaries.Length - 1].Select(i => Boundaries[i]));
 
-    private static readonly Gen<(int What, ulong Id)[]> Changes = Gen.Select(Gen.Int[0, 9], Id).Array[0, 300];
+    private static readonly Gen<(int Operation, ulong Id)[]> AnyChanges = Gen.Select(Gen.Int[0, 9], Id).Array[0, 300];
 
     [Fact]
-    public void RandomChanges_MatchASortedDictionary() => Changes.Sample(changes =>
+    public void RandomChanges_MatchASortedDictionary() => AnyChanges.Sample(changes =>
     {
         var (model, map) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>());
         foreach (var (operation, id) in changes)
@@ -30,7 +31,7 @@ public sealed class IdDictionaryTests
     });
 
     [Fact]
-    public void Builder_DoesNotChangeMapsThatItBuiltEarlier() => Changes.Sample(changes =>
+    public void Builder_LaterChanges_DoNotAffectMapsBuiltEarlier() => AnyChanges.Sample(changes =>
     {
         var (model, builder) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>().ToBuilder());
         var snapshots = new List<(IdDictionary<string> Map, ImmutableSortedDictionary<ulong, string> Model)>();
@@ -69,12 +70,12 @@ public sealed class IdDictionaryTests
     {
         var map = new IdDictionary<string>().Add(7, "seven");
 
-        map.Invoking(known => known.Add(7, "other")).Should().Throw<ArgumentException>().WithMessage("*id 7*");
-        map.Invoking(known => known[8]).Should().Throw<KeyNotFoundException>().WithMessage("*id 8*");
+        map.Invoking(dictionary => dictionary.Add(7, "other")).Should().Throw<ArgumentException>().WithMessage("*id 7*");
+        map.Invoking(dictionary => dictionary[8]).Should().Throw<KeyNotFoundException>().WithMessage("*id 8*");
         map.Should().ContainSingle().Which.Should().Be(KeyValuePair.Create(7UL, "seven"));
     }
 
-    private static void ShouldMatchModel(IdDictionary<string> map, ImmutableSortedDictionary<ulong, string> model, (int What, ulong Id)[] changes)
+    private static void ShouldMatchModel(IdDictionary<string> map, ImmutableSortedDictionary<ulong, string> model, (int Operation, ulong Id)[] changes)
     {
         map.Should().Equal(model);
         (map.Count, map.IsEmpty).Should().Be((model.Count, model.IsEmpty));

@@ -32,9 +32,9 @@ public sealed class ModelTests
                 model.CopyCounters(machine.Current);
             }
 
-            outcome.Reason.Should().Be(expected.Reason, "of {0}: {1}", command, outcome.Message);
+            outcome.Reason.Should().Be(expected.Reason, "the model predicts this for {0} (actual message: {1})", command, outcome.Message);
             outcome.Id.Should().Be(expected.Id);
-            machine.Current.Collections.Keys.Should().Equal(model.Collections.Keys);
+            machine.Current.Collections.Keys.Should().Equal(model.ShardCountsByCollection.Keys);
             machine.Current.NextShardId.Should().Be(model.NextShardId);
             machine.Current.NextWorkerId.Should().Be(model.NextWorkerId);
         }
@@ -44,7 +44,7 @@ public sealed class ModelTests
     {
         private ClusterSettings settings = ClusterSettings.Default;
 
-        public SortedDictionary<string, int> Collections { get; } = new(StringComparer.Ordinal);
+        public SortedDictionary<string, int> ShardCountsByCollection { get; } = new(StringComparer.Ordinal);
 
         public ulong NextWorkerId { get; private set; } = 1;
 
@@ -58,7 +58,7 @@ public sealed class ModelTests
             CreateCollection create => (ExpectCreate(create, state), 0),
             DeleteCollection delete => (ExpectDelete(delete, state), 0),
             UpdateSettings update => ExpectUpdate(update, state),
-            UndrainWorker { WorkerId: var id } => (ExpectKnown(state, id), state.Workers.ContainsKey(id) ? id : 0),
+            UndrainWorker { WorkerId: var id } => (ExpectWorkerExists(state, id), state.Workers.ContainsKey(id) ? id : 0),
             _ => (actual.Reason, actual.Id),
         };
 
@@ -66,18 +66,18 @@ public sealed class ModelTests
         // owner.
         private (RejectionReason?, ulong) ExpectRegister(RegisterWorker register, PlacementSnapshot state)
         {
-            var known = state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var owner) ? Find(state, owner) : null;
-            if (known is null || (register.DataIncarnation.Length > 0 && known.DataIncarnation.Length > 0 && known.DataIncarnation != register.DataIncarnation))
+            var existingWorker = state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var ownerId) ? GetWorker(state, ownerId) : null;
+            if (existingWorker is null || (register.DataIncarnation.Length > 0 && existingWorker.DataIncarnation.Length > 0 && existingWorker.DataIncarnation != register.DataIncarnation))
             {
-                known = register.DataIncarnation.Length == 0 ? null : state.Workers.Values
+                existingWorker = register.DataIncarnation.Length == 0 ? null : state.Workers.Values
                     .Concat(state.AbsentWorkers.Values.Select(absent => absent.Worker))
                     .FirstOrDefault(candidate => candidate.IsRetired && candidate.RaftAddress == register.RaftAddress && candidate.DataIncarnation == register.DataIncarnation);
             }
 
-            if (known is not null)
+            if (existingWorker is not null)
             {
-                var losesReplicas = register.Capabilities.Contains("search_only") && !known.Shards.IsEmpty;
-                return losesReplicas ? (RejectionReason.FailedPrecondition, 0) : (null, known.Id);
+                var wouldLoseReplicas = register.Capabilities.Contains("search_only") && !existingWorker.Shards.IsEmpty;
+                return wouldLoseReplicas ? (RejectionReason.FailedPrecondition, 0) : (null, existingWorker.Id);
             }
 
             if (state.Freeze is not null)
@@ -92,18 +92,18 @@ public sealed class ModelTests
         public void CopyCounters(PlacementSnapshot state) => (NextWorkerId, NextShardId) = (state.NextWorkerId, state.NextShardId);
 
         private RejectionReason? ExpectDelete(DeleteCollection delete, PlacementSnapshot state) =>
-            !Collections.ContainsKey(delete.Name) ? RejectionReason.NotFound
+            !ShardCountsByCollection.ContainsKey(delete.Name) ? RejectionReason.NotFound
             : state.Freeze is not null ? RejectionReason.FailedPrecondition
-            : Collections.Remove(delete.Name) ? null : RejectionReason.NotFound;
+            : ShardCountsByCollection.Remove(delete.Name) ? null : RejectionReason.NotFound;
 
-        private static Worker Find(PlacementSnapshot state, ulong id) =>
+        private static Worker GetWorker(PlacementSnapshot state, ulong id) =>
             state.Workers.GetValueOrDefault(id) ?? state.AbsentWorkers[id].Worker;
 
         private static bool AcceptsHeartbeats(PlacementSnapshot state, ulong id) => state.Workers.TryGetValue(id, out var worker)
             ? !worker.IsRetired
             : state.AbsentWorkers.TryGetValue(id, out var absent) && !absent.Removed;
 
-        private static RejectionReason? ExpectKnown(PlacementSnapshot state, ulong id) =>
+        private static RejectionReason? ExpectWorkerExists(PlacementSnapshot state, ulong id) =>
             state.Workers.ContainsKey(id) ? null : RejectionReason.NotFound;
 
         private RejectionReason? ExpectCreate(CreateCollection create, PlacementSnapshot state)
@@ -113,7 +113,7 @@ public sealed class ModelTests
                 return RejectionReason.InvalidArgument;
             }
 
-            if (Collections.ContainsKey(create.Name))
+            if (ShardCountsByCollection.ContainsKey(create.Name))
             {
                 return RejectionReason.AlreadyExists;
             }
@@ -133,7 +133,7 @@ public sealed class ModelTests
                 return RejectionReason.FailedPrecondition;
             }
 
-            Collections.Add(create.Name, settings.ShardsPerCollection);
+            ShardCountsByCollection.Add(create.Name, settings.ShardsPerCollection);
             NextShardId += (ulong)settings.ShardsPerCollection;
             return null;
         }
@@ -141,15 +141,15 @@ public sealed class ModelTests
         private (RejectionReason? Reason, ulong Id) ExpectUpdate(UpdateSettings update, PlacementSnapshot state)
         {
             var newSettings = update.Values.Aggregate(
-                settings, (known, value) => SettingCatalog.Find(value.Name)!.With(known, value.Value));
+                settings, (current, value) => SettingCatalog.Find(value.Name)!.WithValue(current, value.Value));
             if (newSettings.ShardsPerCollection < 1 || newSettings.ReplicationFactor % 2 == 0)
             {
                 return (RejectionReason.InvalidArgument, 0);
             }
 
-            var changes = settings != newSettings;
+            var hasChanged = settings != newSettings;
             settings = newSettings;
-            return (null, changes ? (ulong)state.Revision + 1 : 0);
+            return (null, hasChanged ? (ulong)state.Revision + 1 : 0);
         }
     }
 }

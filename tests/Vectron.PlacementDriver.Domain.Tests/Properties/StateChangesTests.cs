@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 public sealed class StateChangesTests
 {
     [Fact]
-    public void Changes_OfAnyHistory_TurnEachStateIntoTheNext() => Steps.Any.Array[1, 80].Array[1, 6].Sample(entries =>
+    public void LastChanges_AppliedToThePreviousState_ProduceTheCurrentState() => Steps.Any.Array[1, 80].Array[1, 6].Sample(entries =>
     {
         var machine = new PlacementStateMachine();
         var copy = PlacementSnapshot.Empty;
@@ -17,11 +17,11 @@ public sealed class StateChangesTests
         foreach (var entry in entries)
         {
             var commands = entry.Select(step => new Proposal(Guid.Empty, step(machine.Current)));
-            var from = machine.Current.Revision;
+            var previousRevision = machine.Current.Revision;
             machine.Apply(new CommandBatch(1_000 * index, [.. commands]), ++index);
             var changes = machine.LastChanges!;
 
-            changes.FromRevision.Should().Be(from);
+            changes.FromRevision.Should().Be(previousRevision);
             changes.Revision.Should().Be(machine.Current.Revision);
             copy = ApplyChanges(copy, changes);
             copy.Workers.Values.Select(WithoutHeartbeatData).Should().Equal(machine.Current.Workers.Values.Select(WithoutHeartbeatData));
@@ -33,20 +33,20 @@ public sealed class StateChangesTests
     });
 
     [Fact]
-    public void Changes_OfAHeartbeatWithOnlyNewLoad_AreEmpty()
+    public void LastChanges_HeartbeatChangesOnlyTheLoad_AreEmpty()
     {
         var cluster = new TestCluster();
-        var id = cluster.Do(new RegisterWorker("a:1", "a:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "")).Id;
-        cluster.Do(new RecordHeartbeat(id, WorkerLoad.None, [], [], [], []));
+        var id = cluster.Apply(new RegisterWorker("a:1", "a:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "")).Id;
+        cluster.Apply(new RecordHeartbeat(id, WorkerLoad.None, [], [], [], []));
 
-        cluster.Do(new RecordHeartbeat(id, WorkerLoad.None with { VectorCount = 7 }, [], [], [], []));
+        cluster.Apply(new RecordHeartbeat(id, WorkerLoad.None with { VectorCount = 7 }, [], [], [], []));
 
         cluster.Machine.LastChanges!.Count.Should().Be(0);
         cluster.Machine.LastChanges.Revision.Should().Be(cluster.Machine.LastChanges.FromRevision + 1);
     }
 
     [Fact]
-    public void Changes_AfterARestore_AreUnknown()
+    public void LastChanges_AfterARestore_AreNull()
     {
         var machine = new PlacementStateMachine();
 
@@ -66,17 +66,17 @@ public sealed class StateChangesTests
         Settings = changes.Settings?.After ?? copy.Settings,
     };
 
-    private static IdDictionary<T> ApplyChanges<T>(IdDictionary<T> known, IEnumerable<EntityChange<T>> changes, Func<T, ulong> key)
+    private static IdDictionary<T> ApplyChanges<T>(IdDictionary<T> entities, IEnumerable<EntityChange<T>> changes, Func<T, ulong> getKey)
         where T : class =>
-        changes.Aggregate(known, (result, change) =>
-            change.After is { } now ? result.SetItem(key(now), now) : result.Remove(key(change.Before!)));
+        changes.Aggregate(entities, (result, change) =>
+            change.After is { } updated ? result.SetItem(getKey(updated), updated) : result.Remove(getKey(change.Before!)));
 
     private static System.Collections.Immutable.ImmutableSortedDictionary<TKey, T> ApplyChanges<TKey, T>(
-        System.Collections.Immutable.ImmutableSortedDictionary<TKey, T> known,
+        System.Collections.Immutable.ImmutableSortedDictionary<TKey, T> entities,
         IEnumerable<EntityChange<T>> changes,
-        Func<T, TKey> key)
+        Func<T, TKey> getKey)
         where TKey : notnull
         where T : class =>
-        changes.Aggregate(known, (result, change) =>
-            change.After is { } now ? result.SetItem(key(now), now) : result.Remove(key(change.Before!)));
+        changes.Aggregate(entities, (result, change) =>
+            change.After is { } updated ? result.SetItem(getKey(updated), updated) : result.Remove(getKey(change.Before!)));
 }

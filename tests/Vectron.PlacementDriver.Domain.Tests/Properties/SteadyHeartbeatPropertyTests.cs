@@ -8,61 +8,62 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
 /// <summary>
-/// After any history, applying a heartbeat that was classified as steady changes only the worker's heartbeat data.
+/// In any state, applying a heartbeat that <c>SteadyHeartbeat</c> classifies as steady changes only the worker's
+/// heartbeat data: its last heartbeat time, its loads and its replica indexes.
 /// </summary>
 public sealed class SteadyHeartbeatPropertyTests
 {
-    private const ulong Workers = 7;
-    private const int Kinds = 6;
+    private const ulong WorkerCount = 7;
+    private const int VariantCount = 6;
 
     [Fact]
     public void Evaluate_InAnyHistory_SteadyHeartbeatsChangeOnlyHeartbeatData()
     {
         var steadyCount = 0;
-        var otherCount = 0;
-        Gen.Select(History.Any, Gen.Int[0, Kinds - 1].Array[8], Gen.Long[0, 40_000]).Sample((history, kinds, passedMs) =>
+        var nonSteadyCount = 0;
+        Gen.Select(History.Any, Gen.Int[0, VariantCount - 1].Array[8], Gen.Long[0, 40_000]).Sample((history, variants, elapsedMs) =>
         {
             var machine = new PlacementStateMachine();
             machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
             History.Run(history, machine, (_, _, _, state) =>
             {
-                for (var id = 1UL; id <= Workers; id++)
+                for (var id = 1UL; id <= WorkerCount; id++)
                 {
-                    var heartbeat = BuildHeartbeat(state, id, kinds[id]);
-                    var unixMs = state.ClockUnixMs + passedMs;
-                    if (SteadyHeartbeat.Evaluate(state, heartbeat, heard: null, unixMs) is { } evaluated)
+                    var heartbeat = BuildHeartbeat(state, id, variants[id]);
+                    var unixMs = state.ClockUnixMs + elapsedMs;
+                    if (SteadyHeartbeat.Evaluate(state, heartbeat, bufferedWorker: null, unixMs) is { } predictedWorker)
                     {
-                        ShouldChangeOnlyHeartbeatData(state, heartbeat, evaluated, unixMs);
+                        ShouldChangeOnlyHeartbeatData(state, heartbeat, predictedWorker, unixMs);
                         Interlocked.Increment(ref steadyCount);
                     }
                     else
                     {
-                        Interlocked.Increment(ref otherCount);
+                        Interlocked.Increment(ref nonSteadyCount);
                     }
                 }
             });
         });
 
         steadyCount.Should().BePositive("the test proves nothing if no heartbeat is steady");
-        otherCount.Should().BePositive();
+        nonSteadyCount.Should().BePositive();
     }
 
     // Builds a heartbeat that usually repeats the worker's previous report, possibly with a different load.
-    private static RecordHeartbeat BuildHeartbeat(PlacementSnapshot state, ulong id, int kind)
+    private static RecordHeartbeat BuildHeartbeat(PlacementSnapshot state, ulong id, int variant)
     {
-        var baseHeartbeat = Steps.HeartbeatOf(state, id, kind);
-        return kind < Kinds / 2
+        var baseHeartbeat = Steps.BuildHeartbeat(state, id, variant);
+        return variant < VariantCount / 2
             ? baseHeartbeat
             : baseHeartbeat with
             {
-                Load = WorkerLoad.None with { VectorCount = kind },
-                Leaders = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLeaderReport(shard, state.Shards[shard].LeaderViewOf(id)))],
+                Load = WorkerLoad.None with { VectorCount = variant },
+                Leaders = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLeaderReport(shard, state.Shards[shard].GetLeaderView(id)))],
                 Memberships = [],
-                ShardLoads = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLoad(shard, kind, 1_000))],
+                ShardLoads = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLoad(shard, variant, 1_000))],
             };
     }
 
-    private static void ShouldChangeOnlyHeartbeatData(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker evaluated, long unixMs)
+    private static void ShouldChangeOnlyHeartbeatData(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker predictedWorker, long unixMs)
     {
         var machine = new PlacementStateMachine();
         machine.Restore(state);
@@ -71,14 +72,14 @@ public sealed class SteadyHeartbeatPropertyTests
 
         outcome.Should().Be(CommandOutcome.Accepted(heartbeat.WorkerId));
         var after = machine.Current;
-        HashWithoutHeartbeatData(after, evaluated.Id).Should().Be(HashWithoutHeartbeatData(state, evaluated.Id));
-        var applied = after.Workers[evaluated.Id];
-        evaluated.Should().BeEquivalentTo(applied);
+        HashWithoutHeartbeatData(after, predictedWorker.Id).Should().Be(HashWithoutHeartbeatData(state, predictedWorker.Id));
+        var actualWorker = after.Workers[predictedWorker.Id];
+        predictedWorker.Should().BeEquivalentTo(actualWorker);
     }
 
     // Hashes the state without the fields that every entry or heartbeat updates. Idempotency keys are left out too,
     // because any entry can expire them.
-    private static string HashWithoutHeartbeatData(PlacementSnapshot state, ulong workerId) => SnapshotCodec.Hash(state with
+    private static string HashWithoutHeartbeatData(PlacementSnapshot state, ulong workerId) => SnapshotCodec.ComputeHash(state with
     {
         AppliedIndex = 1,
         Revision = 1,

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
 /// <summary>
-/// A random event in a cluster. It builds its command from the current state, so that most reports are plausible and
-/// some are false.
+/// Builds the command for one random event in a cluster. A step receives the current state so that it can build a
+/// plausible command. Some steps deliberately build false worker reports.
 /// </summary>
 internal delegate Command Step(PlacementSnapshot state);

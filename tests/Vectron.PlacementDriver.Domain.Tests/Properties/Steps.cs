@@ -24,16 +24,16 @@ internal static class Steps
     private static readonly Gen<ulong> AnyShard = Gen.Frequency((12, Gen.ULong[1, 40]), (1, Gen.Const(0UL)), (1, Gen.Const(ulong.MaxValue)));
 
     private static readonly Gen<Step> Register = Gen.Select(
-        Gen.Int[1, 7], Pick.OneOf("", "a", "b", "c"), Gen.Int[0, 9], (number, zone, kind) =>
-            (Step)(_ => TestCluster.Registration(number, zone, kind == 0 ? [WorkerCapability.SearchOnly] : []) with
+        Gen.Int[1, 7], Pick.OneOf("", "a", "b", "c"), Gen.Int[0, 9], (number, zone, variant) =>
+            (Step)(_ => TestCluster.Registration(number, zone, variant == 0 ? [WorkerCapability.SearchOnly] : []) with
             {
-                DataIncarnation = kind == 9 ? "other disk" : kind % 2 == 0 ? "" : "disk",
+                DataIncarnation = variant == 9 ? "other disk" : variant % 2 == 0 ? "" : "disk",
             }));
 
-    private static readonly Gen<Step> HonestHeartbeat = Gen.Select(Gen.ULong[1, 7], Gen.Int[0, 3], (id, position) =>
-        (Step)(state => HeartbeatOf(state, id, position)));
+    private static readonly Gen<Step> AccurateHeartbeat = Gen.Select(Gen.ULong[1, 7], Gen.Int[0, 3], (id, leaderIndex) =>
+        (Step)(state => BuildHeartbeat(state, id, leaderIndex)));
 
-    private static readonly Gen<Step> LyingHeartbeat = Gen.Select(
+    private static readonly Gen<Step> ArbitraryHeartbeat = Gen.Select(
         AnyWorker,
         AnyShard.Array[0, 3],
         Gen.Select(AnyShard, AnyWorker).Array[0, 4],
@@ -43,24 +43,24 @@ internal static class Steps
             id,
             WorkerLoad.None,
             [.. running],
-            [.. leaders.Select(view => new ShardLeaderReport(view.Item1, view.Item2))],
-            [.. memberships.Select(view => new ShardMembershipReport(view.Item1, 3, [.. view.Item2]))],
-            [.. progress.Select(view => new ShardProgressReport(view.Item1, 1, view.Item2))])));
+            [.. leaders.Select(report => new ShardLeaderReport(report.Item1, report.Item2))],
+            [.. memberships.Select(report => new ShardMembershipReport(report.Item1, 3, [.. report.Item2]))],
+            [.. progress.Select(report => new ShardProgressReport(report.Item1, 1, report.Item2))])));
 
-    private static readonly Gen<Step> Create = Gen.Select(Pick.OneOf("a", "b", "c", "d", ""), Gen.Int[0, 3], (name, dimension) =>
+    private static readonly Gen<Step> CollectionCreation = Gen.Select(Pick.OneOf("a", "b", "c", "d", ""), Gen.Int[0, 3], (name, dimension) =>
         (Step)(_ => new CreateCollection(name, dimension, Distance.Dot)));
 
-    private static readonly Gen<Step> Delete = Pick.OneOf("a", "b", "c", "d").Select(name =>
+    private static readonly Gen<Step> CollectionDeletion = Pick.OneOf("a", "b", "c", "d").Select(name =>
         (Step)(_ => new DeleteCollection(name)));
 
-    private static readonly Gen<Step> Silence = Gen.Long[-5_000, 60_000].Select(aheadMs =>
+    private static readonly Gen<Step> MarkUnhealthy = Gen.Long[-5_000, 60_000].Select(aheadMs =>
         (Step)(state => new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, state.ClockUnixMs + aheadMs, 0))));
 
-    private static readonly Gen<Step> Update = Gen.Select(Gen.Int[0, 4], Gen.Int[1, 6], Gen.Int[1, 30], (shards, factor, maxShards) =>
-        (Step)(_ => UpdateSettings.To(new ClusterSettings
+    private static readonly Gen<Step> SettingsUpdate = Gen.Select(Gen.Int[0, 4], Gen.Int[1, 6], Gen.Int[1, 30], (shards, replicationFactor, maxShards) =>
+        (Step)(_ => UpdateSettings.ForAll(new ClusterSettings
         {
             ShardsPerCollection = shards,
-            ReplicationFactor = factor,
+            ReplicationFactor = replicationFactor,
             MaxShards = maxShards,
             MaxWorkers = 6,
             DownAfterMs = 40_000,
@@ -68,7 +68,7 @@ internal static class Steps
             HistoryKept = 20,
         })));
 
-    private static readonly Gen<Step> Down = Gen.Select(Gen.ULong[1, 7], Gen.Long[-5_000, 60_000], (id, aheadMs) =>
+    private static readonly Gen<Step> MarkDown = Gen.Select(Gen.ULong[1, 7], Gen.Long[-5_000, 60_000], (id, aheadMs) =>
         (Step)(state => new MarkWorkersDown(state.Workers.TryGetValue(id, out var worker)
             ? [new SilentWorker(id, worker.LastHeartbeatUnixMs)]
             : LivenessCheck.FindDown(state, state.ClockUnixMs + aheadMs, 0))));
@@ -94,50 +94,50 @@ internal static class Steps
             _ => new MarkRerankersSilent(RerankerLivenessCheck.FindSilent(state, state.ClockUnixMs + 10_000, 0)),
         }));
 
-    private static readonly Gen<Step> Unfreeze = Gen.Int[0, 3].Select(kind => (Step)(_ => new LeaveFreeze(Force: kind > 0)));
+    private static readonly Gen<Step> Unfreeze = Gen.Int[0, 3].Select(variant => (Step)(_ => new LeaveFreeze(Force: variant > 0)));
 
-    private static readonly Gen<Step> Pause = Gen.Select(Gen.Int[0, 5], Gen.Bool, (kind, pause) =>
-        (Step)(_ => pause ? new PauseScheduling((SchedulingKind)kind, "why") : new ResumeScheduling((SchedulingKind)kind)));
+    private static readonly Gen<Step> Pause = Gen.Select(Gen.Int[0, 5], Gen.Bool, (kind, shouldPause) =>
+        (Step)(_ => shouldPause ? new PauseScheduling((SchedulingKind)kind, "why") : new ResumeScheduling((SchedulingKind)kind)));
 
-    private static readonly Gen<Step> Move = Gen.Select(Gen.Int[0, 5], AnyShard, AnyWorker, AnyWorker, (variant, shard, source, target) =>
+    private static readonly Gen<Step> MoveCommand = Gen.Select(Gen.Int[0, 5], AnyShard, AnyWorker, AnyWorker, (variant, shard, source, target) =>
         (Step)(state => variant switch
         {
             0 or 1 or 2 => new StartMoves(MovePlanner.Plan(state)),
             3 => new StartMoves([new MoveStart(shard, (MoveKind)(source % 6), source, target, state.FindShard(shard)?.Epoch ?? 1, CodedMessage.Empty)]),
             4 => new ReviewMoves([.. state.MovingShards, shard]),
-            _ => new ReplaceUnledShards([.. ShardBootstrap.FindReplaceableShards(state), shard]),
+            _ => new ReplaceLeaderlessShards([.. ShardBootstrap.FindReplaceableShards(state), shard]),
         }));
 
     public static Gen<Step> Any { get; } = Gen.Frequency(
         (4, Register),
-        (12, HonestHeartbeat),
-        (4, LyingHeartbeat),
-        (5, Create),
-        (3, Delete),
-        (2, Silence),
-        (2, Down),
+        (12, AccurateHeartbeat),
+        (4, ArbitraryHeartbeat),
+        (5, CollectionCreation),
+        (3, CollectionDeletion),
+        (2, MarkUnhealthy),
+        (2, MarkDown),
         (1, Forget),
         (2, OperatorCommand),
         (1, RerankerCommand),
         (1, Pause),
         (3, Unfreeze),
-        (1, Update));
+        (1, SettingsUpdate));
 
     /// <summary>Like <see cref="Any"/>, plus planned and invalid moves, move reviews, scrubs and upgrades.</summary>
-    public static Gen<Step> AnyWithMoves { get; } = Gen.Frequency((96, Any), (32, Move), (1, Raise), (6, Scrub));
+    public static Gen<Step> AnyWithMoves { get; } = Gen.Frequency((96, Any), (32, MoveCommand), (1, UpgradeFeatureLevel), (6, Scrub));
 
-    private static Gen<Step> Scrub => Gen.Select(AnyWorker, AnyShard.Array[1, 4], Gen.Bool, (id, shards, marks) => (Step)(state =>
-        state.FeatureLevel < FeatureLevels.MarkedCopies ? HeartbeatOf(state, id, 0)
-        : marks ? new MarkCopies(id, [.. shards])
+    private static Gen<Step> Scrub => Gen.Select(AnyWorker, AnyShard.Array[1, 4], Gen.Bool, (id, shards, shouldMark) => (Step)(state =>
+        state.FeatureLevel < FeatureLevels.MarkedCopies ? BuildHeartbeat(state, id, 0)
+        : shouldMark ? new MarkCopies(id, [.. shards])
         : new ConfirmCopies(id, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))])));
 
     // Raising the feature level changes the format of the stored state.
-    private static Gen<Step> Raise => Gen.Const<Step>(_ => new RaiseFeatureLevel(FeatureLevels.Newest));
+    private static Gen<Step> UpgradeFeatureLevel => Gen.Const<Step>(_ => new RaiseFeatureLevel(FeatureLevels.Newest));
 
     /// <summary>
     /// The heartbeat of a worker that runs all its shards and reports one replica of each shard as the leader.
     /// </summary>
-    public static RecordHeartbeat HeartbeatOf(PlacementSnapshot state, ulong id, int leader)
+    public static RecordHeartbeat BuildHeartbeat(PlacementSnapshot state, ulong id, int leaderIndex)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];
         var hostedShards = shards.Select(shard => state.Shards[shard]).ToArray();
@@ -145,8 +145,8 @@ internal static class Steps
             id,
             WorkerLoad.None,
             [.. shards],
-            [.. hostedShards.Select(shard => new ShardLeaderReport(shard.Id, shard.Replicas[leader % shard.Replicas.Length]))],
-            [.. hostedShards.Where(shard => shard.Replicas[leader % shard.Replicas.Length] == id).Select(
+            [.. hostedShards.Select(shard => new ShardLeaderReport(shard.Id, shard.Replicas[leaderIndex % shard.Replicas.Length]))],
+            [.. hostedShards.Where(shard => shard.Replicas[leaderIndex % shard.Replicas.Length] == id).Select(
                 shard => new ShardMembershipReport(shard.Id, shard.Epoch, shard.Replicas))],
             [.. hostedShards.Select(shard => new ShardProgressReport(shard.Id, 1, shard.Epoch))]);
     }

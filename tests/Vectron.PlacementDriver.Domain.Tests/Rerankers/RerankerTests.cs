@@ -14,7 +14,7 @@ public sealed class RerankerTests
     {
         Register("a:1").Id.Should().Be(1);
         Register("b:1").Id.Should().Be(2);
-        cluster.Do(Registration("a:1") with { Capabilities = ["gpu", "gpu"] }).Id.Should().Be(1);
+        cluster.Apply(Registration("a:1") with { Capabilities = ["gpu", "gpu"] }).Id.Should().Be(1);
 
         cluster.Current.Rerankers[1].Capabilities.Should().Equal("gpu");
         cluster.Current.Rerankers[1].Healthy.Should().BeTrue();
@@ -23,7 +23,7 @@ public sealed class RerankerTests
     [Fact]
     public void Register_BeyondTheLimit_IsRefusedExceptForKnownRerankers()
     {
-        cluster.Do(UpdateSettings.To(new ClusterSettings { MaxWorkers = 1 }));
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { MaxWorkers = 1 }));
         Register("a:1");
 
         Register("b:1").Message.Should().Be("the cluster has 1 rerankers, at most 1 are allowed");
@@ -38,18 +38,18 @@ public sealed class RerankerTests
 
     [Fact]
     public void Heartbeat_FromAnUnknownReranker_IsNotFound() =>
-        cluster.Do(new RecordRerankerHeartbeat(3, WorkerLoad.None)).Reason.Should().Be(RejectionReason.NotFound);
+        cluster.Apply(new RecordRerankerHeartbeat(3, WorkerLoad.None)).Reason.Should().Be(RejectionReason.NotFound);
 
     [Fact]
-    public void Silence_MarksTheRerankerUnhealthyAndLaterRemovesIt()
+    public void MarkSilent_NoHeartbeats_MarksTheRerankerUnhealthyAndLaterRemovesIt()
     {
         Register("a:1");
-        Find(29_999).Should().BeEmpty();
+        FindSilentAfter(29_999).Should().BeEmpty();
         MarkSilentAfter(30_000);
         cluster.Current.Rerankers[1].Healthy.Should().BeFalse();
-        Find(30_001).Should().BeEmpty("the reranker is already marked unhealthy");
+        FindSilentAfter(30_001).Should().BeEmpty("the reranker is already marked unhealthy");
 
-        cluster.Do(new RecordRerankerHeartbeat(1, WorkerLoad.None with { CpuMilliPercent = 7 }));
+        cluster.Apply(new RecordRerankerHeartbeat(1, WorkerLoad.None with { CpuMilliPercent = 7 }));
         cluster.Current.Rerankers[1].Healthy.Should().BeTrue();
         cluster.Current.Rerankers[1].Load.CpuMilliPercent.Should().Be(7);
 
@@ -59,15 +59,15 @@ public sealed class RerankerTests
     }
 
     [Fact]
-    public void Silence_HeartbeatArrivedAfterTheCheck_StaysHealthy()
+    public void MarkSilent_HeartbeatArrivedAfterTheLivenessCheck_KeepsTheRerankerHealthy()
     {
         Register("a:1");
-        var finding = Find(30_000);
+        var silentRerankers = FindSilentAfter(30_000);
         cluster.UnixMs += 1;
-        cluster.Do(new RecordRerankerHeartbeat(1, WorkerLoad.None));
+        cluster.Apply(new RecordRerankerHeartbeat(1, WorkerLoad.None));
         cluster.UnixMs += 30_000;
 
-        cluster.Do(new MarkRerankersSilent(finding));
+        cluster.Apply(new MarkRerankersSilent(silentRerankers));
 
         cluster.Current.Rerankers[1].Healthy.Should().BeTrue();
     }
@@ -80,18 +80,18 @@ public sealed class RerankerTests
         RerankerLivenessCheck.FindSilent(cluster.Current, cluster.UnixMs + 90_000, cluster.UnixMs + 60_001).Should().BeEmpty();
     }
 
-    private ImmutableArray<SilentReranker> Find(long aheadMs) =>
-        RerankerLivenessCheck.FindSilent(cluster.Current, cluster.UnixMs + aheadMs, 0);
+    private ImmutableArray<SilentReranker> FindSilentAfter(long elapsedMs) =>
+        RerankerLivenessCheck.FindSilent(cluster.Current, cluster.UnixMs + elapsedMs, 0);
 
-    private void MarkSilentAfter(long aheadMs)
+    private void MarkSilentAfter(long elapsedMs)
     {
-        var found = Find(aheadMs);
-        found.Should().ContainSingle();
-        cluster.UnixMs += aheadMs;
-        cluster.Do(new MarkRerankersSilent(found));
+        var silentRerankers = FindSilentAfter(elapsedMs);
+        silentRerankers.Should().ContainSingle();
+        cluster.UnixMs += elapsedMs;
+        cluster.Apply(new MarkRerankersSilent(silentRerankers));
     }
 
-    private CommandOutcome Register(string address) => cluster.Do(Registration(address));
+    private CommandOutcome Register(string address) => cluster.Apply(Registration(address));
 
     private static RegisterReranker Registration(string address) =>
         new(address, [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""));

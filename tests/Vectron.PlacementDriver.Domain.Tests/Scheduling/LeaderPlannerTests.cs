@@ -14,23 +14,23 @@ public sealed class LeaderPlannerTests
     public void Leaders_WithLeadershipTransfer_AreBalanced()
     {
         var (cluster, workers) = Cluster(WorkerCapability.LeaderTransfer);
-        CountLedShards(cluster, 1).Should().Be(9, "the member with the lowest id leads each group at first");
+        CountShardsLedBy(cluster, 1).Should().Be(9, "the member with the lowest id leads each group at first");
 
-        workers.Run(600_000);
+        workers.RunFor(600_000);
 
-        new[] { CountLedShards(cluster, 1), CountLedShards(cluster, 2), CountLedShards(cluster, 3) }.Should().Equal(3, 3, 3);
+        new[] { CountShardsLedBy(cluster, 1), CountShardsLedBy(cluster, 2), CountShardsLedBy(cluster, 3) }.Should().Equal(3, 3, 3);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.PreferredLeaderId == 0 && shard.Epoch == 1);
         workers.Violations.Should().BeEmpty();
     }
 
     [Fact]
-    public void Leaders_WithoutLeadershipTransfer_StayWhereTheyAre()
+    public void Leaders_WithoutLeadershipTransfer_DoNotMove()
     {
         var (cluster, workers) = Cluster();
 
-        workers.Run(600_000);
+        workers.RunFor(600_000);
 
-        CountLedShards(cluster, 1).Should().Be(9);
+        CountShardsLedBy(cluster, 1).Should().Be(9);
         LeaderPlanner.Plan(cluster.Current).Should().BeEmpty();
     }
 
@@ -38,7 +38,7 @@ public sealed class LeaderPlannerTests
     public void Plan_WithReplicasThatMightBeEmpty_GivesLeadershipOnlyToCompleteReplicas()
     {
         var (cluster, _) = Cluster(WorkerCapability.LeaderTransfer);
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         SetCompleteCopies(cluster, 1, 3);
 
         LeaderPlanner.Plan(cluster.Current).Should().NotBeEmpty().And.OnlyContain(preference => preference.LeaderId == 3);
@@ -48,8 +48,8 @@ public sealed class LeaderPlannerTests
     public void Plan_LeaderMightBeEmpty_TransfersLeadershipRegardlessOfBalance()
     {
         var (cluster, _) = Cluster(1, WorkerCapability.LeaderTransfer);
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("one leader cannot be spread more evenly");
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("a cluster with one shard has no leaders to balance");
 
         SetCompleteCopies(cluster, 2, 3);
 
@@ -60,43 +60,43 @@ public sealed class LeaderPlannerTests
     public void Plan_PreferredLeaderHangs_ChoosesAnotherReplica()
     {
         var (cluster, _) = Cluster(1, WorkerCapability.LeaderTransfer);
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         SetCompleteCopies(cluster, 2, 3);
         var preference = LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Subject;
-        cluster.Do(new PreferLeaders([preference]));
+        cluster.Apply(new PreferLeaders([preference]));
 
-        cluster.Do(new MarkHungReplicas([new HungReplicas(preference.LeaderId, [1])]));
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(preference.LeaderId, [1])]));
 
-        cluster.Do(new PreferLeaders(LeaderPlanner.Plan(cluster.Current)));
-        cluster.Shard(1).PreferredLeaderId.Should().Be(0, "a hung replica would never take over");
+        cluster.Apply(new PreferLeaders(LeaderPlanner.Plan(cluster.Current)));
+        cluster.Shard(1).PreferredLeaderId.Should().Be(0, "a hung replica would never take over as leader");
         LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Which.LeaderId.Should().NotBe(preference.LeaderId);
     }
 
-    private static void SetCompleteCopies(TestCluster cluster, params ulong[] complete)
+    private static void SetCompleteCopies(TestCluster cluster, params ulong[] workerIds)
     {
         foreach (var shard in cluster.Current.Shards.Values.ToArray())
         {
-            cluster.Put(shard with { CompleteCopies = [.. complete], PreferredLeaderId = 0 });
+            cluster.SetShard(shard with { CompleteCopies = [.. workerIds], PreferredLeaderId = 0 });
         }
     }
 
-    private static (TestCluster Cluster, HonestWorkers Workers) Cluster(params string[] capabilities) => Cluster(9, capabilities);
+    private static (TestCluster Cluster, SimulatedWorkers Workers) Cluster(params string[] capabilities) => Cluster(9, capabilities);
 
-    private static (TestCluster Cluster, HonestWorkers Workers) Cluster(int shards, params string[] capabilities)
+    private static (TestCluster Cluster, SimulatedWorkers Workers) Cluster(int shardCount, params string[] capabilities)
     {
-        var cluster = TestCluster.WithWorkers(0, MovingCluster.Settings with { ShardsPerCollection = shards });
+        var cluster = TestCluster.WithWorkers(0, MoveTestCluster.Settings with { ShardsPerCollection = shardCount });
         for (var number = 1; number <= 3; number++)
         {
             cluster.Register(number, "", capabilities);
-            cluster.Beat((ulong)number);
+            cluster.SendHeartbeat((ulong)number);
         }
 
-        cluster.Create("docs");
-        var workers = new HonestWorkers(cluster);
-        workers.Run(10_000);
+        cluster.CreateCollection("docs");
+        var workers = new SimulatedWorkers(cluster);
+        workers.RunFor(10_000);
         return (cluster, workers);
     }
 
-    private static int CountLedShards(TestCluster cluster, ulong worker) =>
+    private static int CountShardsLedBy(TestCluster cluster, ulong worker) =>
         cluster.Current.Shards.Values.Count(shard => shard.LeaderId == worker);
 }

@@ -10,8 +10,8 @@ public sealed class PauseSchedulingTests
     [Fact]
     public void Pause_OneKind_DoesNotPauseOtherKinds()
     {
-        cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, "night shift"));
-        cluster.Do(new PauseScheduling(SchedulingKind.Repair, ""));
+        cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, "night shift"));
+        cluster.Apply(new PauseScheduling(SchedulingKind.Repair, ""));
 
         cluster.Current.MaySchedule(SchedulingKind.Rebalance).Should().BeFalse();
         cluster.Current.MaySchedule(SchedulingKind.Repair).Should().BeFalse();
@@ -20,25 +20,25 @@ public sealed class PauseSchedulingTests
     }
 
     [Fact]
-    public void Pause_Again_KeepsTheStartTimeAndUpdatesTheReason()
+    public void Pause_AlreadyPaused_KeepsTheStartTimeAndUpdatesTheReason()
     {
-        var since = cluster.UnixMs;
-        cluster.Do(new PauseScheduling(SchedulingKind.Split, "one"));
+        var pausedUnixMs = cluster.UnixMs;
+        cluster.Apply(new PauseScheduling(SchedulingKind.Split, "one"));
         cluster.UnixMs += 5;
 
-        cluster.Do(new PauseScheduling(SchedulingKind.Split, "two"));
+        cluster.Apply(new PauseScheduling(SchedulingKind.Split, "two"));
 
-        cluster.Current.Pauses.Should().Equal(new SchedulingPause(SchedulingKind.Split, since, CodedMessage.OfText("two")));
+        cluster.Current.Pauses.Should().Equal(new SchedulingPause(SchedulingKind.Split, pausedUnixMs, CodedMessage.FromText("two")));
     }
 
     [Fact]
-    public void Resume_EndsThePauseAndIsHarmlessIfNotPaused()
+    public void Resume_EndsThePauseAndChangesNothingWhenRepeated()
     {
-        cluster.Do(new PauseScheduling(SchedulingKind.Drain, ""));
-        cluster.Do(new ResumeScheduling(SchedulingKind.Drain));
+        cluster.Apply(new PauseScheduling(SchedulingKind.Drain, ""));
+        cluster.Apply(new ResumeScheduling(SchedulingKind.Drain));
         var revision = cluster.Current.Revision;
 
-        cluster.Do(new ResumeScheduling(SchedulingKind.Drain)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new ResumeScheduling(SchedulingKind.Drain)).IsAccepted.Should().BeTrue();
 
         cluster.Current.MaySchedule(SchedulingKind.Drain).Should().BeTrue();
         cluster.Current.Revision.Should().Be(revision);
@@ -48,8 +48,8 @@ public sealed class PauseSchedulingTests
     [Fact]
     public void Pause_UnknownKindOrInvalidReason_IsRefused()
     {
-        cluster.Do(new PauseScheduling((SchedulingKind)99, "")).Reason.Should().Be(RejectionReason.InvalidArgument);
-        cluster.Do(new ResumeScheduling((SchedulingKind)99)).Reason.Should().Be(RejectionReason.InvalidArgument);
-        cluster.Do(new PauseScheduling(SchedulingKind.Drain, "a\0b")).Reason.Should().Be(RejectionReason.InvalidArgument);
+        cluster.Apply(new PauseScheduling((SchedulingKind)99, "")).Reason.Should().Be(RejectionReason.InvalidArgument);
+        cluster.Apply(new ResumeScheduling((SchedulingKind)99)).Reason.Should().Be(RejectionReason.InvalidArgument);
+        cluster.Apply(new PauseScheduling(SchedulingKind.Drain, "a\0b")).Reason.Should().Be(RejectionReason.InvalidArgument);
     }
 }

@@ -8,7 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
 /// <summary>
-/// The planner's reason is stored in the log: as a message code, or at feature level 1 as the first release's text.
+/// The planner's reason for a move is stored in the log as a message code. At feature level 1, it is stored as plain
+/// text, with the same wording as in the first release.
 /// </summary>
 public sealed class PlanReasonTests
 {
@@ -16,32 +17,32 @@ public sealed class PlanReasonTests
         "worker 1 is draining; worker 4 with 0 replicas is the least loaded of 3 eligible that the deciders allow";
 
     [Fact]
-    public void Plan_AtTheFirstLevel_GivesTheTextOfTheFirstRelease()
+    public void Plan_AtFeatureLevel1_UsesTheReasonTextOfTheFirstRelease()
     {
         var command = PlanDrain(FeatureLevels.First);
 
-        command.Moves.Single().Reason.Should().Be(CodedMessage.OfText(FirstReleaseText));
-        command.SinceFeatureLevel().Should().Be(FeatureLevels.First);
+        command.Moves.Single().Reason.Should().Be(CodedMessage.FromText(FirstReleaseText));
+        command.GetRequiredFeatureLevel().Should().Be(FeatureLevels.First);
     }
 
     [Fact]
-    public void Plan_AtTheCodedMessagesLevel_GivesACode()
+    public void Plan_AtTheCodedMessagesFeatureLevel_UsesAMessageCode()
     {
         var command = PlanDrain(FeatureLevels.CodedMessages);
 
         command.Moves.Single().Reason.Should().Be(MessageCode.PlanTarget.With(MessageCode.DeciderDraining.With(1), 4, 0, 3));
-        command.SinceFeatureLevel().Should().Be(FeatureLevels.CodedMessages, "nodes of the first release cannot read a coded reason");
+        command.GetRequiredFeatureLevel().Should().Be(FeatureLevels.CodedMessages, "nodes of the first release cannot read a coded reason");
     }
 
     [Fact]
-    public void Start_WithACodedReason_StoresItAsACode()
+    public void StartReshapes_WithACodedReason_StoresTheMessageCode()
     {
         var reason = MessageCode.PlanSplitByVectors.With(1, 5_000, 1_000);
-        var split = new SplitMerge.SplittingCluster();
-        split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, reason)])).IsAccepted.Should().BeTrue();
+        var scenario = new SplitMerge.SplittingCluster();
+        scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, reason)])).IsAccepted.Should().BeTrue();
 
-        split.Reshape!.Reason.Should().Be(reason);
-        split.Cluster.Shard(2).PlacementReason.Should().Be(reason);
+        scenario.Reshape!.Reason.Should().Be(reason);
+        scenario.Cluster.Shard(2).PlacementReason.Should().Be(reason);
     }
 
     private static StartMoves PlanDrain(int featureLevel)
@@ -49,8 +50,8 @@ public sealed class PlanReasonTests
         var cluster = TestCluster.WithOneShard(3, featureLevel);
         cluster.ReportLeaders();
         cluster.Register(4);
-        cluster.Beat(4);
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        cluster.SendHeartbeat(4);
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
         return new StartMoves(MovePlanner.Plan(cluster.Current));
     }
 }

@@ -10,35 +10,35 @@ namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 /// <summary>Compares balancing plans with a brute-force optimum and with a lower bound on the number of moves.</summary>
 public sealed class RebalanceOptimumTests
 {
-    private static readonly Gen<(int Workers, int Shards)[]> Growth = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 2]).Array[2, 3];
+    private static readonly Gen<(int Workers, int Shards)[]> AnyGrowthSteps = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 2]).Array[2, 3];
 
     [Fact]
-    public void PlanWhole_SmallCluster_NeedsNoMoreMovesThanTheOptimum() => Growth.Sample(
-        growth =>
+    public void PlanAll_SmallCluster_NeedsNoMoreMovesThanTheOptimum() => AnyGrowthSteps.Sample(
+        growthSteps =>
         {
-            var cluster = Grow(growth, replicationFactor: 1, maxWorkers: 5);
+            var cluster = BuildClusterInSteps(growthSteps, replicationFactor: 1, maxWorkers: 5);
             var before = cluster.Current.Shards.Values.Select(shard => shard.Replicas[0]).ToArray();
 
-            var moves = PlanToTheEnd(cluster.Current);
+            var moves = PlanUntilBalanced(cluster.Current);
 
             // With fewer than four workers, the planner may keep each shard's last spare worker unused.
             if (cluster.Current.Workers.Count >= 4)
             {
-                moves.Count.Should().Be(LeastMovesByBruteForce(before, cluster.Current.Workers.Count));
+                moves.Count.Should().Be(FindMinMovesByBruteForce(before, cluster.Current.Workers.Count));
             }
         },
         iter: 200);
 
     [Fact]
-    public void PlanWhole_AfterAnyGrowth_ImprovesWithEveryMoveAndEndsBalanced() =>
+    public void PlanAll_AfterTheClusterGrows_ImprovesTheBalanceWithEveryMoveAndEndsBalanced() =>
         Gen.Select(Gen.Int[1, 9], Gen.Int[1, 40]).Array[2, 5].Sample(
-            growth =>
+            growthSteps =>
             {
-                var cluster = Grow(growth, replicationFactor: 3, maxWorkers: 40);
+                var cluster = BuildClusterInSteps(growthSteps, replicationFactor: 3, maxWorkers: 40);
                 var loads = cluster.Current.Workers.ToDictionary(entry => entry.Key, entry => entry.Value.Shards.Count);
-                var minMoves = LeastMoves(loads.Values);
+                var minMoves = GetLowerBoundOnMoves(loads.Values);
 
-                var moves = PlanToTheEnd(cluster.Current);
+                var moves = PlanUntilBalanced(cluster.Current);
 
                 foreach (var move in moves)
                 {
@@ -56,36 +56,36 @@ public sealed class RebalanceOptimumTests
             iter: 200);
 
     [Fact]
-    public void Plan_WithZones_NeverReducesTheZonesOfAShard() =>
+    public void PlanAll_WithZones_NeverReducesTheZoneCountOfAShard() =>
         Gen.Select(Gen.Int[1, 4], Gen.Int[1, 20]).Array[2, 5].Sample(
-            growth =>
+            growthSteps =>
             {
-                var cluster = Grow(growth, replicationFactor: 3, maxWorkers: 20, zones: 3);
-                var zoneOf = cluster.Current.Workers.ToDictionary(entry => entry.Key, entry => entry.Value.Location.Zone);
+                var cluster = BuildClusterInSteps(growthSteps, replicationFactor: 3, maxWorkers: 20, zones: 3);
+                var zonesByWorkerId = cluster.Current.Workers.ToDictionary(entry => entry.Key, entry => entry.Value.Location.Zone);
 
                 foreach (var move in MovePlanner.PlanAll(cluster.Current).Where(move => move.Kind == MoveKind.Rebalance))
                 {
                     var before = cluster.Shard(move.ShardId).Replicas;
                     var after = before.Replace(move.SourceId, move.TargetId);
-                    after.Select(id => zoneOf[id]).Distinct().Count()
-                        .Should().BeGreaterThanOrEqualTo(before.Select(id => zoneOf[id]).Distinct().Count());
+                    after.Select(id => zonesByWorkerId[id]).Distinct().Count()
+                        .Should().BeGreaterThanOrEqualTo(before.Select(id => zonesByWorkerId[id]).Distinct().Count());
                 }
             },
             iter: 200);
 
     [Fact]
-    public void PlanWhole_AfterOneOfAHundredWorkersDies_MovesItsReplicasAndNoOthers()
+    public void PlanAll_OneOfAHundredWorkersDies_MovesOnlyThatWorkersReplicas()
     {
         var cluster = TestCluster.WithWorkers(100, new ClusterSettings { ShardsPerCollection = 1_000, DownAfterMs = 60_000 });
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
         ReportLeaders(cluster);
-        var held = cluster.Worker(7).Shards.Count;
+        var replicaCount = cluster.Worker(7).Shards.Count;
         MarkDown(cluster, 7);
-        ReportLeaders(cluster, dead: 7);
+        ReportLeaders(cluster, deadWorkerId: 7);
 
         var moves = MovePlanner.PlanAll(cluster.Current);
 
-        moves.Should().HaveCount(held).And.OnlyContain(move => move.Kind == MoveKind.Repair && move.SourceId == 7);
+        moves.Should().HaveCount(replicaCount).And.OnlyContain(move => move.Kind == MoveKind.Repair && move.SourceId == 7);
         var loads = cluster.Current.Workers.Values.Where(entry => entry.Id != 7).ToDictionary(entry => entry.Id, entry => entry.Shards.Count);
         foreach (var move in moves)
         {
@@ -96,7 +96,7 @@ public sealed class RebalanceOptimumTests
     }
 
     // A plan moves each shard at most once, so further moves need another plan.
-    private static List<MoveStart> PlanToTheEnd(PlacementSnapshot state)
+    private static List<MoveStart> PlanUntilBalanced(PlacementSnapshot state)
     {
         var moves = new List<MoveStart>();
         while (MovePlanner.PlanAll(state) is { IsEmpty: false } next)
@@ -104,14 +104,14 @@ public sealed class RebalanceOptimumTests
             moves.AddRange(next);
             foreach (var move in next)
             {
-                state = Finish(state, move);
+                state = ApplyMove(state, move);
             }
         }
 
         return moves;
     }
 
-    private static PlacementSnapshot Finish(PlacementSnapshot state, MoveStart move)
+    private static PlacementSnapshot ApplyMove(PlacementSnapshot state, MoveStart move)
     {
         var (shard, source, target) = (state.Shards[move.ShardId], state.Workers[move.SourceId], state.Workers[move.TargetId]);
         return state with
@@ -127,24 +127,24 @@ public sealed class RebalanceOptimumTests
         };
     }
 
-    private static TestCluster Grow((int Workers, int Shards)[] growth, int replicationFactor, int maxWorkers, int zones = 1)
+    private static TestCluster BuildClusterInSteps((int Workers, int Shards)[] growthSteps, int replicationFactor, int maxWorkers, int zones = 1)
     {
         var cluster = TestCluster.WithWorkers(
             0, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = replicationFactor, MaxMoves = 100_000 });
-        var (number, collections) = (0, 0);
-        foreach (var (workers, shards) in growth)
+        var (workerCount, collectionCount) = (0, 0);
+        foreach (var (workers, shards) in growthSteps)
         {
-            var joining = workers + (number == 0 ? replicationFactor : 0);
-            for (var i = 0; i < joining && number < maxWorkers; i++)
+            var newWorkerCount = workers + (workerCount == 0 ? replicationFactor : 0);
+            for (var i = 0; i < newWorkerCount && workerCount < maxWorkers; i++)
             {
-                number++;
-                cluster.Register(number, zones == 1 ? "" : $"zone-{number % zones}");
-                cluster.Beat((ulong)number);
+                workerCount++;
+                cluster.Register(workerCount, zones == 1 ? "" : $"zone-{workerCount % zones}");
+                cluster.SendHeartbeat((ulong)workerCount);
             }
 
             for (var i = 0; i < shards; i++)
             {
-                cluster.Create($"docs-{collections++}").IsAccepted.Should().BeTrue();
+                cluster.CreateCollection($"docs-{collectionCount++}").IsAccepted.Should().BeTrue();
             }
         }
 
@@ -152,14 +152,14 @@ public sealed class RebalanceOptimumTests
         return cluster;
     }
 
-    private static void ReportLeaders(TestCluster cluster, ulong dead = 0)
+    private static void ReportLeaders(TestCluster cluster, ulong deadWorkerId = 0)
     {
-        foreach (var (id, worker) in cluster.Current.Workers.Where(entry => entry.Key != dead))
+        foreach (var (id, worker) in cluster.Current.Workers.Where(entry => entry.Key != deadWorkerId))
         {
-            cluster.Do(TestCluster.Heartbeat(id) with
+            cluster.Apply(TestCluster.Heartbeat(id) with
             {
                 RunningShards = [.. worker.Shards],
-                Leaders = [.. worker.Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas.First(entry => entry != dead)))],
+                Leaders = [.. worker.Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas.First(entry => entry != deadWorkerId)))],
             }).IsAccepted.Should().BeTrue();
         }
     }
@@ -168,33 +168,33 @@ public sealed class RebalanceOptimumTests
     {
         var silent = new SilentWorker(id, cluster.Worker(id).LastHeartbeatUnixMs);
         cluster.UnixMs += cluster.Current.Settings.DownAfterMs;
-        cluster.Do(new MarkWorkersDown([silent])).IsAccepted.Should().BeTrue();
+        cluster.Apply(new MarkWorkersDown([silent])).IsAccepted.Should().BeTrue();
         cluster.Worker(id).IsDown.Should().BeTrue();
     }
 
-    private static int LeastMoves(IEnumerable<int> loads)
+    private static int GetLowerBoundOnMoves(IEnumerable<int> loads)
     {
         var sorted = loads.OrderDescending().ToArray();
-        var (each, rest) = Math.DivRem(sorted.Sum(), sorted.Length);
-        return sorted.Select((load, i) => Math.Max(load - each - (i < rest ? 1 : 0), 0)).Sum();
+        var (replicasPerWorker, remainder) = Math.DivRem(sorted.Sum(), sorted.Length);
+        return sorted.Select((load, i) => Math.Max(load - replicasPerWorker - (i < remainder ? 1 : 0), 0)).Sum();
     }
 
-    private static int LeastMovesByBruteForce(ulong[] before, int workers)
+    private static int FindMinMovesByBruteForce(ulong[] initialWorkerIds, int workerCount)
     {
         var minMoves = int.MaxValue;
-        var total = (int)Math.Pow(workers, before.Length);
-        for (var placement = 0; placement < total; placement++)
+        var placementCount = (int)Math.Pow(workerCount, initialWorkerIds.Length);
+        for (var placement = 0; placement < placementCount; placement++)
         {
-            var loads = new int[workers];
-            var (code, moved) = (placement, 0);
-            foreach (var old in before)
+            var loads = new int[workerCount];
+            var (remainingDigits, moveCount) = (placement, 0);
+            foreach (var initialWorkerId in initialWorkerIds)
             {
-                moved += (ulong)(code % workers) + 1 == old ? 0 : 1;
-                loads[code % workers]++;
-                code /= workers;
+                moveCount += (ulong)(remainingDigits % workerCount) + 1 == initialWorkerId ? 0 : 1;
+                loads[remainingDigits % workerCount]++;
+                remainingDigits /= workerCount;
             }
 
-            minMoves = loads.Max() - loads.Min() <= 1 ? Math.Min(minMoves, moved) : minMoves;
+            minMoves = loads.Max() - loads.Min() <= 1 ? Math.Min(minMoves, moveCount) : minMoves;
         }
 
         return minMoves;

@@ -12,25 +12,25 @@ public sealed class CommandBatchCodecTests
 {
     private static readonly Guid ProposalId = Guid.Parse("00112233-4455-6677-8899-aabbccddeeff");
 
-    public static TheoryData<string> Names => new(SampleCommands.ByName.Keys);
+    public static TheoryData<string> CommandNames => new(SampleCommands.ByName.Keys);
 
     [Fact]
     public void SampleCommands_IncludeEveryCommandType()
     {
-        var all = typeof(Command).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Command)));
+        var commandTypes = typeof(Command).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Command)));
 
-        SampleCommands.ByName.Values.Select(command => command.GetType()).Should().BeEquivalentTo(all);
+        SampleCommands.ByName.Values.Select(command => command.GetType()).Should().BeEquivalentTo(commandTypes);
     }
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(CommandNames))]
     public void Read_WrittenBatch_RoundTrips(string name)
     {
         var batch = new CommandBatch(
             1_795_424_869_123,
             [new Proposal(ProposalId, SampleCommands.ByName[name], new IdempotencyKey("retry-1", new string('a', 64)))]);
 
-        CommandBatchCodec.Read(Bytes(output => CommandBatchCodec.Write(batch, FeatureLevels.First, output)))
+        CommandBatchCodec.Read(CaptureBytes(output => CommandBatchCodec.Write(batch, FeatureLevels.First, output)))
             .Should().BeEquivalentTo(batch, options => options.RespectingRuntimeTypes());
     }
 
@@ -40,7 +40,7 @@ public sealed class CommandBatchCodecTests
         ImmutableArray<CommandOutcome> outcomes =
             [CommandOutcome.Accepted(7), CommandOutcome.Rejected(RejectionReason.NotFound, "collection 'x' not found")];
 
-        CommandBatchCodec.ReadOutcomes(Bytes(output => CommandBatchCodec.WriteOutcomes(outcomes, FeatureLevels.First, output)))
+        CommandBatchCodec.ReadOutcomes(CaptureBytes(output => CommandBatchCodec.WriteOutcomes(outcomes, FeatureLevels.First, output)))
             .Should().Equal(outcomes);
     }
 
@@ -62,7 +62,7 @@ public sealed class CommandBatchCodecTests
     [InlineData("{\"version\":1,\"unixMs\":1,\"proposals\":[{\"id\":\"00112233-4455-6677-8899-aabbccddeeff\",\"command\":{\"type\":\"deleteCollection\",\"name\":\"a\",\"name\":\"b\"}}]}", "damaged")]
     [InlineData("{\"version\":1,\"unixMs\":1,\"proposals\":[{\"id\":\"00112233-4455-6677-8899-aabbccddeeff\",\"command\":{\"type\":\"deleteCollection\",\"name\":\"a\",\"force\":true}}]}", "damaged")]
     [InlineData("{\"version\":1,\"unixMs\":1,\"proposals\":[{\"id\":\"00112233-4455-6677-8899-aabbccddeeff\",\"command\":{\"type\":\"createCollection\",\"name\":\"a\",\"dimension\":1,\"distance\":7}}]}", "damaged")]
-    public void Read_NotALogEntry_SaysWhatIsWrong(string json, string expected)
+    public void Read_InvalidLogEntry_ThrowsAndNamesTheProblem(string json, string expected)
     {
         var bytes = new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json));
 
@@ -84,11 +84,11 @@ public sealed class CommandBatchCodecTests
     public void Read_ProgressReport_RequiresEachPropertyExactlyOnce(string report, bool isValid)
     {
         var heartbeat = TestCluster.Heartbeat(1) with { Progress = [new ShardProgressReport(7, 8, 9)] };
-        var written = Encoding.UTF8.GetString(Bytes(output => CommandBatchCodec.Write(
+        var written = Encoding.UTF8.GetString(CaptureBytes(output => CommandBatchCodec.Write(
             new CommandBatch(1, [new Proposal(ProposalId, heartbeat)]), FeatureLevels.First, output)).ToArray());
-        const string Canonical = "{\"shardId\":7,\"appliedIndex\":8,\"shardEpoch\":9}";
-        written.Should().Contain(Canonical);
-        var changed = new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(written.Replace(Canonical, report, StringComparison.Ordinal)));
+        const string CanonicalReport = "{\"shardId\":7,\"appliedIndex\":8,\"shardEpoch\":9}";
+        written.Should().Contain(CanonicalReport);
+        var changed = new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(written.Replace(CanonicalReport, report, StringComparison.Ordinal)));
 
         var read = () => CommandBatchCodec.Read(changed);
 
@@ -105,21 +105,21 @@ public sealed class CommandBatchCodecTests
     [Fact]
     public void Read_TruncatedAnywhere_Throws()
     {
-        var whole = Bytes(output => CommandBatchCodec.Write(
+        var fullEntry = CaptureBytes(output => CommandBatchCodec.Write(
             new CommandBatch(1, [new Proposal(ProposalId, SampleCommands.ByName["RecordHeartbeat"])]), FeatureLevels.First, output));
 
-        for (var length = 0L; length < whole.Length; length++)
+        for (var length = 0L; length < fullEntry.Length; length++)
         {
-            var part = whole.Slice(0, length);
-            FluentActions.Invoking(() => CommandBatchCodec.Read(part)).Should().Throw<UnreadableStateException>();
+            var truncated = fullEntry.Slice(0, length);
+            FluentActions.Invoking(() => CommandBatchCodec.Read(truncated)).Should().Throw<UnreadableStateException>();
         }
     }
 
     [Fact]
-    public void ReadProposals_BytesAfterTheEnd_Throws()
+    public void ReadProposals_TrailingBytes_Throws()
     {
         var proposals = ImmutableArray.Create(new Proposal(ProposalId, new CreateCollection("a", 1, Distance.Dot)));
-        var bytes = Bytes(output =>
+        var bytes = CaptureBytes(output =>
         {
             CommandBatchCodec.WriteProposals(proposals, FeatureLevels.First, output);
             output.Write("{}"u8);
@@ -128,7 +128,7 @@ public sealed class CommandBatchCodecTests
         FluentActions.Invoking(() => CommandBatchCodec.ReadProposals(bytes)).Should().Throw<UnreadableStateException>();
     }
 
-    private static ReadOnlySequence<byte> Bytes(Action<IBufferWriter<byte>> write)
+    private static ReadOnlySequence<byte> CaptureBytes(Action<IBufferWriter<byte>> write)
     {
         var output = new ArrayBufferWriter<byte>();
         write(output);

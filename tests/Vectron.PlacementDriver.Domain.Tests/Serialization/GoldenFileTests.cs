@@ -24,24 +24,24 @@ public sealed class GoldenFileTests
     [Theory]
     [MemberData(nameof(Commands))]
     public void Write_LogEntryOfEachCommand_GivesGoldenBytes(string name) =>
-        GoldenFile.ShouldEqual(FileOf(name), WriteBatch(Batch(name)));
+        GoldenFile.ShouldEqual(GetFileName(name), WriteBatch(CreateBatch(name)));
 
     [Theory]
     [MemberData(nameof(Commands))]
     public void Read_GoldenLogEntry_GivesTheCommand(string name) =>
-        CommandBatchCodec.Read(new ReadOnlySequence<byte>(GoldenFile.Read(FileOf(name))))
-            .Should().BeEquivalentTo(Batch(name), options => options.RespectingRuntimeTypes());
+        CommandBatchCodec.Read(new ReadOnlySequence<byte>(GoldenFile.Read(GetFileName(name))))
+            .Should().BeEquivalentTo(CreateBatch(name), options => options.RespectingRuntimeTypes());
 
     [Fact]
     public void Commands_AddedAfterTheFirstRelease_DeclareTheirFeatureLevel() =>
-        SampleCommands.ByName.Where(command => command.Value.SinceFeatureLevel() == FeatureLevels.First).Select(command => command.Key)
-            .Should().BeSubsetOf(CommandsOfTheFirstRelease, "nodes of that release stop at a command that they do not know");
+        SampleCommands.ByName.Where(command => command.Value.GetRequiredFeatureLevel() == FeatureLevels.First).Select(command => command.Key)
+            .Should().BeSubsetOf(CommandsOfTheFirstRelease, "nodes of the first release stop when they read an unknown command");
 
     [Fact]
     public void WriteProposals_Sample_GivesGoldenBytes()
     {
         var output = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteProposals(Batch("CreateCollection").Proposals, FeatureLevels.First, output);
+        CommandBatchCodec.WriteProposals(CreateBatch("CreateCollection").Proposals, FeatureLevels.First, output);
         GoldenFile.ShouldEqual("proposals-v1.json", output.WrittenSpan.ToArray());
     }
 
@@ -58,7 +58,7 @@ public sealed class GoldenFileTests
 
     [Fact]
     public void Write_Snapshot_GivesGoldenBytes() =>
-        GoldenFile.ShouldEqual("snapshot-v1.jsonl", SampleSnapshot.Write(SampleSnapshot.Whole));
+        GoldenFile.ShouldEqual("snapshot-v1.jsonl", SampleSnapshot.Serialize(SampleSnapshot.FullyPopulated));
 
     [Fact]
     public void Read_GoldenSnapshot_GivesTheState()
@@ -67,13 +67,13 @@ public sealed class GoldenFileTests
 
         var state = SnapshotCodec.Read(new MemoryStream(golden));
 
-        state.Should().BeEquivalentTo(SampleSnapshot.Whole);
-        SampleSnapshot.Write(state).Should().Equal(golden);
+        state.Should().BeEquivalentTo(SampleSnapshot.FullyPopulated);
+        SampleSnapshot.Serialize(state).Should().Equal(golden);
     }
 
     [Fact]
     public void Write_SnapshotAtLevel2_GivesGoldenBytes() =>
-        GoldenFile.ShouldEqual("snapshot-v2.jsonl", SampleSnapshot.Write(SampleSnapshot.WithCodedMessages));
+        GoldenFile.ShouldEqual("snapshot-v2.jsonl", SampleSnapshot.Serialize(SampleSnapshot.WithCodedMessages));
 
     [Fact]
     public void Read_GoldenSnapshotAtLevel2_GivesTheState()
@@ -85,27 +85,27 @@ public sealed class GoldenFileTests
         state.FeatureLevel.Should().Be(2);
         state.History.Entries.Select(entry => entry.Text.ToString()).Should().Equal(
             SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.ToString()));
-        SampleSnapshot.Write(state).Should().Equal(golden);
+        SampleSnapshot.Serialize(state).Should().Equal(golden);
     }
 
     [Fact]
     public void Write_SnapshotAtLevel2ForALevel1Reader_UsesFormat1AndTheSameText()
     {
         using var bytes = new MemoryStream();
-        SnapshotCodec.Write(SampleSnapshot.WithCodedMessages, bytes, newestLevel: 1);
+        SnapshotCodec.Write(SampleSnapshot.WithCodedMessages, bytes, maxFeatureLevel: 1);
         bytes.Position = 0;
 
-        var read = SnapshotCodec.Read(bytes, newestLevel: 1);
+        var read = SnapshotCodec.Read(bytes, maxFeatureLevel: 1);
 
         read.FeatureLevel.Should().Be(1);
         read.History.Entries.Should().OnlyContain(entry => entry.Text.Code == null);
         read.History.Entries.Select(entry => entry.Text.ToString()).Should().Equal(
-            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.At(1).ToString()));
+            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.ToFeatureLevel(1).ToString()));
         read.Shards.Should().HaveSameCount(SampleSnapshot.WithCodedMessages.Shards);
     }
 
     [Fact]
-    public void WriteAndRead_CreationWithOptions_GiveGoldenBytesAndTheCommand()
+    public void Write_CreateCollectionWithOptions_GivesGoldenBytesAndRoundTrips()
     {
         var options = new CollectionOptions(64, 5, new CollectionPlacement(["gpu"], ["a"], ["b"]), DeleteProtected: true, Forced: false);
         var batch = new CommandBatch(1, [new Proposal(Guid.Empty, new CreateCollection("docs", 8, Distance.Dot) { Options = options })]);
@@ -116,7 +116,7 @@ public sealed class GoldenFileTests
 
     [Fact]
     public void Write_SnapshotAtLevel3_GivesGoldenBytes() =>
-        GoldenFile.ShouldEqual("snapshot-v3.jsonl", SampleSnapshot.Write(SampleSnapshot.WithMarks));
+        GoldenFile.ShouldEqual("snapshot-v3.jsonl", SampleSnapshot.Serialize(SampleSnapshot.WithLevel3Features));
 
     [Fact]
     public void Read_GoldenSnapshotAtLevel3_GivesTheState()
@@ -128,28 +128,28 @@ public sealed class GoldenFileTests
         state.Collections["kept"].Should().BeEquivalentTo(new { ChosenShards = 1, IsDeleteProtected = true });
         state.Shards[1].MarkedCopies!.Value.Should().Equal(3UL);
         state.Workers.Values.Select(worker => worker.IsBasic).Should().Equal(false, false, false, true);
-        SampleSnapshot.Write(state).Should().Equal(golden);
+        SampleSnapshot.Serialize(state).Should().Equal(golden);
     }
 
     [Fact]
-    public void Write_SnapshotAtLevel3ForAReaderOfLevel2_HasNoLaterMembersOrCodes()
+    public void Write_SnapshotAtLevel3ForALevel2Reader_OmitsLevel3MembersAndMessageCodes()
     {
         using var bytes = new MemoryStream();
 
-        SnapshotCodec.Write(SampleSnapshot.WithMarks, bytes, newestLevel: 2);
+        SnapshotCodec.Write(SampleSnapshot.WithLevel3Features, bytes, maxFeatureLevel: 2);
 
         Encoding.UTF8.GetString(bytes.ToArray()).Should()
             .NotContainAny("markedCopies", "protocol", "unheardSinceMaintenance", "reserveSpareWorker", "chosenShards", "deleteProtected", "copiesMarked", "cannotDrainBecause")
             .And.ContainAll("a scrub found that worker 3 lacks vectors", "workerRegistered");
     }
 
-    // The first release rejects unknown members, and a backup may be restored into that release. The release's golden
-    // snapshot contains every member that the release knows.
+    // A backup may be restored into the first release, which rejects unknown JSON members. Newer members therefore need
+    // [SinceLevel], which omits them from such a backup. The v1 golden snapshot has every member of the first release.
     [Fact]
-    public void Members_AddedLater_AreOmittedFromSnapshotsForTheFirstRelease()
+    public void SnapshotMembers_AddedAfterTheFirstRelease_DeclareTheirFeatureLevel()
     {
-        var known = Encoding.UTF8.GetString(GoldenFile.Read("snapshot-v1.jsonl"));
-        var (types, unmarked) = (new Queue<Type>([typeof(SnapshotLine)]), new List<string>());
+        var firstReleaseSnapshot = Encoding.UTF8.GetString(GoldenFile.Read("snapshot-v1.jsonl"));
+        var (types, membersWithoutSinceLevel) = (new Queue<Type>([typeof(SnapshotLine)]), new List<string>());
         for (var seen = new HashSet<Type>(); types.TryDequeue(out var type);)
         {
             if (!seen.Add(type) || DomainJson.Default.GetTypeInfo(type) is not { } info)
@@ -162,20 +162,20 @@ public sealed class GoldenFileTests
                 && member.AttributeProvider?.IsDefined(typeof(SinceLevelAttribute), inherit: false) != true))
             {
                 types.Enqueue(member.PropertyType);
-                if (!known.Contains($"\"{member.Name}\":", StringComparison.Ordinal))
+                if (!firstReleaseSnapshot.Contains($"\"{member.Name}\":", StringComparison.Ordinal))
                 {
-                    unmarked.Add($"{type.Name}.{member.Name}");
+                    membersWithoutSinceLevel.Add($"{type.Name}.{member.Name}");
                 }
             }
         }
 
-        unmarked.Should().BeEmpty();
+        membersWithoutSinceLevel.Should().BeEmpty();
     }
 
     // Each command is written in the format of the feature level that introduced it.
-    private static string FileOf(string name) => $"batch-v{SampleCommands.ByName[name].SinceFeatureLevel()}-{name}.json";
+    private static string GetFileName(string name) => $"batch-v{SampleCommands.ByName[name].GetRequiredFeatureLevel()}-{name}.json";
 
-    private static CommandBatch Batch(string name) => new(
+    private static CommandBatch CreateBatch(string name) => new(
         1_795_424_869_123,
         [
             new Proposal(

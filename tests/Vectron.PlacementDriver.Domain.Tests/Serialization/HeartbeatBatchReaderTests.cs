@@ -10,11 +10,12 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
 /// <summary>
-/// The fast heartbeat reader either returns the same result as the serializer or falls back to the serializer.
+/// The fast heartbeat reader returns either the same result as the JSON serializer, or null so that the caller falls
+/// back to the serializer.
 /// </summary>
 public sealed class HeartbeatBatchReaderTests
 {
-    private static readonly Guid Id = new("00112233-4455-6677-8899-aabbccddeeff");
+    private static readonly Guid ProposalId = new("00112233-4455-6677-8899-aabbccddeeff");
     private static readonly RecordHeartbeat EmptyHeartbeat = new(1, WorkerLoad.None, [], [], [], []);
 
     private static readonly RecordHeartbeat FullHeartbeat = new(
@@ -29,71 +30,71 @@ public sealed class HeartbeatBatchReaderTests
         Origins = [new(24, 25, true, 26), new(27, 28, false, 0)],
     };
 
-    private static readonly ImmutableArray<Proposal> Heartbeats = [new(Id, FullHeartbeat), new(Guid.Empty, EmptyHeartbeat)];
+    private static readonly ImmutableArray<Proposal> Heartbeats = [new(ProposalId, FullHeartbeat), new(Guid.Empty, EmptyHeartbeat)];
 
     [Fact]
-    public void TryReadEntry_Heartbeats_GivesWhatWasWritten()
+    public void TryReadEntry_Heartbeats_RoundTrips()
     {
-        var batch = HeartbeatBatchReader.TryReadEntry(Entry(Heartbeats));
+        var batch = HeartbeatBatchReader.TryReadEntry(SerializeEntry(Heartbeats));
 
-        Entry(batch!.Proposals, batch.UnixMs).Should().Equal(Entry(Heartbeats));
+        SerializeEntry(batch!.Proposals, batch.UnixMs).Should().Equal(SerializeEntry(Heartbeats));
     }
 
     [Fact]
-    public void TryReadProposals_Heartbeats_GivesWhatWasWritten()
+    public void TryReadProposals_Heartbeats_RoundTrips()
     {
         var forwarded = new ArrayBufferWriter<byte>();
         CommandBatchCodec.WriteProposals(Heartbeats, FeatureLevels.Newest, forwarded);
 
-        Entry(HeartbeatBatchReader.TryReadProposals(forwarded.WrittenSpan)!.Value).Should().Equal(Entry(Heartbeats));
+        SerializeEntry(HeartbeatBatchReader.TryReadProposals(forwarded.WrittenSpan)!.Value).Should().Equal(SerializeEntry(Heartbeats));
     }
 
     [Fact]
-    public void TryReadEntry_AnythingElse_FallsBackToTheSerializer()
+    public void TryReadEntry_UnsupportedOrMalformedEntry_ReturnsNull()
     {
-        byte[][] others =
+        byte[][] unsupportedEntries =
         [
-            Entry([]),
-            Entry([.. Heartbeats, new(Id, new DrainWorker(1))]),
-            Entry([new(Id, EmptyHeartbeat, new IdempotencyKey("retry", new string('a', 64)))]),
-            Entry([new(Id, EmptyHeartbeat with { Load = WorkerLoad.None with { VectorCount = -1 } })]),
-            [.. Entry(Heartbeats), (byte)'}'],
-            .. Enumerable.Range(0, Entry(Heartbeats).Length).Select(length => Entry(Heartbeats)[..length]),
+            SerializeEntry([]),
+            SerializeEntry([.. Heartbeats, new(ProposalId, new DrainWorker(1))]),
+            SerializeEntry([new(ProposalId, EmptyHeartbeat, new IdempotencyKey("retry", new string('a', 64)))]),
+            SerializeEntry([new(ProposalId, EmptyHeartbeat with { Load = WorkerLoad.None with { VectorCount = -1 } })]),
+            [.. SerializeEntry(Heartbeats), (byte)'}'],
+            .. Enumerable.Range(0, SerializeEntry(Heartbeats).Length).Select(length => SerializeEntry(Heartbeats)[..length]),
         ];
 
-        others.Select(json => HeartbeatBatchReader.TryReadEntry(json)).Should().OnlyContain(batch => batch == null);
+        unsupportedEntries.Select(json => HeartbeatBatchReader.TryReadEntry(json)).Should().OnlyContain(batch => batch == null);
     }
 
     [Fact]
     public void TryReadEntry_WithOneByteChangedAddedOrRemoved_NeverDiffersFromTheSerializer()
     {
-        var parsed = 0;
-        foreach (var changed in SingleByteMutations(Entry(Heartbeats)))
+        var parsedCount = 0;
+        foreach (var mutated in SingleByteMutations(SerializeEntry(Heartbeats)))
         {
-            if (HeartbeatBatchReader.TryReadEntry(changed) is { } batch)
+            if (HeartbeatBatchReader.TryReadEntry(mutated) is { } batch)
             {
-                parsed++;
-                var expected = VersionedJson.Read(new(changed), DomainJson.Default.BatchDocument, "log entry", FeatureLevels.Newest);
-                Entry(batch.Proposals, batch.UnixMs).Should().Equal(Entry(expected.Proposals, expected.UnixMs));
+                parsedCount++;
+                var expected = VersionedJson.Read(new(mutated), DomainJson.Default.BatchDocument, "log entry", FeatureLevels.Newest);
+                SerializeEntry(batch.Proposals, batch.UnixMs).Should().Equal(SerializeEntry(expected.Proposals, expected.UnixMs));
             }
         }
 
-        parsed.Should().BeGreaterThan(500);
+        parsedCount.Should().BeGreaterThan(500);
     }
 
     private static IEnumerable<byte[]> SingleByteMutations(byte[] json)
     {
-        for (var place = 0; place < json.Length; place++)
+        for (var position = 0; position < json.Length; position++)
         {
-            yield return [.. json[..place], .. json[(place + 1)..]];
-            foreach (var other in "09+-.eF \",:[]{}\\")
+            yield return [.. json[..position], .. json[(position + 1)..]];
+            foreach (var character in "09+-.eF \",:[]{}\\")
             {
-                yield return [.. json[..place], (byte)other, .. json[place..]];
-                yield return [.. json[..place], (byte)other, .. json[(place + 1)..]];
+                yield return [.. json[..position], (byte)character, .. json[position..]];
+                yield return [.. json[..position], (byte)character, .. json[(position + 1)..]];
             }
         }
     }
 
-    private static byte[] Entry(ImmutableArray<Proposal> proposals, long unixMs = 1_800_000_000_000) =>
+    private static byte[] SerializeEntry(ImmutableArray<Proposal> proposals, long unixMs = 1_800_000_000_000) =>
         JsonSerializer.SerializeToUtf8Bytes(new BatchDocument(FeatureLevels.Newest, unixMs, proposals), DomainJson.Default.BatchDocument);
 }

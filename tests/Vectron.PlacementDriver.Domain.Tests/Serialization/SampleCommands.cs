@@ -50,12 +50,12 @@ internal static class SampleCommands
             ShardLoads = [new ShardLoad(1, 1_000_000, 12_500)],
             Origins = [new OriginReport(1, 9, true, 4)],
         },
-        ["RecordSteadyBeats"] = new RecordSteadyBeats(
+        ["RecordSteadyBeats"] = new RecordSteadyHeartbeats(
             1_795_424_869_000,
             [1, 2],
             [0, 4_870],
             [
-                new RenewedLoad(2)
+                new WorkerLoadUpdate(2)
                 {
                     Load = new WorkerLoad(1_000, 2_000, 50_000, 1_370, 50_001, 1_500, 3),
                     ShardLoads = [new ShardLoad(1, 1_000_000, 12_500)],
@@ -97,12 +97,12 @@ internal static class SampleCommands
         ["PauseScheduling"] = new PauseScheduling(SchedulingKind.LeaderBalance, "night shift"),
         ["ResumeScheduling"] = new ResumeScheduling(SchedulingKind.Repair),
         ["StartMoves"] = new StartMoves(
-            [new MoveStart(9, MoveKind.Rebalance, 1, 2, 3, CodedMessage.OfText("worker 1 has 7 replicas"))]),
+            [new MoveStart(9, MoveKind.Rebalance, 1, 2, 3, CodedMessage.FromText("worker 1 has 7 replicas"))]),
         ["ReviewMoves"] = new ReviewMoves([8, 9]),
-        ["ReplaceUnledShards"] = new ReplaceUnledShards([8, 9]),
+        ["ReplaceUnledShards"] = new ReplaceLeaderlessShards([8, 9]),
         ["PreferLeaders"] = new PreferLeaders([new LeaderPreference(9, 3, 2)]),
         ["StartReshapes"] = new StartReshapes(
-            [new ReshapeStart(ReshapeKind.Merge, [8, 9], [1, 3], 9, CodedMessage.OfText("shards 8 and 9 hold 12 vectors together"))]),
+            [new ReshapeStart(ReshapeKind.Merge, [8, 9], [1, 3], 9, CodedMessage.FromText("shards 8 and 9 hold 12 vectors together"))]),
         ["ReviewReshapes"] = new ReviewReshapes([8]),
         ["CreateCollection"] = new CreateCollection("docs", 128, Distance.Euclidean),
         ["SetCollectionPlacement"] = new SetCollectionPlacement(

@@ -26,33 +26,33 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 /// <summary>Sample states that use every kind of record, with a distinct value in every member.</summary>
 internal static class SampleSnapshot
 {
-    public static PlacementSnapshot Whole { get; } = Build();
+    public static PlacementSnapshot FullyPopulated { get; } = BuildFullyPopulated();
 
     /// <summary>A state at feature level 2 whose messages include rejections, moves and lists.</summary>
     public static PlacementSnapshot WithCodedMessages { get; } = RunSampleCommands(2);
 
     /// <summary>A state with everything that feature level 3 adds.</summary>
-    public static PlacementSnapshot WithMarks { get; } = BuildWithMarks();
+    public static PlacementSnapshot WithLevel3Features { get; } = BuildWithLevel3Features();
 
-    public static byte[] Write(PlacementSnapshot snapshot)
+    public static byte[] Serialize(PlacementSnapshot snapshot)
     {
         using var output = new MemoryStream();
         SnapshotCodec.Write(snapshot, output);
         return output.ToArray();
     }
 
-    private static PlacementSnapshot BuildWithMarks()
+    private static PlacementSnapshot BuildWithLevel3Features()
     {
         var cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.MarkedCopies);
-        cluster.Do(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
-        cluster.Do(new CreateCollection("kept", 4, Distance.Dot) { Options = new(1, 1, CollectionPlacement.Anywhere, DeleteProtected: true, Forced: false) });
+        cluster.Apply(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
+        cluster.Apply(new CreateCollection("kept", 4, Distance.Dot) { Options = new(1, 1, CollectionPlacement.Anywhere, DeleteProtected: true, Forced: false) });
         cluster.ReportLeaders();
-        cluster.Do(new MarkCopies(3, [1], ["a"]));
-        cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1));
-        cluster.Do(new SetWorkerMaintenance(2, 0));
+        cluster.Apply(new MarkCopies(3, [1], ["a"]));
+        cluster.Apply(new SetWorkerMaintenance(2, cluster.UnixMs + 1));
+        cluster.Apply(new SetWorkerMaintenance(2, 0));
         cluster.Register(4);
-        cluster.Beat(4, (1, 1));
-        cluster.Do(new DrainWorker(1), new IdempotencyKey("key", new string('a', 64)));
+        cluster.SendHeartbeat(4, (1, 1));
+        cluster.Apply(new DrainWorker(1), new IdempotencyKey("key", new string('a', 64)));
         return cluster.Current;
     }
 
@@ -60,31 +60,31 @@ internal static class SampleSnapshot
     {
         var machine = new PlacementStateMachine();
         var index = 0;
-        Do(new InitializeCluster(new ClusterIdentity(7, "0123456789abcdef0123456789abcdef"), new ClusterSettings { ShardsPerCollection = 1 }));
-        Do(new RaiseFeatureLevel(featureLevel));
+        Apply(new InitializeCluster(new ClusterIdentity(7, "0123456789abcdef0123456789abcdef"), new ClusterSettings { ShardsPerCollection = 1 }));
+        Apply(new RaiseFeatureLevel(featureLevel));
         foreach (var name in (string[])["a", "b"])
         {
-            Do(new RegisterWorker($"{name}:9190", $"{name}:9191", ["write"], new WorkerResources(8, 9, 10), new WorkerLocation("", "", ""), ""));
+            Apply(new RegisterWorker($"{name}:9190", $"{name}:9191", ["write"], new WorkerResources(8, 9, 10), new WorkerLocation("", "", ""), ""));
         }
 
-        Do(new CreateCollection("none", 4, Distance.Dot));
-        Do(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
-        Do(new CreateCollection("docs", 4, Distance.Dot));
-        Do(new SetCollectionPlacement("docs", 1, new CollectionPlacement(["gpu", "nvme"], [], ["zone-1"]), Forced: false));
-        Do(new DrainWorker(1));
-        Do(new PauseScheduling(SchedulingKind.Drain, "it's night \u2028"));
-        Do(new DeclareRestore("tape"));
-        Do(new DeleteCollection("docs"));
+        Apply(new CreateCollection("none", 4, Distance.Dot));
+        Apply(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
+        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new SetCollectionPlacement("docs", 1, new CollectionPlacement(["gpu", "nvme"], [], ["zone-1"]), Forced: false));
+        Apply(new DrainWorker(1));
+        Apply(new PauseScheduling(SchedulingKind.Drain, "it's night \u2028"));
+        Apply(new DeclareRestore("tape"));
+        Apply(new DeleteCollection("docs"));
         return machine.Current;
 
-        void Do(Command command) => machine.Apply(
+        void Apply(Command command) => machine.Apply(
             new CommandBatch(
                 1_795_424_869_000 + ++index,
                 [new Proposal(Guid.Empty, command, new IdempotencyKey($"key-{index}", new string('a', 64)))]),
             index);
     }
 
-    private static PlacementSnapshot Build()
+    private static PlacementSnapshot BuildFullyPopulated()
     {
         var empty = PlacementSnapshot.Empty;
         return empty with
@@ -100,7 +100,7 @@ internal static class SampleSnapshot
                 new SettingsRevision(5, 1_795_424_791_000, "", [new SettingChange("shards_per_collection", 16, 1)]),
             ],
             Peers = empty.Peers.Add(2, new Peer(2, "node-2:6001", "node-2:7001", "incarnation-2", "0.1.0")),
-            Workers = empty.Workers.Add(1, WriteWorker).Add(4, SearchWorker),
+            Workers = empty.Workers.Add(1, WritableWorker).Add(4, SearchOnlyWorker),
             AbsentWorkers = empty.AbsentWorkers
                 .Add(2, new AbsentWorker(LeavingWorker with { Id = 2, RaftAddress = "w2:9191" }, 1_795_424_866_000, Removed: false))
                 .Add(3, new AbsentWorker(LeavingWorker with { Id = 3, RetiredSinceUnixMs = 1_795_424_865_000 }, 1_795_424_867_000, Removed: true)),
@@ -117,32 +117,32 @@ internal static class SampleSnapshot
                 CreatedUnixMs = 1_795_424_860_000,
             }),
             Shards = empty.Shards.Add(8, RetiringShard).Add(9, LiveShard),
-            Rerankers = empty.Rerankers.Add(6, OneReranker),
+            Rerankers = empty.Rerankers.Add(6, SampleReranker),
             RerankerIdsByGrpcAddress = empty.RerankerIdsByGrpcAddress.Add("r6:9190", 6),
             NextRerankerId = 7,
-            Pauses = [new SchedulingPause(SchedulingKind.Rebalance, 1_795_424_864_000, CodedMessage.OfText("night shift"))],
+            Pauses = [new SchedulingPause(SchedulingKind.Rebalance, 1_795_424_864_000, CodedMessage.FromText("night shift"))],
             Freeze = new ClusterFreeze
             {
                 SinceUnixMs = 1_795_424_868_500,
-                Reason = CodedMessage.OfText("old"),
+                Reason = CodedMessage.FromText("old"),
                 SeenWorkerId = 41,
                 SeenShardId = 42,
                 SeenShardEpoch = 43,
                 Import = new ImportProgress("fedcba9876543210fedcba9876543210", "old:6001", 2, 3),
             },
             SkippedShardIds = [new IdRange(4, 8)],
-            Incoming = new IncomingBackup
+            IncomingBackup = new IncomingBackup
             {
                 Id = 1_001,
                 Reason = "tape 7",
                 SinceUnixMs = 1_795_424_868_600,
                 Parts = [[0x1f, 0x8b], [0xff]],
-                Bytes = 3,
+                TotalBytes = 3,
             },
             History = HistoryLedger.Of(
             [
-                new HistoryEntry(1_000, 1_795_424_863_000, HistorySubject.Worker, 1, 0, "", CodedMessage.OfText("worker 1 registered")),
-                new HistoryEntry(1_001, 1_795_424_864_000, HistorySubject.Collection, 0, 9, "docs", CodedMessage.OfText("why")),
+                new HistoryEntry(1_000, 1_795_424_863_000, HistorySubject.Worker, 1, 0, "", CodedMessage.FromText("worker 1 registered")),
+                new HistoryEntry(1_001, 1_795_424_864_000, HistorySubject.Collection, 0, 9, "docs", CodedMessage.FromText("why")),
             ]),
             Reshapes = empty.Reshapes.Add(8, new ShardReshape
             {
@@ -152,7 +152,7 @@ internal static class SampleSnapshot
                 Collection = "docs",
                 Origins = [8],
                 Successors = [9, 10],
-                Reason = CodedMessage.OfText("shard 8 holds 12 vectors, 10 are the limit"),
+                Reason = CodedMessage.FromText("shard 8 holds 12 vectors, 10 are the limit"),
                 StartedUnixMs = 1_795_424_866_100,
                 PhaseSinceUnixMs = 1_795_424_866_200,
                 DeadlineUnixMs = 1_795_424_866_300,
@@ -171,12 +171,12 @@ internal static class SampleSnapshot
                         new string('b', 64),
                         CommandOutcome.Rejected(RejectionReason.NotFound, "collection 'x' not found"),
                         1_795_424_862_000)),
-                InOrder = ImmutableQueue.Create("b", "a"),
+                KeysOldestFirst = ImmutableQueue.Create("b", "a"),
             },
         };
     }
 
-    private static Worker WriteWorker => new()
+    private static Worker WritableWorker => new()
     {
         Id = 1,
         GrpcAddress = "w1:9190",
@@ -210,7 +210,7 @@ internal static class SampleSnapshot
         MaintenanceUntilUnixMs = 1_795_424_803_000,
     };
 
-    private static Reranker OneReranker => new()
+    private static Reranker SampleReranker => new()
     {
         Id = 6,
         GrpcAddress = "r6:9190",
@@ -223,7 +223,7 @@ internal static class SampleSnapshot
         Load = new WorkerLoad(0, 0, 8, 9, 10, 11, 0),
     };
 
-    private static Worker SearchWorker => new()
+    private static Worker SearchOnlyWorker => new()
     {
         Id = 4,
         GrpcAddress = "w4:9190",
@@ -249,7 +249,7 @@ internal static class SampleSnapshot
         Bootstrapped = true,
         LeaderId = 1,
         LeaderViews = [1],
-        PlacementReason = CodedMessage.OfText("1 of 3 replicas"),
+        PlacementReason = CodedMessage.FromText("1 of 3 replicas"),
         Origins = [8],
         ReshapeId = 8,
         Sealed = true,
@@ -262,7 +262,7 @@ internal static class SampleSnapshot
             TargetId = 2,
             RemovesFirst = true,
             IsRollBack = true,
-            Reason = CodedMessage.OfText("worker 1 is draining"),
+            Reason = CodedMessage.FromText("worker 1 is draining"),
             LiveAtStart = 1,
             StartedUnixMs = 1_795_424_866_001,
             PhaseSinceUnixMs = 1_795_424_866_002,

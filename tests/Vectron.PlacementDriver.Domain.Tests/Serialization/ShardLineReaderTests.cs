@@ -7,7 +7,8 @@ using Vectron.PlacementDriver.Tests.Fuzz;
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
 /// <summary>
-/// The fast reader of shard lines either returns the same result as the serializer or falls back to the serializer.
+/// The fast reader for a snapshot's shard lines returns either the same result as the JSON serializer, or null so that
+/// the caller falls back to the serializer.
 /// </summary>
 public sealed class ShardLineReaderTests
 {
@@ -17,21 +18,21 @@ public sealed class ShardLineReaderTests
     private const string ShardWithLeaderLine =
         """{"shard":{"id":2,"collection":"d\u00F6cs","dimension":4,"distance":"cosine","range":{"start":10,"end":18446744073709551615},"epoch":7,"replicationFactor":2,"replicas":[3,4],"bootstrapMembers":[3,1],"bootstrapped":true,"leaderId":4,"leaderViews":[4,4],"placementReason":"as wished"}}""";
 
-    private const string UnusualShardLine =
+    private const string UnsupportedShardLine =
         """{"shard":{"id":3,"collection":"docs","dimension":4,"distance":"dot","range":{"start":0,"end":9},"epoch":1,"replicationFactor":1,"replicas":[1],"bootstrapMembers":[1],"preferredLeaderId":1}}""";
 
     [Theory]
     [InlineData(NewShardLine)]
     [InlineData(ShardWithLeaderLine)]
     public void TryRead_OrdinaryShard_MatchesTheSerializer(string line) =>
-        new ShardLineReader().TryRead(Bytes(line)).Should().BeEquivalentTo(Parse(Bytes(line)).Shard);
+        new ShardLineReader().TryRead(ToUtf8Line(line)).Should().BeEquivalentTo(Deserialize(ToUtf8Line(line)).Shard);
 
     [Fact]
-    public void TryRead_AdjacentShards_ShareTheirValues()
+    public void TryRead_ConsecutiveShardsWithEqualValues_ShareTheSameInstances()
     {
         var reader = new ShardLineReader();
 
-        var (first, second) = (reader.TryRead(Bytes(NewShardLine))!, reader.TryRead(Bytes(NewShardLine))!);
+        var (first, second) = (reader.TryRead(ToUtf8Line(NewShardLine))!, reader.TryRead(ToUtf8Line(NewShardLine))!);
 
         second.Collection.Should().BeSameAs(first.Collection);
         ReferenceEquals(second.PlacementReason, first.PlacementReason).Should().BeTrue();
@@ -39,32 +40,32 @@ public sealed class ShardLineReaderTests
     }
 
     [Theory]
-    [InlineData(UnusualShardLine)]
+    [InlineData(UnsupportedShardLine)]
     [InlineData("""{"worker":{"id":1}}""")]
     [InlineData("")]
-    public void TryRead_AnythingElse_FallsBackToTheSerializer(string line) => new ShardLineReader().TryRead(Bytes(line)).Should().BeNull();
+    public void TryRead_UnsupportedLine_ReturnsNull(string line) => new ShardLineReader().TryRead(ToUtf8Line(line)).Should().BeNull();
 
     [Fact]
-    public void TryRead_ChangedLines_NeverDiffersFromTheSerializer()
+    public void TryRead_MutatedLines_NeverDiffersFromTheSerializer()
     {
         var reader = new ShardLineReader();
-        var parsed = 0;
+        var parsedCount = 0;
 
-        _ = new Mutator([Bytes(NewShardLine), Bytes(ShardWithLeaderLine)], seed: 1).Run<UnreadableStateException>(line =>
+        _ = new Mutator([ToUtf8Line(NewShardLine), ToUtf8Line(ShardWithLeaderLine)], seed: 1).Run<UnreadableStateException>(line =>
         {
             if (reader.TryRead(line) is { } shard)
             {
-                parsed++;
-                Write(shard).Should().Be(Write(Parse(line).Shard!));
+                parsedCount++;
+                Serialize(shard).Should().Be(Serialize(Deserialize(line).Shard!));
             }
         });
 
-        parsed.Should().BePositive();
+        parsedCount.Should().BePositive();
     }
 
-    private static byte[] Bytes(string line) => Encoding.UTF8.GetBytes(line + "\n");
+    private static byte[] ToUtf8Line(string line) => Encoding.UTF8.GetBytes(line + "\n");
 
-    private static SnapshotLine Parse(byte[] line) => JsonSerializer.Deserialize(line, SnapshotPiece.LineType)!;
+    private static SnapshotLine Deserialize(byte[] line) => JsonSerializer.Deserialize(line, SnapshotChunk.LineTypeInfo)!;
 
-    private static string Write(Shard shard) => JsonSerializer.Serialize(new SnapshotLine { Shard = shard }, DomainJson.Default.SnapshotLine);
+    private static string Serialize(Shard shard) => JsonSerializer.Serialize(new SnapshotLine { Shard = shard }, DomainJson.Default.SnapshotLine);
 }

@@ -5,28 +5,28 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
 public sealed class SnapshotCodecTests
 {
-    private static readonly byte[] Sample = SampleSnapshot.Write(SampleSnapshot.Whole);
+    private static readonly byte[] SampleBytes = SampleSnapshot.Serialize(SampleSnapshot.FullyPopulated);
 
     [Fact]
     public void Read_EmptyState_GivesEmptyState() =>
-        SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Write(PlacementSnapshot.Empty)))
+        SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(PlacementSnapshot.Empty)))
             .Should().BeEquivalentTo(PlacementSnapshot.Empty);
 
     [Fact]
     public void Hash_State_IsTheSha256OfItsBytes() =>
-        SnapshotCodec.Hash(SampleSnapshot.Whole)
-            .Should().Be(Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Sample)));
+        SnapshotCodec.ComputeHash(SampleSnapshot.FullyPopulated)
+            .Should().Be(Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(SampleBytes)));
 
     [Fact]
     public void Read_StreamThatGivesOneByteAtATime_GivesTheState() =>
-        SampleSnapshot.Write(SnapshotCodec.Read(new DrippingStream(Sample))).Should().Equal(Sample);
+        SampleSnapshot.Serialize(SnapshotCodec.Read(new OneByteAtATimeStream(SampleBytes))).Should().Equal(SampleBytes);
 
     [Fact]
     public void Read_TruncatedAnywhere_Throws()
     {
-        for (var length = 0; length < Sample.Length; length++)
+        for (var length = 0; length < SampleBytes.Length; length++)
         {
-            var truncated = new MemoryStream(Sample, 0, length);
+            var truncated = new MemoryStream(SampleBytes, 0, length);
             FluentActions.Invoking(() => SnapshotCodec.Read(truncated)).Should().Throw<UnreadableStateException>();
         }
     }
@@ -34,9 +34,9 @@ public sealed class SnapshotCodecTests
     [Fact]
     public void Read_AnyBitFlipped_Throws()
     {
-        for (var position = 0; position < Sample.Length; position++)
+        for (var position = 0; position < SampleBytes.Length; position++)
         {
-            var damaged = (byte[])Sample.Clone();
+            var damaged = (byte[])SampleBytes.Clone();
             damaged[position] ^= (byte)(1 << (position % 8));
             FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream(damaged)))
                 .Should().Throw<UnreadableStateException>("byte {0} is damaged", position);
@@ -46,7 +46,7 @@ public sealed class SnapshotCodecTests
     [Fact]
     public void Read_NewerVersion_ReportsTheUnsupportedVersion()
     {
-        var newer = Encoding.UTF8.GetString(Sample)
+        var newer = Encoding.UTF8.GetString(SampleBytes)
             .Replace("{\"version\":1,", "{\"version\":99,\"feature\":[],", StringComparison.Ordinal);
 
         FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream(Encoding.UTF8.GetBytes(newer))))
@@ -56,7 +56,7 @@ public sealed class SnapshotCodecTests
     [Fact]
     public void Read_DamagedLine_NamesLineAndPosition()
     {
-        var lines = Encoding.UTF8.GetString(Sample).Split('\n');
+        var lines = Encoding.UTF8.GetString(SampleBytes).Split('\n');
         lines[2] = lines[2][..^1];
 
         FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream(Encoding.UTF8.GetBytes(string.Join('\n', lines)))))
@@ -65,11 +65,11 @@ public sealed class SnapshotCodecTests
     }
 
     [Fact]
-    public void Read_BytesAfterTheEnd_Throws() =>
-        FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream([.. Sample, .. "{}\n"u8])))
+    public void Read_TrailingBytes_Throws() =>
+        FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream([.. SampleBytes, .. "{}\n"u8])))
             .Should().Throw<UnreadableStateException>();
 
-    private sealed class DrippingStream(byte[] bytes) : MemoryStream(bytes)
+    private sealed class OneByteAtATimeStream(byte[] bytes) : MemoryStream(bytes)
     {
         public override int Read(byte[] buffer, int offset, int count) => base.Read(buffer, offset, Math.Min(count, 1));
     }

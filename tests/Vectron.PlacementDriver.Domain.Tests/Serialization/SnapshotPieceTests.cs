@@ -6,29 +6,32 @@ using Vectron.PlacementDriver.Domain.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>The releases read snapshot lines by reflection. The generated reader must give the same results.</summary>
+/// <summary>
+/// Released versions deserialize snapshot lines by reflection. Source-generated deserialization must give the same
+/// results.
+/// </summary>
 public sealed class SnapshotPieceTests
 {
-    private static readonly JsonTypeInfo<SnapshotLine> ByReflection = (JsonTypeInfo<SnapshotLine>)
+    private static readonly JsonTypeInfo<SnapshotLine> ReflectionTypeInfo = (JsonTypeInfo<SnapshotLine>)
         new JsonSerializerOptions(DomainJson.Default.Options) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() }
             .GetTypeInfo(typeof(SnapshotLine));
 
     [Theory]
     [InlineData("snapshot-v1.jsonl")]
     [InlineData("snapshot-v3.jsonl")]
-    public void LineType_AnyMemberLeftOutOrNull_ReadsLikeReflection(string file)
+    public void DeserializeLine_AnyMemberOmittedOrNull_MatchesReflectionBasedDeserialization(string file)
     {
         var lines = Encoding.UTF8.GetString(GoldenFile.Read(file)).Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1);
-        var variants = lines.Select(line => JsonNode.Parse(line)!).SelectMany(line => VariantsOf(line, line)).ToArray();
+        var variants = lines.Select(line => JsonNode.Parse(line)!).SelectMany(line => GetVariantsWithOneMemberNullOrOmitted(line, line)).ToArray();
 
-        variants.Should().Contain(line => Read(line, ByReflection) == null).And.Contain(line => Read(line, ByReflection) != null);
+        variants.Should().Contain(line => RoundTripOrNull(line, ReflectionTypeInfo) == null).And.Contain(line => RoundTripOrNull(line, ReflectionTypeInfo) != null);
         foreach (var line in variants)
         {
-            Read(line, SnapshotPiece.LineType).Should().Be(Read(line, ByReflection), "the line is {0}", line);
+            RoundTripOrNull(line, SnapshotChunk.LineTypeInfo).Should().Be(RoundTripOrNull(line, ReflectionTypeInfo), "the line is {0}", line);
         }
     }
 
-    private static IEnumerable<string> VariantsOf(JsonNode line, JsonNode? node)
+    private static IEnumerable<string> GetVariantsWithOneMemberNullOrOmitted(JsonNode line, JsonNode? node)
     {
         var variants = new List<string>();
         if (node is JsonObject members)
@@ -40,19 +43,19 @@ public sealed class SnapshotPieceTests
                 _ = members.Remove(name);
                 variants.Add(line.ToJsonString());
                 members[name] = value;
-                variants.AddRange(VariantsOf(line, value));
+                variants.AddRange(GetVariantsWithOneMemberNullOrOmitted(line, value));
             }
         }
 
-        return node is JsonArray items ? items.SelectMany(item => VariantsOf(line, item)) : variants;
+        return node is JsonArray items ? items.SelectMany(item => GetVariantsWithOneMemberNullOrOmitted(line, item)) : variants;
     }
 
-    // Returns the line with all its members, or null if it is refused.
-    private static string? Read(string line, JsonTypeInfo<SnapshotLine> type)
+    // Deserializes the line and serializes it again. Returns null if the line cannot be deserialized.
+    private static string? RoundTripOrNull(string line, JsonTypeInfo<SnapshotLine> typeInfo)
     {
         try
         {
-            return JsonSerializer.Serialize(JsonSerializer.Deserialize(line, type)!, DomainJson.Default.SnapshotLine);
+            return JsonSerializer.Serialize(JsonSerializer.Deserialize(line, typeInfo)!, DomainJson.Default.SnapshotLine);
         }
         catch (JsonException)
         {

@@ -9,19 +9,19 @@ public sealed class StateHashTests
     private static readonly PlacementSnapshot State = SampleSnapshot.WithCodedMessages;
 
     [Fact]
-    public void Of_StateAtLevel1_IsTheHashOfTheWholeSnapshot() =>
-        StateHash.Of(SampleSnapshot.Whole).Should().Be(new StateHash(1, SnapshotCodec.Hash(SampleSnapshot.Whole)));
+    public void StateHash_AtFeatureLevel1_IsTheHashOfTheWholeSnapshot() =>
+        StateHash.Of(SampleSnapshot.FullyPopulated).Should().Be(new StateHash(1, SnapshotCodec.ComputeHash(SampleSnapshot.FullyPopulated)));
 
     [Fact]
-    public void Of_StateThatDiffersOnlyInMessages_IsTheSame()
+    public void StateHash_OnlyMessagesDiffer_IsTheSame()
     {
         var shard = State.Shards[1];
         var reworded = State with
         {
             History = HistoryLedger.Empty,
             SettingsHistory = [],
-            Shards = State.Shards.SetItems([new(1, shard with { PlacementReason = CodedMessage.OfText("other words") })]),
-            Freeze = State.Freeze! with { Reason = CodedMessage.OfText("other words") },
+            Shards = State.Shards.SetItems([new(1, shard with { PlacementReason = CodedMessage.FromText("other words") })]),
+            Freeze = State.Freeze! with { Reason = CodedMessage.FromText("other words") },
             Idempotency = State.Idempotency with
             {
                 ByKey = State.Idempotency.ByKey.SetItem("key-5", State.Idempotency.ByKey["key-5"] with
@@ -32,14 +32,14 @@ public sealed class StateHashTests
         };
 
         StateHash.Of(reworded).Should().Be(StateHash.Of(State)).And.Match<StateHash>(hash => hash.Version == 2);
-        SnapshotCodec.Hash(reworded).Should().NotBe(SnapshotCodec.Hash(State));
+        SnapshotCodec.ComputeHash(reworded).Should().NotBe(SnapshotCodec.ComputeHash(State));
     }
 
     [Fact]
-    public void Of_AnyOtherChange_IsDifferent()
+    public void StateHash_DataOtherThanMessagesDiffers_IsDifferent()
     {
         var shard = State.Shards[1];
-        PlacementSnapshot[] others =
+        PlacementSnapshot[] changedStates =
         [
             State with { AssignmentsEpoch = State.AssignmentsEpoch + 1 },
             State with { Freeze = null },
@@ -54,6 +54,6 @@ public sealed class StateHashTests
             },
         ];
 
-        others.Select(StateHash.Of).Append(StateHash.Of(State)).Should().OnlyHaveUniqueItems();
+        changedStates.Select(StateHash.Of).Append(StateHash.Of(State)).Should().OnlyHaveUniqueItems();
     }
 }

@@ -13,10 +13,10 @@ public sealed class ClusterSettingsTests
         var cluster = new TestCluster(FeatureLevels.First);
         var settings = new ClusterSettings { ShardsPerCollection = 4 };
 
-        cluster.Do(new InitializeCluster(Identity, settings)).Should().Be(CommandOutcome.Accepted(7));
-        var again = cluster.Do(new InitializeCluster(Identity with { Number = 8 }, ClusterSettings.Default));
+        cluster.Apply(new InitializeCluster(Identity, settings)).Should().Be(CommandOutcome.Accepted(7));
+        var secondOutcome = cluster.Apply(new InitializeCluster(Identity with { Number = 8 }, ClusterSettings.Default));
 
-        again.Reason.Should().Be(RejectionReason.AlreadyExists);
+        secondOutcome.Reason.Should().Be(RejectionReason.AlreadyExists);
         cluster.Current.Identity.Should().Be(Identity);
         cluster.Current.Settings.Should().Be(settings);
     }
@@ -27,15 +27,15 @@ public sealed class ClusterSettingsTests
     [InlineData(1UL, "0123456789abcdef0123456789abcde")]
     [InlineData(1UL, "")]
     public void Initialize_InvalidIdentity_IsRefused(ulong number, string uid) =>
-        new TestCluster(FeatureLevels.First).Do(new InitializeCluster(new ClusterIdentity(number, uid), ClusterSettings.Default)).Reason
+        new TestCluster(FeatureLevels.First).Apply(new InitializeCluster(new ClusterIdentity(number, uid), ClusterSettings.Default)).Reason
             .Should().Be(RejectionReason.InvalidArgument);
 
     [Fact]
-    public void Update_ManyInvalidValues_NamesThemAll()
+    public void Update_ManyInvalidValues_ReportsEveryError()
     {
         var cluster = new TestCluster(FeatureLevels.First);
 
-        var outcome = cluster.Do(UpdateSettings.To(new ClusterSettings
+        var outcome = cluster.Apply(UpdateSettings.ForAll(new ClusterSettings
         {
             ShardsPerCollection = 0,
             ReplicationFactor = 4,
@@ -68,27 +68,27 @@ public sealed class ClusterSettingsTests
     [InlineData(7, true)]
     [InlineData(8, false)]
     [InlineData(9, false)]
-    public void Update_ReplicationFactor_MustBeOddAndFromOneToSeven(int factor, bool accepted) =>
-        new TestCluster(FeatureLevels.First).Do(UpdateSettings.To(new ClusterSettings { ReplicationFactor = factor })).IsAccepted
-            .Should().Be(accepted);
+    public void Update_ReplicationFactor_MustBeOddAndFromOneToSeven(int factor, bool isAccepted) =>
+        new TestCluster(FeatureLevels.First).Apply(UpdateSettings.ForAll(new ClusterSettings { ReplicationFactor = factor })).IsAccepted
+            .Should().Be(isAccepted);
 
     [Fact]
     public void Update_SameSettings_ChangesNothing()
     {
         var cluster = new TestCluster(FeatureLevels.First);
 
-        cluster.Do(UpdateSettings.To(new ClusterSettings())).IsAccepted.Should().BeTrue();
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings())).IsAccepted.Should().BeTrue();
 
         cluster.Current.Revision.Should().Be(0);
     }
 
     [Fact]
-    public void Update_SomeSettings_KeepsTheOthersAndRecordsChangeTimeAndAuthor()
+    public void Update_SomeSettings_KeepsTheOthersAndRecordsTheChangeWithTimeAndAuthor()
     {
         var cluster = new TestCluster(FeatureLevels.First);
-        cluster.Do(UpdateSettings.To(new ClusterSettings { MaxShards = 77 }));
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { MaxShards = 77 }));
 
-        cluster.Do(new UpdateSettings([new SettingValue("max_workers", 5), new SettingValue("max_shards", 77)], "alice"));
+        cluster.Apply(new UpdateSettings([new SettingValue("max_workers", 5), new SettingValue("max_shards", 77)], "alice"));
 
         cluster.Current.Settings.Should().Be(new ClusterSettings { MaxShards = 77, MaxWorkers = 5 });
         cluster.Current.SettingsHistory.Should().HaveCount(2);
@@ -97,25 +97,25 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void Update_UnknownOrRepeatedNames_NamesThemAll() =>
-        new TestCluster(FeatureLevels.First).Do(new UpdateSettings(
+    public void Update_UnknownOrDuplicateSettingNames_ReportsEveryError() =>
+        new TestCluster(FeatureLevels.First).Apply(new UpdateSettings(
             [new SettingValue("max_worker", 5), new SettingValue("max_shards", 7), new SettingValue("max_shards", 8)])).Message
             .Should().Be("setting 'max_worker' does not exist; setting 'max_shards' is named twice");
 
     [Fact]
     public void Update_WithoutValues_IsRefused() =>
-        new TestCluster(FeatureLevels.First).Do(new UpdateSettings([])).Reason.Should().Be(RejectionReason.InvalidArgument);
+        new TestCluster(FeatureLevels.First).Apply(new UpdateSettings([])).Reason.Should().Be(RejectionReason.InvalidArgument);
 
     [Fact]
     public void Update_BeyondTheHistoryLimit_DropsTheOldestRevision()
     {
         var cluster = new TestCluster(FeatureLevels.First);
-        for (var value = 1; value <= UpdateSettings.MaxRemembered + 2; value++)
+        for (var value = 1; value <= UpdateSettings.MaxHistoryEntries + 2; value++)
         {
-            cluster.Do(new UpdateSettings([new SettingValue("max_workers", value)]));
+            cluster.Apply(new UpdateSettings([new SettingValue("max_workers", value)]));
         }
 
-        cluster.Current.SettingsHistory.Should().HaveCount(UpdateSettings.MaxRemembered);
+        cluster.Current.SettingsHistory.Should().HaveCount(UpdateSettings.MaxHistoryEntries);
         cluster.Current.SettingsHistory[0].Changes[0].To.Should().Be(3);
     }
 
@@ -127,7 +127,7 @@ public sealed class ClusterSettingsTests
         foreach (var setting in SettingCatalog.All)
         {
             var value = setting.Read(ClusterSettings.Default) == setting.Lowest ? setting.Highest : setting.Lowest;
-            var changed = setting.With(ClusterSettings.Default, value);
+            var changed = setting.WithValue(ClusterSettings.Default, value);
 
             SettingCatalog.All.Where(other => other.Read(changed) != other.Read(ClusterSettings.Default))
                 .Should().Equal(setting);

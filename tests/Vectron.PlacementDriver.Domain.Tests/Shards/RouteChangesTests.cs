@@ -11,49 +11,49 @@ namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 public sealed class RouteChangesTests
 {
     [Fact]
-    public void Find_DuringADrainMaintenanceAndRepair_ReportsEveryChange()
+    public void Find_DuringDrainMaintenanceAndRepair_ReportsEveryRouteChange()
     {
-        var (cluster, workers) = MovingCluster.Create(6);
-        var knownRoutes = Routes(cluster.Current);
-        var phases = new SortedSet<MovePhase>();
-        cluster.Applied = before =>
+        var (cluster, workers) = MoveTestCluster.Create(6);
+        var knownRoutes = DescribeRoutes(cluster.Current);
+        var observedPhases = new SortedSet<MovePhase>();
+        cluster.OnApplied = before =>
         {
-            foreach (var (old, now) in RouteChanges.Find(before, cluster.Current, cluster.Machine.LastChanges!))
+            foreach (var (oldRoute, newRoute) in RouteChanges.Find(before, cluster.Current, cluster.Machine.LastChanges!))
             {
-                knownRoutes.Remove((old ?? now)!.Shard.Id);
-                if (now is not null)
+                knownRoutes.Remove((oldRoute ?? newRoute)!.Shard.Id);
+                if (newRoute is not null)
                 {
-                    knownRoutes.Add(now.Shard.Id, Describe(now));
+                    knownRoutes.Add(newRoute.Shard.Id, Describe(newRoute));
                 }
             }
 
-            phases.UnionWith(cluster.Current.MovingShards.Select(id => cluster.Shard(id).Move!.Phase));
-            knownRoutes.Should().Equal(Routes(cluster.Current));
+            observedPhases.UnionWith(cluster.Current.MovingShards.Select(id => cluster.Shard(id).Move!.Phase));
+            knownRoutes.Should().Equal(DescribeRoutes(cluster.Current));
         };
 
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
-        workers.Run(600_000);
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        workers.RunFor(600_000);
         cluster.Worker(1).Shards.Should().BeEmpty();
         cluster.Register(7, "", WorkerCapability.SearchOnly);
-        cluster.Do(TestCluster.Heartbeat(7) with { RunningShards = [1, 2] });
-        cluster.Do(new MarkCopies(7, [1]));
+        cluster.Apply(TestCluster.Heartbeat(7) with { RunningShards = [1, 2] });
+        cluster.Apply(new MarkCopies(7, [1]));
         foreach (var id in (ulong[])[3, 7])
         {
-            cluster.Do(new SetWorkerMaintenance(id, cluster.UnixMs + 60_000)).IsAccepted.Should().BeTrue();
-            cluster.Do(new SetWorkerMaintenance(id, 0));
+            cluster.Apply(new SetWorkerMaintenance(id, cluster.UnixMs + 60_000)).IsAccepted.Should().BeTrue();
+            cluster.Apply(new SetWorkerMaintenance(id, 0));
         }
 
-        workers.Dead.Add(2);
-        workers.Run(600_000);
+        workers.DeadWorkers.Add(2);
+        workers.RunFor(600_000);
 
         cluster.Worker(2).Shards.Should().BeEmpty();
-        phases.Should().Equal(Enum.GetValues<MovePhase>());
+        observedPhases.Should().Equal(Enum.GetValues<MovePhase>());
     }
 
-    private static SortedDictionary<ulong, string> Routes(PlacementSnapshot state) => new(
-        state.Shards.ToDictionary(entry => entry.Key, entry => Describe(ShardRouter.RouteOf(state, entry.Value))));
+    private static SortedDictionary<ulong, string> DescribeRoutes(PlacementSnapshot state) => new(
+        state.Shards.ToDictionary(entry => entry.Key, entry => Describe(ShardRouter.GetRoute(state, entry.Value))));
 
     private static string Describe(ShardStatus route) =>
-        $"{route.Shard.LeaderId} of {string.Join(", ", route.Shard.RouteReplicas)} at {route.Shard.RouteEpoch}, "
-        + $"searches at {string.Join(", ", route.Targets.Select(worker => worker.Id))}";
+        $"leader {route.Shard.LeaderId}, replicas {string.Join(", ", route.Shard.RouteReplicas)}, epoch {route.Shard.RouteEpoch}, "
+        + $"search targets {string.Join(", ", route.Targets.Select(worker => worker.Id))}";
 }

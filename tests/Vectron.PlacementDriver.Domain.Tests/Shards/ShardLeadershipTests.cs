@@ -6,19 +6,19 @@ public sealed class ShardLeadershipTests
 {
     private readonly TestCluster cluster = TestCluster.WithOneShard(5);
 
-    private ulong Leader => cluster.Shard(1).LeaderId;
+    private ulong LeaderId => cluster.Shard(1).LeaderId;
 
     [Fact]
-    public void LeaderReport_First_IsAcceptedAndEndsBootstrap()
+    public void LeaderReport_ShardHasNoLeaderYet_IsAcceptedAndEndsBootstrap()
     {
         var epoch = cluster.Current.AssignmentsEpoch;
 
-        cluster.Beat(3, (1, 2));
+        cluster.SendHeartbeat(3, (1, 2));
 
-        Leader.Should().Be(2);
+        LeaderId.Should().Be(2);
         cluster.Shard(1).Bootstrapped.Should().BeTrue();
         cluster.Shard(1).Epoch.Should().Be(1, "electing a leader does not change the membership");
-        cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1, "the lists no longer tell workers to bootstrap");
+        cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1, "the assignment lists no longer tell workers to bootstrap");
     }
 
     [Theory]
@@ -29,101 +29,101 @@ public sealed class ShardLeadershipTests
     public void LeaderReport_ReporterOrLeaderIsNotAMember_IsIgnored(ulong reporter, ulong leader)
     {
         cluster.Register(6);
-        cluster.Beat(6);
+        cluster.SendHeartbeat(6);
 
-        cluster.Beat(reporter, (1, leader), (0, 1), (2, 1), (ulong.MaxValue, 1));
+        cluster.SendHeartbeat(reporter, (1, leader), (0, 1), (2, 1), (ulong.MaxValue, 1));
 
-        Leader.Should().Be(0);
+        LeaderId.Should().Be(0);
         cluster.Shard(1).Bootstrapped.Should().BeFalse();
     }
 
     [Fact]
     public void LeaderReport_OldLeaderStepsDownAndNewLeaderReportsItself_IsAccepted()
     {
-        cluster.Beat(1, (1, 1));
-        var listRevision = cluster.Worker(4).AssignmentsRevision;
+        cluster.SendHeartbeat(1, (1, 1));
+        var assignmentsRevision = cluster.Worker(4).AssignmentsRevision;
         var epoch = cluster.Current.AssignmentsEpoch;
 
-        cluster.Beat(1, (1, 2));
-        Leader.Should().Be(1, "worker 2 has not confirmed that it leads");
-        cluster.Beat(2, (1, 2));
+        cluster.SendHeartbeat(1, (1, 2));
+        LeaderId.Should().Be(1, "worker 2 has not confirmed that it is the leader");
+        cluster.SendHeartbeat(2, (1, 2));
 
-        Leader.Should().Be(2);
-        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(listRevision, "the worker's assignment list shows the leader");
+        LeaderId.Should().Be(2);
+        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(assignmentsRevision, "the worker's assignment list shows the leader");
         cluster.Current.AssignmentsEpoch.Should().Be(epoch, "a leader change gives workers no new instructions");
     }
 
     [Fact]
     public void LeaderReport_OldLeaderStopsReportingTheShard_NewLeaderIsAccepted()
     {
-        cluster.Beat(1, (1, 1));
-        cluster.Beat(1);
-        Leader.Should().Be(1, "a missing report does not name a new leader");
+        cluster.SendHeartbeat(1, (1, 1));
+        cluster.SendHeartbeat(1);
+        LeaderId.Should().Be(1, "a missing report does not name a new leader");
 
-        cluster.Beat(2, (1, 2));
+        cluster.SendHeartbeat(2, (1, 2));
 
-        Leader.Should().Be(2);
+        LeaderId.Should().Be(2);
     }
 
     [Fact]
     public void LeaderReport_OldLeaderIsUnhealthy_NewLeaderIsAccepted()
     {
-        cluster.Beat(1, (1, 1));
-        cluster.Silence(1);
+        cluster.SendHeartbeat(1, (1, 1));
+        cluster.MarkUnhealthy(1);
 
-        cluster.Beat(2, (1, 2));
+        cluster.SendHeartbeat(2, (1, 2));
 
-        Leader.Should().Be(2);
+        LeaderId.Should().Be(2);
     }
 
     [Fact]
     public void LeaderReport_TwoWorkersClaimLeadership_TheFirstStaysUntilAMajorityDisagrees()
     {
-        cluster.Beat(1, (1, 1));
-        cluster.Beat(3, (1, 1));
-        cluster.Beat(2, (1, 2));
-        cluster.Beat(1, (1, 1));
-        Leader.Should().Be(1);
+        cluster.SendHeartbeat(1, (1, 1));
+        cluster.SendHeartbeat(3, (1, 1));
+        cluster.SendHeartbeat(2, (1, 2));
+        cluster.SendHeartbeat(1, (1, 1));
+        LeaderId.Should().Be(1);
 
-        cluster.Beat(4, (1, 2));
-        Leader.Should().Be(1, "only two of five members report worker 2 as the leader");
-        cluster.Beat(5, (1, 2));
-        Leader.Should().Be(2, "three of five members report worker 2 as the leader");
+        cluster.SendHeartbeat(4, (1, 2));
+        LeaderId.Should().Be(1, "only two of five members report worker 2 as the leader");
+        cluster.SendHeartbeat(5, (1, 2));
+        LeaderId.Should().Be(2, "three of five members report worker 2 as the leader");
 
-        cluster.Beat(1, (1, 1));
-        cluster.Beat(3, (1, 1));
-        Leader.Should().Be(2, "a deposed leader and a stale follower are not a majority");
+        cluster.SendHeartbeat(1, (1, 1));
+        cluster.SendHeartbeat(3, (1, 1));
+        LeaderId.Should().Be(2, "a deposed leader and a stale follower are not a majority");
     }
 
     [Fact]
-    public void LeaderReport_FromSingleFollowers_DoesNotReplaceAConfirmedLeader()
+    public void LeaderReport_FromAMinorityOfFollowers_DoesNotReplaceAConfirmedLeader()
     {
-        cluster.Beat(1, (1, 1));
+        cluster.SendHeartbeat(1, (1, 1));
 
-        cluster.Beat(3, (1, 4));
-        cluster.Beat(5, (1, 2));
+        cluster.SendHeartbeat(3, (1, 4));
+        cluster.SendHeartbeat(5, (1, 2));
 
-        Leader.Should().Be(1);
+        LeaderId.Should().Be(1);
     }
 
     [Fact]
-    public void MembershipReport_ImpliesThatTheReporterLeads()
+    public void MembershipReport_ImpliesThatTheReporterIsTheLeader()
     {
-        cluster.Do(TestCluster.Heartbeat(2) with { Memberships = [new ShardMembershipReport(1, 3, [1, 2, 3])] });
+        cluster.Apply(TestCluster.Heartbeat(2) with { Memberships = [new ShardMembershipReport(1, 3, [1, 2, 3])] });
 
-        Leader.Should().Be(2);
+        LeaderId.Should().Be(2);
     }
 
     [Fact]
     public void MembershipAndLeaderReportInOneHeartbeat_TheLeaderReportWins()
     {
-        cluster.Do(TestCluster.Heartbeat(2) with
+        cluster.Apply(TestCluster.Heartbeat(2) with
         {
             Memberships = [new ShardMembershipReport(1, 3, [1, 2, 3])],
             Leaders = [new ShardLeaderReport(1, 3)],
         });
 
-        Leader.Should().Be(3);
+        LeaderId.Should().Be(3);
     }
 
     [Fact]
@@ -131,10 +131,10 @@ public sealed class ShardLeadershipTests
     {
         var other = TestCluster.WithOneShard(5);
 
-        cluster.Beat(2, (1, 3), (1, 4), (1, 3));
-        other.Beat(2, (1, 4), (1, 3), (1, 3));
+        cluster.SendHeartbeat(2, (1, 3), (1, 4), (1, 3));
+        other.SendHeartbeat(2, (1, 4), (1, 3), (1, 3));
 
-        Leader.Should().Be(4);
+        LeaderId.Should().Be(4);
         other.Shard(1).LeaderId.Should().Be(4);
     }
 }

@@ -9,31 +9,31 @@ public sealed class ShardRetirementTests
 {
     private readonly TestCluster cluster = TestCluster.WithOneShard();
 
-    public ShardRetirementTests() => cluster.Beat(1, (1, 1));
+    public ShardRetirementTests() => cluster.SendHeartbeat(1, (1, 1));
 
     [Fact]
-    public void Delete_Collection_KeepsItsShardsInListsAtARaisedEpoch()
+    public void Delete_Collection_KeepsItsShardsAssignedAtAHigherEpoch()
     {
         var epoch = cluster.Current.AssignmentsEpoch;
 
-        cluster.Delete("docs").IsAccepted.Should().BeTrue();
+        cluster.DeleteCollection("docs").IsAccepted.Should().BeTrue();
 
         cluster.Current.Collections.Should().BeEmpty();
         cluster.Shard(1).Retiring.Should().BeTrue();
-        cluster.List(2)[0].GetProperty("shard_info").GetProperty("epoch").GetUInt64().Should().Be(2);
-        cluster.List(2)[0].GetProperty("bootstrap").GetBoolean().Should().BeFalse();
+        cluster.GetAssignments(2)[0].GetProperty("shard_info").GetProperty("epoch").GetUInt64().Should().Be(2);
+        cluster.GetAssignments(2)[0].GetProperty("bootstrap").GetBoolean().Should().BeFalse();
         cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1);
     }
 
     [Fact]
-    public void Heartbeat_AllReplicasReportTheNewEpoch_ShardLeavesAllListsAtOnce()
+    public void Heartbeat_AllReplicasReportTheNewEpoch_UnassignsTheShardFromAllWorkersAtOnce()
     {
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
 
-        Progress(1, 2);
-        Progress(2, 2);
-        cluster.ListJson(1).Should().Contain("\"shard_id\":1,", "worker 3 has not reported the new epoch yet");
-        Progress(3, 2);
+        ReportShardEpoch(1, 2);
+        ReportShardEpoch(2, 2);
+        cluster.GetAssignmentsJson(1).Should().Contain("\"shard_id\":1,", "worker 3 has not reported the new epoch yet");
+        ReportShardEpoch(3, 2);
 
         cluster.Current.Shards.Should().BeEmpty();
         cluster.Current.Workers.Values.Should().OnlyContain(worker =>
@@ -41,16 +41,16 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void Heartbeat_ReleasesTheLastShards_ListKeepsOneShardUntilANewShardIsAssigned()
+    public void AssignmentList_AllShardsAreReleased_KeepsOneShardUntilANewShardIsAssigned()
     {
-        cluster.Create("other");
-        cluster.Beat(1, (2, 1));
-        cluster.Delete("docs");
-        cluster.Delete("other");
+        cluster.CreateCollection("other");
+        cluster.SendHeartbeat(1, (2, 1));
+        cluster.DeleteCollection("docs");
+        cluster.DeleteCollection("other");
 
         foreach (var worker in cluster.Current.Workers.Keys)
         {
-            cluster.Do(TestCluster.Heartbeat(worker) with
+            cluster.Apply(TestCluster.Heartbeat(worker) with
             {
                 RunningShards = [1, 2],
                 Progress = [new ShardProgressReport(1, 0, 2), new ShardProgressReport(2, 0, 2)],
@@ -58,44 +58,44 @@ public sealed class ShardRetirementTests
         }
 
         cluster.Current.Shards.Should().BeEmpty();
-        ShardsInList(1).Should().Equal([2UL], "a worker ignores an empty list and would keep both shards");
-        cluster.Create("new");
-        ShardsInList(1).Should().Equal(3UL);
+        GetAssignedShardIds(1).Should().Equal([2UL], "a worker would ignore an empty assignment list and keep running both shards");
+        cluster.CreateCollection("new");
+        GetAssignedShardIds(1).Should().Equal(3UL);
     }
 
     [Fact]
-    public void Heartbeat_ReleasesTheLastShardAndAMemberIsForgotten_ListStillHasEveryAddress()
+    public void AssignmentList_LastShardIsReleasedAndAMemberIsForgotten_StillHasEveryInitialMember()
     {
-        cluster.Do(new DeclareDiskLost(3));
-        cluster.Delete("docs");
-        Progress(1, 2);
-        Progress(2, 2);
-        cluster.Do(new ForgetWorkers([new SilentWorker(3, cluster.Worker(3).LastHeartbeatUnixMs)]));
+        cluster.Apply(new DeclareDiskLost(3));
+        cluster.DeleteCollection("docs");
+        ReportShardEpoch(1, 2);
+        ReportShardEpoch(2, 2);
+        cluster.Apply(new ForgetWorkers([new SilentWorker(3, cluster.Worker(3).LastHeartbeatUnixMs)]));
 
         cluster.Current.Workers.ContainsKey(3).Should().BeFalse();
-        cluster.List(1)[0].GetProperty("initial_members").EnumerateObject().Select(member => member.Name).Should().Equal("1", "2", "3");
+        cluster.GetAssignments(1)[0].GetProperty("initial_members").EnumerateObject().Select(member => member.Name).Should().Equal("1", "2", "3");
     }
 
     [Fact]
-    public void Delete_LastShardAtTheFirstLevel_ListIsEmpty()
+    public void Delete_LastShardAtFeatureLevel1_EmptiesTheAssignmentList()
     {
         var level1Cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.First);
-        level1Cluster.Silence(1, 2, 3);
+        level1Cluster.MarkUnhealthy(1, 2, 3);
 
-        level1Cluster.Delete("docs");
+        level1Cluster.DeleteCollection("docs");
 
-        level1Cluster.ListJson(1).Should().Be("[]");
+        level1Cluster.GetAssignmentsJson(1).Should().Be("[]");
     }
 
     [Fact]
     public void Heartbeat_WithAnOldEpochOrFromANonMember_ReleasesNothing()
     {
         cluster.Register(4);
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
 
-        Progress(1, 1);
-        Progress(1, 0);
-        Progress(4, 2);
+        ReportShardEpoch(1, 1);
+        ReportShardEpoch(1, 0);
+        ReportShardEpoch(4, 2);
 
         cluster.Shard(1).ReleasedBy.Should().BeEmpty();
     }
@@ -103,14 +103,14 @@ public sealed class ShardRetirementTests
     [Fact]
     public void UnhealthyReplica_DoesNotDelayTheRetirement()
     {
-        cluster.Delete("docs");
-        Progress(1, 2);
-        Progress(2, 2);
+        cluster.DeleteCollection("docs");
+        ReportShardEpoch(1, 2);
+        ReportShardEpoch(2, 2);
 
         cluster.UnixMs += 1_000;
-        Progress(1, 2);
-        Progress(2, 2);
-        cluster.Silence(3);
+        ReportShardEpoch(1, 2);
+        ReportShardEpoch(2, 2);
+        cluster.MarkUnhealthy(3);
 
         cluster.Current.Shards.Should().BeEmpty();
     }
@@ -118,7 +118,7 @@ public sealed class ShardRetirementTests
     [Fact]
     public void Heartbeat_WithoutTheShardLongAfterTheDeletion_ReleasesTheShard()
     {
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
         cluster.UnixMs += 29_999;
         ReportRunning(1);
         cluster.Shard(1).ReleasedBy.Should().BeEmpty("the worker may not have started the shard yet");
@@ -134,7 +134,7 @@ public sealed class ShardRetirementTests
     [Fact]
     public void Heartbeat_WithoutTheShardRightAfterARestart_ReleasesNothing()
     {
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
         cluster.UnixMs += 60_000;
         cluster.Register(1);
 
@@ -144,52 +144,52 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void Delete_OneOfTwoCollections_LeavesTheOtherInTheLists()
+    public void Delete_OneOfTwoCollections_KeepsTheOtherCollectionAssigned()
     {
-        cluster.Create("other");
-        cluster.Delete("docs");
+        cluster.CreateCollection("other");
+        cluster.DeleteCollection("docs");
 
-        Progress(1, 2);
-        Progress(2, 2);
-        Progress(3, 2);
+        ReportShardEpoch(1, 2);
+        ReportShardEpoch(2, 2);
+        ReportShardEpoch(3, 2);
 
-        cluster.List(1).GetArrayLength().Should().Be(1);
-        cluster.List(1)[0].GetProperty("shard_info").GetProperty("collection").GetString().Should().Be("other");
+        cluster.GetAssignments(1).GetArrayLength().Should().Be(1);
+        cluster.GetAssignments(1)[0].GetProperty("shard_info").GetProperty("collection").GetString().Should().Be("other");
     }
 
     [Fact]
     public void Create_NameOfADeletedCollection_GetsNewShardIds()
     {
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
 
-        cluster.Create("docs").IsAccepted.Should().BeTrue();
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
 
         cluster.Current.Collections["docs"].Routes.ShardIds.Should().Equal(2);
         cluster.Shard(1).Retiring.Should().BeTrue();
         cluster.Shard(2).Retiring.Should().BeFalse();
-        Progress(1, 2);
-        Progress(2, 2);
-        Progress(3, 2);
+        ReportShardEpoch(1, 2);
+        ReportShardEpoch(2, 2);
+        ReportShardEpoch(3, 2);
         cluster.Current.Shards.Keys.Should().Equal(2UL);
     }
 
     [Fact]
     public void Delete_WithoutALiveReplica_RemovesTheShardAtOnce()
     {
-        cluster.Silence(1, 2, 3);
+        cluster.MarkUnhealthy(1, 2, 3);
 
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
 
         cluster.Current.Shards.Should().BeEmpty();
         cluster.Current.NextShardId.Should().Be(2);
     }
 
-    private IEnumerable<ulong> ShardsInList(ulong worker) =>
-        cluster.List(worker).EnumerateArray().Select(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64());
+    private IEnumerable<ulong> GetAssignedShardIds(ulong worker) =>
+        cluster.GetAssignments(worker).EnumerateArray().Select(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64());
 
-    private void Progress(ulong worker, ulong epoch) => cluster.Do(
+    private void ReportShardEpoch(ulong worker, ulong epoch) => cluster.Apply(
         TestCluster.Heartbeat(worker) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 0, epoch)] });
 
     private void ReportRunning(ulong worker, params ulong[] shards) =>
-        cluster.Do(TestCluster.Heartbeat(worker) with { RunningShards = [.. shards] });
+        cluster.Apply(TestCluster.Heartbeat(worker) with { RunningShards = [.. shards] });
 }

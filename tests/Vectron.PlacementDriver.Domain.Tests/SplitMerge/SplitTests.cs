@@ -15,40 +15,40 @@ public sealed class SplitTests
     [Fact]
     public void Split_FromStartToFinish_CoversTheSameKeysAndServesAtEveryStep()
     {
-        var split = new SplittingCluster();
-        split.Begin();
-        var cluster = split.Cluster;
+        var scenario = new SplittingCluster();
+        scenario.StartPlannedReshapes();
+        var cluster = scenario.Cluster;
 
-        split.Routes.Should().Equal([1UL], "the new shards have no data yet");
+        scenario.RoutedShardIds.Should().Equal([1UL], "the new shards have no data yet");
         cluster.Shard(2).Range.Should().Be(new KeyRange(0, ulong.MaxValue / 2));
         cluster.Shard(3).Range.Should().Be(new KeyRange((ulong.MaxValue / 2) + 1, ulong.MaxValue));
         cluster.Shard(2).Replicas[0].Should().NotBe(cluster.Shard(3).Replicas[0], "the new shards must have different leaders");
-        var assigned = cluster.List(1).EnumerateArray().Single(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64() == 2);
-        assigned.GetProperty("shard_info").GetProperty("origins").EnumerateArray().Select(one => one.GetUInt64()).Should().Equal(1UL);
-        assigned.GetProperty("bootstrap").GetBoolean().Should().BeTrue();
+        var assignment = cluster.GetAssignments(1).EnumerateArray().Single(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64() == 2);
+        assignment.GetProperty("shard_info").GetProperty("origins").EnumerateArray().Select(originId => originId.GetUInt64()).Should().Equal(1UL);
+        assignment.GetProperty("bootstrap").GetBoolean().Should().BeTrue();
 
-        split.HeartbeatAll();
-        split.Reshape!.Phase.Should().Be(ReshapePhase.Copying, "no worker reports that the new shards have caught up");
+        scenario.SendAllHeartbeats();
+        scenario.Reshape!.Phase.Should().Be(ReshapePhase.Copying, "no worker reports that the new shards have caught up");
         cluster.Shard(1).Epoch.Should().Be(1);
 
-        split.Following = true;
-        split.HeartbeatAll();
-        split.Reshape!.Phase.Should().Be(ReshapePhase.Sealing);
+        scenario.AreNewShardsCaughtUp = true;
+        scenario.SendAllHeartbeats();
+        scenario.Reshape!.Phase.Should().Be(ReshapePhase.Sealing);
         cluster.Shard(1).Should().Match<Shard>(shard => shard.Sealed && shard.Epoch == 2);
-        split.Routes.Should().Equal(1UL);
-        cluster.ListJson(1).Should().Contain("\"sealed\":true");
+        scenario.RoutedShardIds.Should().Equal(1UL);
+        cluster.GetAssignmentsJson(1).Should().Contain("\"sealed\":true");
 
-        split.SealedEpochOf = _ => 1;
-        split.HeartbeatAll();
-        split.HeartbeatAll();
-        split.Reshape!.Phase.Should().Be(ReshapePhase.Sealing, "a seal at an older epoch does not count");
+        scenario.GetSealedEpoch = _ => 1;
+        scenario.SendAllHeartbeats();
+        scenario.SendAllHeartbeats();
+        scenario.Reshape!.Phase.Should().Be(ReshapePhase.Sealing, "a seal at an older epoch does not count");
         cluster.Shard(1).Published.Should().BeNull("the leader has reported the new epoch");
 
-        split.SealedEpochOf = origin => origin.Epoch;
-        split.HeartbeatAll();
-        split.Reshape.Should().BeNull();
-        split.Routes.Should().Equal(2UL, 3UL);
-        split.HeartbeatAll();
+        scenario.GetSealedEpoch = origin => origin.Epoch;
+        scenario.SendAllHeartbeats();
+        scenario.Reshape.Should().BeNull();
+        scenario.RoutedShardIds.Should().Equal(2UL, 3UL);
+        scenario.SendAllHeartbeats();
         cluster.Current.Shards.Keys.Should().NotContain(1UL, "all replicas have reported the epoch that retired the old shard");
         cluster.Current.NextShardId.Should().Be(4, "shard ids are never reused");
         cluster.Current.History.Entries.Select(entry => entry.Text.ToString()).Should()
@@ -57,48 +57,48 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Seal_IsPublishedOnceTheLeaderHasReceivedIt()
+    public void SealedEpoch_IsPublishedOnlyAfterTheLeaderReportsIt()
     {
-        var split = new SplittingCluster();
-        split.Begin();
-        split.Following = true;
-        split.Silent.Add(split.Cluster.Shard(1).LeaderId);
-        split.HeartbeatAll();
-        split.Silent.Clear();
-        split.HeartbeatAll();
+        var scenario = new SplittingCluster();
+        scenario.StartPlannedReshapes();
+        scenario.AreNewShardsCaughtUp = true;
+        scenario.SilentWorkerIds.Add(scenario.Cluster.Shard(1).LeaderId);
+        scenario.SendAllHeartbeats();
+        scenario.SilentWorkerIds.Clear();
+        scenario.SendAllHeartbeats();
 
-        split.Cluster.Shard(1).Sealed.Should().BeTrue();
-        var (epoch, routeEpoch) = (split.Cluster.Shard(1).Epoch, split.Cluster.Shard(1).RouteEpoch);
-        split.HeartbeatAll();
+        scenario.Cluster.Shard(1).Sealed.Should().BeTrue();
+        var (epoch, routeEpoch) = (scenario.Cluster.Shard(1).Epoch, scenario.Cluster.Shard(1).RouteEpoch);
+        scenario.SendAllHeartbeats();
 
         (epoch, routeEpoch).Should().Be((2, 1));
-        split.Cluster.Shard(1).RouteEpoch.Should().Be(2);
+        scenario.Cluster.Shard(1).RouteEpoch.Should().Be(2);
     }
 
     [Fact]
     public void Split_WorkerLacksTheCapability_IsRefusedAndNamesTheWorker()
     {
-        var split = new SplittingCluster(capability: "write");
-        split.HeartbeatAll();
+        var scenario = new SplittingCluster(capability: "write");
+        scenario.SendAllHeartbeats();
 
-        split.Plan().Should().BeEmpty();
-        var outcome = split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.OfText("because"))]));
+        scenario.PlanReshapes().Should().BeEmpty();
+        var outcome = scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.FromText("because"))]));
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
         outcome.Message.Should().Be("worker 1, which holds shard 1, cannot split: it does not announce the capability 'split'");
     }
 
     [Fact]
-    public void Split_OnWorkersWhoseSnapshotsMayBeEmpty_WaitsForTheOperator()
+    public void Split_WorkersLackTheFullSnapshotsCapability_IsNotPlannedAndIsRefused()
     {
-        var split = new SplittingCluster();
-        split.Cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        split.HeartbeatAll();
+        var scenario = new SplittingCluster();
+        scenario.Cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        scenario.SendAllHeartbeats();
 
         const string expectedReason = "worker 1, which holds shard 1, cannot split: it does not announce the capability 'full_snapshots'";
-        split.Plan().Should().BeEmpty();
-        MovePlan.Next(split.Cluster.Current).Describe(split.Cluster.Current).Should().Contain($"A split of shard 1 waits: {expectedReason}.");
-        var outcome = split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.OfText("because"))]));
+        scenario.PlanReshapes().Should().BeEmpty();
+        MovePlan.CreateForNextMoves(scenario.Cluster.Current).Describe(scenario.Cluster.Current).Should().Contain($"A split of shard 1 is waiting: {expectedReason}.");
+        var outcome = scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.FromText("because"))]));
 
         outcome.Message.Should().Be(expectedReason);
     }
@@ -106,20 +106,20 @@ public sealed class SplitTests
     [Fact]
     public void Split_OfAShardWithAReplicaThatMightBeEmpty_IsRefused()
     {
-        var split = new SplittingCluster();
-        split.Cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        var scenario = new SplittingCluster();
+        scenario.Cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         for (var number = 1; number <= 3; number++)
         {
-            split.Cluster.Register(number, "", WorkerCapability.FullSnapshots, WorkerCapability.Split);
+            scenario.Cluster.Register(number, "", WorkerCapability.FullSnapshots, WorkerCapability.Split);
         }
 
-        split.HeartbeatAll();
-        split.HeartbeatAll();
-        split.Plan().Should().ContainSingle();
-        split.Cluster.Put(split.Cluster.Shard(1) with { CompleteCopies = [1, 3] });
+        scenario.SendAllHeartbeats();
+        scenario.SendAllHeartbeats();
+        scenario.PlanReshapes().Should().ContainSingle();
+        scenario.Cluster.SetShard(scenario.Cluster.Shard(1) with { CompleteCopies = [1, 3] });
 
-        var outcome = split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.OfText("because"))]));
-        split.Plan().Should().BeEmpty();
+        var outcome = scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.FromText("because"))]));
+        scenario.PlanReshapes().Should().BeEmpty();
         outcome.Message.ToString().Should().StartWith("the replica on worker 2 is not proven to hold all vectors of shard 1");
     }
 
@@ -127,103 +127,103 @@ public sealed class SplitTests
     public void Split_IsOffByDefaultAndWhilePaused()
     {
         var disabled = new SplittingCluster(settings: new ClusterSettings { ShardsPerCollection = 1 });
-        disabled.HeartbeatAll();
-        disabled.Plan().Should().BeEmpty();
+        disabled.SendAllHeartbeats();
+        disabled.PlanReshapes().Should().BeEmpty();
 
         var paused = new SplittingCluster();
-        paused.HeartbeatAll();
-        paused.Plan().Should().ContainSingle();
-        paused.Cluster.Do(new PauseScheduling(SchedulingKind.Split, "not now"));
-        paused.Plan().Should().BeEmpty();
+        paused.SendAllHeartbeats();
+        paused.PlanReshapes().Should().ContainSingle();
+        paused.Cluster.Apply(new PauseScheduling(SchedulingKind.Split, "not now"));
+        paused.PlanReshapes().Should().BeEmpty();
     }
 
     [Fact]
     public void Split_WhoseWorkerDies_IsAbandonedAndTheShardKeepsServing()
     {
-        var split = new SplittingCluster();
-        split.Begin();
-        split.Following = true;
-        split.HeartbeatAll();
-        split.Cluster.Shard(1).Sealed.Should().BeTrue();
+        var scenario = new SplittingCluster();
+        scenario.StartPlannedReshapes();
+        scenario.AreNewShardsCaughtUp = true;
+        scenario.SendAllHeartbeats();
+        scenario.Cluster.Shard(1).Sealed.Should().BeTrue();
 
-        split.Silent.Add(3);
-        split.Cluster.MarkDown(3);
-        split.HeartbeatAll();
-        ReshapeReview.FindDue(split.Cluster.Current, split.Cluster.UnixMs).Should().Equal(1UL);
-        split.Cluster.Do(new ReviewReshapes([1]));
+        scenario.SilentWorkerIds.Add(3);
+        scenario.Cluster.MarkDown(3);
+        scenario.SendAllHeartbeats();
+        ReshapeReview.FindReshapesToAbort(scenario.Cluster.Current, scenario.Cluster.UnixMs).Should().Equal(1UL);
+        scenario.Cluster.Apply(new ReviewReshapes([1]));
 
-        split.Reshape.Should().BeNull();
-        split.Routes.Should().Equal(1UL);
-        split.Cluster.ListJson(1).Should().Contain("\"origins\":[1]", "a worker that first sees a new shard now still needs its origin");
-        split.Cluster.Shard(1).Should().Match<Shard>(shard => !shard.Sealed && shard.Epoch == 3 && shard.ReshapeId == 0);
-        split.HeartbeatAll();
-        split.Cluster.Current.Shards.Keys.Should().Equal([1UL], "the new shards are removed from their workers");
-        split.Silent.Clear();
-        split.HeartbeatAll();
-        split.Plan().Should().BeEmpty("a failed split is not retried immediately");
-        split.Cluster.UnixMs += ReshapeRule.FailureCooldownMs;
-        split.HeartbeatAll();
-        split.Plan().Should().ContainSingle();
+        scenario.Reshape.Should().BeNull();
+        scenario.RoutedShardIds.Should().Equal(1UL);
+        scenario.Cluster.GetAssignmentsJson(1).Should().Contain("\"origins\":[1]", "a worker that has not yet seen the new shards still needs to know their origin");
+        scenario.Cluster.Shard(1).Should().Match<Shard>(shard => !shard.Sealed && shard.Epoch == 3 && shard.ReshapeId == 0);
+        scenario.SendAllHeartbeats();
+        scenario.Cluster.Current.Shards.Keys.Should().Equal([1UL], "the new shards are removed from their workers");
+        scenario.SilentWorkerIds.Clear();
+        scenario.SendAllHeartbeats();
+        scenario.PlanReshapes().Should().BeEmpty("a failed split is not retried immediately");
+        scenario.Cluster.UnixMs += ReshapeRule.FailureCooldownMs;
+        scenario.SendAllHeartbeats();
+        scenario.PlanReshapes().Should().ContainSingle();
     }
 
     [Fact]
     public void Split_WithoutProgress_IsAbandonedAtItsDeadline()
     {
-        var split = new SplittingCluster();
-        split.Begin();
-        var deadline = split.Reshape!.DeadlineUnixMs;
-        ReshapeReview.FindDue(split.Cluster.Current, deadline - 1).Should().BeEmpty();
-        ReshapeReview.FindDue(split.Cluster.Current, deadline).Should().Equal(1UL);
+        var scenario = new SplittingCluster();
+        scenario.StartPlannedReshapes();
+        var deadline = scenario.Reshape!.DeadlineUnixMs;
+        ReshapeReview.FindReshapesToAbort(scenario.Cluster.Current, deadline - 1).Should().BeEmpty();
+        ReshapeReview.FindReshapesToAbort(scenario.Cluster.Current, deadline).Should().Equal(1UL);
     }
 
     [Fact]
     public void Collection_DeletedDuringASplit_AlsoDeletesTheNewShards()
     {
-        var split = new SplittingCluster();
-        split.Begin();
-        split.HeartbeatAll();
+        var scenario = new SplittingCluster();
+        scenario.StartPlannedReshapes();
+        scenario.SendAllHeartbeats();
 
-        split.Cluster.Delete("docs").IsAccepted.Should().BeTrue();
-        split.HeartbeatAll();
+        scenario.Cluster.DeleteCollection("docs").IsAccepted.Should().BeTrue();
+        scenario.SendAllHeartbeats();
 
-        split.Reshape.Should().BeNull();
-        split.Cluster.Current.Shards.Should().BeEmpty();
+        scenario.Reshape.Should().BeNull();
+        scenario.Cluster.Current.Shards.Should().BeEmpty();
     }
 
     [Fact]
     public void Merge_OfNeighboursThatShrank_JoinsTheirKeyRanges()
     {
-        var split = new SplittingCluster();
-        split.Begin();
-        split.Finish();
-        split.Cluster.Do(new UpdateSettings([new SettingValue("merge_vectors", 300)], "test"));
-        split.VectorsOf = _ => 400;
-        split.HeartbeatAll();
-        split.Plan().Should().BeEmpty("the two shards together are above the limit");
-        split.VectorsOf = _ => 100;
+        var scenario = new SplittingCluster();
+        scenario.StartPlannedReshapes();
+        scenario.FinishReshape();
+        scenario.Cluster.Apply(new UpdateSettings([new SettingValue("merge_vectors", 300)], "test"));
+        scenario.GetVectorCount = _ => 400;
+        scenario.SendAllHeartbeats();
+        scenario.PlanReshapes().Should().BeEmpty("the two shards together are above the limit");
+        scenario.GetVectorCount = _ => 100;
 
-        split.Begin();
-        split.Finish();
+        scenario.StartPlannedReshapes();
+        scenario.FinishReshape();
 
-        split.Routes.Should().Equal(4UL);
-        split.Cluster.Shard(4).Range.Should().Be(new KeyRange(0, ulong.MaxValue));
-        split.HeartbeatAll();
-        split.Cluster.Current.Shards.Keys.Should().Equal(4UL);
-        split.Plan().Should().BeEmpty("a collection never shrinks below its initial number of shards");
+        scenario.RoutedShardIds.Should().Equal(4UL);
+        scenario.Cluster.Shard(4).Range.Should().Be(new KeyRange(0, ulong.MaxValue));
+        scenario.SendAllHeartbeats();
+        scenario.Cluster.Current.Shards.Keys.Should().Equal(4UL);
+        scenario.PlanReshapes().Should().BeEmpty("a collection never shrinks below its initial number of shards");
     }
 
     [Fact]
-    public void Shards_OfASplit_AreNotMovedAndExplainWhy()
+    public void Split_InProgress_BlocksMovesAndAppearsInTheShardExplanations()
     {
-        var split = new SplittingCluster();
-        split.Begin();
-        split.HeartbeatAll();
+        var scenario = new SplittingCluster();
+        scenario.StartPlannedReshapes();
+        scenario.SendAllHeartbeats();
 
-        MovePlanner.PlanAll(split.Cluster.Current).Should().BeEmpty();
-        Explainer.Explain(split.Cluster.Current, split.Cluster.Shard(1)).Sentences.Should()
+        MovePlanner.PlanAll(scenario.Cluster.Current).Should().BeEmpty();
+        ShardExplainer.Explain(scenario.Cluster.Current, scenario.Cluster.Shard(1)).Sentences.Should()
             .Contain("The copying phase started 5 s ago and is waiting: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
-            .And.Contain("It serves meanwhile.");
-        Explainer.Explain(split.Cluster.Current, split.Cluster.Shard(3)).Sentences.Should()
+            .And.Contain("The shard keeps serving in the meantime.");
+        ShardExplainer.Explain(scenario.Cluster.Current, scenario.Cluster.Shard(3)).Sentences.Should()
             .Contain("It gets no requests until then.");
     }
 }

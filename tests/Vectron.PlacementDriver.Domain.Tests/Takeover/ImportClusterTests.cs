@@ -14,50 +14,53 @@ public sealed class ImportClusterTests
 {
     private readonly TestCluster cluster = new();
 
-    public static TheoryData<string, ImportCluster> Faults => new()
+    public static TheoryData<string, ImportCluster> InvalidImports => new()
     {
-        { "import_id '' must be 32 lower-case hex digits", Whole with { ImportId = "" } },
-        { "source is required", Whole with { Source = "" } },
-        { "part 1 of 1 must be from 0", Whole with { Part = 1 } },
-        { "part -1 of 1 must be from 0", Whole with { Part = -1 } },
-        { "part 0 of 1001 must be from 0", Whole with { Parts = 1001 } },
-        { "worker id 0 must be from 1 to 4292870143", Whole with { Workers = [Worker(0)] } },
-        { "worker id 4292870144 must be from 1 to 4292870143", Whole with { Workers = [Worker(ImportRule.HighestId + 1)] } },
-        { "worker id 1 is there twice", Whole with { Workers = [Worker(1), Worker(1) with { RaftAddress = "x:1", GrpcAddress = "x:2" }] } },
-        { "raft_address worker-1:9191 is there twice", Whole with { Workers = [Worker(1), Worker(1) with { Id = 2, GrpcAddress = "x:2" }] } },
-        { "worker raft_address 'x' must be host:port", Whole with { Workers = [Worker(1) with { RaftAddress = "x" }] } },
-        { "reranker id 4 is there twice", Whole with { Rerankers = [new(4, "a:1"), new(4, "b:1")] } },
-        { "shard id 5 is there twice", With(Shard(5, 0, 99, 1, 1), Shard(5, 100, ulong.MaxValue, 1, 1)) },
-        { "shard 6 covers 101 to 18446744073709551615 where 100 must start", With(Shard(5, 0, 99, 1, 1), Shard(6, 101, ulong.MaxValue, 1, 1)) },
-        { "shard 6 covers 99 to 18446744073709551615 where 100 must start", With(Shard(5, 0, 99, 1, 1), Shard(6, 99, ulong.MaxValue, 1, 1)) },
-        { "the ranges end before the key space does, at 100", With(Shard(5, 0, 99, 1, 1)) },
-        { "shard 5 has 0 replicas, must have from 1 to 3", With(Shard(5, 0, ulong.MaxValue, 1)) },
-        { "shard 5 has 4 replicas, must have from 1 to 3", With(Shard(5, 0, ulong.MaxValue, 1, 1, 2, 7, 8)) },
-        { "shard 5's replica 2 is there twice", With(Shard(5, 0, ulong.MaxValue, 1, 2, 2)) },
-        { "shard 5 is led by worker 8, which is none of its replicas", With(Shard(5, 0, ulong.MaxValue, 1, 1) with { LeaderId = 8 }) },
-        { "shard 5 has epoch 9223372036854775808, at most", With(Shard(5, 0, ulong.MaxValue, 1UL << 63, 1)) },
-        { "collection 'docs' has no shards", With() },
-        { "replication_factor 8 must be from 1 to 7", Whole with { Collections = [Collection("docs", []) with { ReplicationFactor = 8 }] } },
-        { "collection docs is there twice", Whole with { Collections = [.. With(Shard(5, 0, ulong.MaxValue, 1, 1)).Collections, .. With(Shard(6, 0, ulong.MaxValue, 1, 1)).Collections] } },
-        { "a part holds 10001 workers", Whole with { Workers = [.. Enumerable.Range(1, 9_998).Select(id => Worker((ulong)id))] } },
+        { "import_id '' must be 32 lower-case hex digits", ValidImport with { ImportId = "" } },
+        { "source is required", ValidImport with { Source = "" } },
+        { "part 1 of 1 must be from 0", ValidImport with { Part = 1 } },
+        { "part -1 of 1 must be from 0", ValidImport with { Part = -1 } },
+        { "part 0 of 1001 must be from 0", ValidImport with { Parts = 1001 } },
+        { "worker id 0 must be from 1 to 4292870143", ValidImport with { Workers = [Worker(0)] } },
+        { "worker id 4292870144 must be from 1 to 4292870143", ValidImport with { Workers = [Worker(ImportRule.MaxId + 1)] } },
+        { "worker id 1 is there twice", ValidImport with { Workers = [Worker(1), Worker(1) with { RaftAddress = "x:1", GrpcAddress = "x:2" }] } },
+        { "raft_address worker-1:9191 is there twice", ValidImport with { Workers = [Worker(1), Worker(1) with { Id = 2, GrpcAddress = "x:2" }] } },
+        { "worker raft_address 'x' must be host:port", ValidImport with { Workers = [Worker(1) with { RaftAddress = "x" }] } },
+        { "reranker id 4 is there twice", ValidImport with { Rerankers = [new(4, "a:1"), new(4, "b:1")] } },
+        { "shard id 5 is there twice", ImportWithShards(Shard(5, 0, 99, 1, 1), Shard(5, 100, ulong.MaxValue, 1, 1)) },
+        { "shard 6 covers 101 to 18446744073709551615 where 100 must start", ImportWithShards(Shard(5, 0, 99, 1, 1), Shard(6, 101, ulong.MaxValue, 1, 1)) },
+        { "shard 6 covers 99 to 18446744073709551615 where 100 must start", ImportWithShards(Shard(5, 0, 99, 1, 1), Shard(6, 99, ulong.MaxValue, 1, 1)) },
+        { "the ranges end before the key space does, at 100", ImportWithShards(Shard(5, 0, 99, 1, 1)) },
+        { "shard 5 has 0 replicas, must have from 1 to 3", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1)) },
+        { "shard 5 has 4 replicas, must have from 1 to 3", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 1, 2, 7, 8)) },
+        { "shard 5's replica 2 is there twice", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 2, 2)) },
+        { "shard 5 is led by worker 8, which is none of its replicas", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 1) with { LeaderId = 8 }) },
+        { "shard 5 has epoch 9223372036854775808, at most", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1UL << 63, 1)) },
+        { "collection 'docs' has no shards", ImportWithShards() },
+        { "replication_factor 8 must be from 1 to 7", ValidImport with { Collections = [Collection("docs", []) with { ReplicationFactor = 8 }] } },
+        { "collection docs is there twice", ValidImport with { Collections = [.. ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 1)).Collections, .. ImportWithShards(Shard(6, 0, ulong.MaxValue, 1, 1)).Collections] } },
+        { "a part holds 10001 workers", ValidImport with { Workers = [.. Enumerable.Range(1, 9_998).Select(id => Worker((ulong)id))] } },
     };
 
-    /// <summary>Different builds may word the import's pause differently, so the outcome must not depend on that text.</summary>
+    /// <summary>
+    /// An import pauses scheduling. Different builds may word the reason for that pause differently, so the outcome of
+    /// a later command must not depend on the wording.
+    /// </summary>
     [Fact]
-    public void Pause_WithTheSameTextAsTheImportsPause_ReplacesItsReason()
+    public void Pause_SameReasonTextAsThePauseSetByTheImport_StillReplacesTheReason()
     {
-        cluster.Do(Whole);
+        cluster.Apply(ValidImport);
         var pause = cluster.Current.Pauses[0];
 
-        cluster.Do(new PauseScheduling(pause.Kind, pause.Reason.ToString()));
+        cluster.Apply(new PauseScheduling(pause.Kind, pause.Reason.ToString()));
 
-        cluster.Current.Pauses[0].Reason.Equals(CodedMessage.OfText(pause.Reason.ToString())).Should().BeTrue();
+        cluster.Current.Pauses[0].Reason.Equals(CodedMessage.FromText(pause.Reason.ToString())).Should().BeTrue();
     }
 
     [Fact]
     public void Import_IntoAnEmptyCluster_KeepsIdsAndRaisesAllCounters()
     {
-        cluster.Do(Whole).IsAccepted.Should().BeTrue();
+        cluster.Apply(ValidImport).IsAccepted.Should().BeTrue();
 
         var state = cluster.Current;
         state.Workers.Keys.Should().Equal(1, 2, 7, 9);
@@ -67,11 +70,11 @@ public sealed class ImportClusterTests
         state.Rerankers[4].GrpcAddress.Should().Be("reranker:9190");
         cluster.Worker(2).Shards.Should().Equal(3, 5);
         state.Collections["docs"].Routes.ShardIds.Should().Equal(5, 3);
-        cluster.Shard(5).Should().BeEquivalentTo(new { Replicas = new ulong[] { 1, 2, 7 }, LeaderId = 1UL, Bootstrapped = true, Epoch = 3 + ImportCluster.Margin });
+        cluster.Shard(5).Should().BeEquivalentTo(new { Replicas = new ulong[] { 1, 2, 7 }, LeaderId = 1UL, Bootstrapped = true, Epoch = 3 + ImportCluster.IdAndEpochMargin });
         state.MisreplicatedShards.Should().Equal(3);
-        state.UnledShards.Should().BeEmpty();
+        state.NeverLedShards.Should().BeEmpty();
         (state.NextWorkerId, state.NextShardId, state.NextRerankerId).Should().Be(
-            (10 + ImportCluster.Margin, 6 + ImportCluster.Margin, 5 + ImportCluster.Margin));
+            (10 + ImportCluster.IdAndEpochMargin, 6 + ImportCluster.IdAndEpochMargin, 5 + ImportCluster.IdAndEpochMargin));
         state.AssignmentsEpoch.Should().BeGreaterThan(1UL << 40);
         state.Freeze.Should().BeNull();
         Enum.GetValues<SchedulingKind>().Should().OnlyContain(kind => !state.MaySchedule(kind));
@@ -81,9 +84,9 @@ public sealed class ImportClusterTests
     [Fact]
     public void Import_AssignmentLists_KeepTheShardsAndDoNotBootstrapThem()
     {
-        cluster.Do(Whole);
+        cluster.Apply(ValidImport);
 
-        var list = cluster.List(7).EnumerateArray().ToArray();
+        var list = cluster.GetAssignments(7).EnumerateArray().ToArray();
         list.Select(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64()).Should().Equal(3, 5);
         list.Should().OnlyContain(item => !item.GetProperty("bootstrap").GetBoolean());
         list.Should().OnlyContain(item => item.GetProperty("shard_info").GetProperty("bootstrapped").GetBoolean());
@@ -93,41 +96,41 @@ public sealed class ImportClusterTests
     [Fact]
     public void Register_ImportedWorkerKeepsItsIdAndANewWorkerGetsAHigherId()
     {
-        cluster.Do(Whole);
+        cluster.Apply(ValidImport);
 
         cluster.Register(7).Id.Should().Be(7);
-        cluster.Register(30).Id.Should().Be(10 + ImportCluster.Margin);
+        cluster.Register(30).Id.Should().Be(10 + ImportCluster.IdAndEpochMargin);
     }
 
     [Fact]
-    public void Heartbeat_WithAShardCreatedAfterTheImport_WithholdsTheWorkersList()
+    public void Heartbeat_WithAShardCreatedAfterTheImport_GetsAnEmptyAssignmentList()
     {
-        cluster.Do(Whole);
+        cluster.Apply(ValidImport);
 
-        cluster.Do(TestCluster.Heartbeat(2) with { RunningShards = [3, 5, 6] }).IsAccepted.Should().BeTrue();
+        cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [3, 5, 6] }).IsAccepted.Should().BeTrue();
 
         cluster.Worker(2).StrangeShardId.Should().Be(6, "the shard's collection may have been created after the import");
-        cluster.ListJson(2).Should().Be("[]");
-        cluster.Do(TestCluster.Heartbeat(2) with { RunningShards = [3, 5] });
-        cluster.List(2).GetArrayLength().Should().Be(2);
+        cluster.GetAssignmentsJson(2).Should().Be("[]");
+        cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [3, 5] });
+        cluster.GetAssignments(2).GetArrayLength().Should().Be(2);
     }
 
     [Fact]
-    public void Heartbeat_WithAShardDeletedBeforeTheImport_GetsAListWithoutThatShard()
+    public void Heartbeat_WithAShardDeletedBeforeTheImport_GetsAssignmentsWithoutThatShard()
     {
-        cluster.Do(Whole);
+        cluster.Apply(ValidImport);
 
-        cluster.Do(TestCluster.Heartbeat(2) with { RunningShards = [3, 4, 5] });
+        cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [3, 4, 5] });
 
         cluster.Worker(2).StrangeShardId.Should().Be(0, "shard 4 has a lower id than an imported shard, so it was deleted before the import");
-        cluster.List(2).GetArrayLength().Should().Be(2);
+        cluster.GetAssignments(2).GetArrayLength().Should().Be(2);
     }
 
     [Theory]
-    [MemberData(nameof(Faults))]
+    [MemberData(nameof(InvalidImports))]
     public void Import_InvalidInput_NamesTheProblemAndChangesNothing(string expected, ImportCluster part)
     {
-        var outcome = cluster.Do(part);
+        var outcome = cluster.Apply(part);
 
         outcome.Reason.Should().Be(RejectionReason.InvalidArgument);
         outcome.Message.Should().Contain(expected);
@@ -137,44 +140,44 @@ public sealed class ImportClusterTests
     [Fact]
     public void Import_IntoAClusterThatAlreadyAssignedAnId_IsRefused()
     {
-        var used = TestCluster.WithWorkers(1);
+        var usedCluster = TestCluster.WithWorkers(1);
 
-        used.Do(Whole).ShouldBeRejected(
+        usedCluster.Apply(ValidImport).ShouldBeRejected(
             RejectionReason.FailedPrecondition,
             "the cluster is not empty: it has 1 workers and 0 collections, and has assigned ids up to worker 1 and shard 0; import into a cluster with empty data directories");
-        cluster.Do(Whole);
-        cluster.Do(Whole with { ImportId = new string('b', 32) }).Reason.Should().Be(RejectionReason.FailedPrecondition);
+        cluster.Apply(ValidImport);
+        cluster.Apply(ValidImport with { ImportId = new string('b', 32) }).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }
 
     [Fact]
-    public void Import_IntoAClusterThatAWorkerFroze_EndsTheFreeze()
+    public void Import_IntoAClusterFrozenByAnUnknownWorkersHeartbeat_EndsTheFreeze()
     {
         var cluster = new TestCluster(FeatureLevels.First);
-        cluster.Do(TestCluster.Heartbeat(1));
+        cluster.Apply(TestCluster.Heartbeat(1));
         cluster.Current.Freeze.Should().NotBeNull("a worker sent a heartbeat before the import");
 
-        cluster.Do(Whole).IsAccepted.Should().BeTrue();
+        cluster.Apply(ValidImport).IsAccepted.Should().BeTrue();
 
         cluster.Current.Freeze.Should().BeNull();
     }
 
     [Fact]
-    public void Import_AfterAnEarlyHeartbeat_AcceptsThatWorker()
+    public void Import_WorkerSentAHeartbeatBeforeTheImport_AcceptsItsNextHeartbeat()
     {
-        cluster.Do(TestCluster.Heartbeat(1)).Reason.Should().Be(RejectionReason.NotFound);
+        cluster.Apply(TestCluster.Heartbeat(1)).Reason.Should().Be(RejectionReason.NotFound);
 
-        cluster.Do(Whole).IsAccepted.Should().BeTrue();
+        cluster.Apply(ValidImport).IsAccepted.Should().BeTrue();
 
-        cluster.Do(TestCluster.Heartbeat(1)).IsAccepted.Should().BeTrue();
+        cluster.Apply(TestCluster.Heartbeat(1)).IsAccepted.Should().BeTrue();
         cluster.Current.Freeze.Should().BeNull();
     }
 
     [Fact]
     public void Import_BeyondTheLimits_IsRefused()
     {
-        cluster.Do(UpdateSettings.To(new ClusterSettings { MaxWorkers = 3 }));
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { MaxWorkers = 3 }));
 
-        var outcome = cluster.Do(Whole);
+        var outcome = cluster.Apply(ValidImport);
 
         outcome.ShouldBeRejected(
             RejectionReason.LimitReached, "the cluster would have 4 workers, at most 3 are allowed: raise max_workers");
@@ -185,7 +188,7 @@ public sealed class ImportClusterTests
     [InlineData(9)]
     public void Import_ReplicaOnAnUnknownOrSearchOnlyWorker_IsRefused(ulong id)
     {
-        var outcome = cluster.Do(Whole with { Collections = [Collection("docs", [Shard(5, 0, ulong.MaxValue, 1, id)])] });
+        var outcome = cluster.Apply(ValidImport with { Collections = [Collection("docs", [Shard(5, 0, ulong.MaxValue, 1, id)])] });
 
         outcome.Message.Should().Be($"shard 5 has a replica on worker {id}, which is unknown, unhealthy or only serves searches");
     }
@@ -193,44 +196,44 @@ public sealed class ImportClusterTests
     [Fact]
     public void Import_InParts_FreezesTheClusterUntilTheLastPart()
     {
-        var first = Whole with { Parts = 3, Collections = [] };
-        var second = Whole with { Parts = 3, Part = 1, Workers = [], Rerankers = [] };
-        var third = Whole with { Parts = 3, Part = 2, Workers = [Worker(11)], Rerankers = [], Collections = [Collection("more", [Shard(8, 0, ulong.MaxValue, 1, 11)])] };
+        var firstPart = ValidImport with { Parts = 3, Collections = [] };
+        var secondPart = ValidImport with { Parts = 3, Part = 1, Workers = [], Rerankers = [] };
+        var thirdPart = ValidImport with { Parts = 3, Part = 2, Workers = [Worker(11)], Rerankers = [], Collections = [Collection("more", [Shard(8, 0, ulong.MaxValue, 1, 11)])] };
 
-        cluster.Do(second).Message.Should().Contain("part 1 of the import is out of order");
-        cluster.Do(first).IsAccepted.Should().BeTrue();
-        cluster.Do(third).IsAccepted.Should().BeFalse();
-        cluster.Do(second).IsAccepted.Should().BeTrue();
-        cluster.ListJson(1).Should().Be("[]");
+        cluster.Apply(secondPart).Message.Should().Contain("part 1 of the import is out of order");
+        cluster.Apply(firstPart).IsAccepted.Should().BeTrue();
+        cluster.Apply(thirdPart).IsAccepted.Should().BeFalse();
+        cluster.Apply(secondPart).IsAccepted.Should().BeTrue();
+        cluster.GetAssignmentsJson(1).Should().Be("[]");
         cluster.Register(40).IsAccepted.Should().BeFalse();
-        cluster.Do(new LeaveFreeze(Force: true)).Message.Should().StartWith("an import from old:6001 is in progress: part 2 of 3 has arrived");
-        cluster.Do(second).IsAccepted.Should().BeFalse();
-        cluster.Do(third with { ImportId = new string('c', 32) }).IsAccepted.Should().BeFalse();
-        cluster.Do(third with { Workers = [Worker(7)] }).Message.Should().Be("worker 7 at worker-7:9191 was already imported, as worker 7 at worker-7:9191");
-        cluster.Do(third with { Collections = Whole.Collections }).Message.Should().Be("collection 'docs' was already imported");
-        cluster.Do(third with { Collections = [Collection("more", [Shard(5, 0, ulong.MaxValue, 1, 11)])] }).Message
+        cluster.Apply(new LeaveFreeze(Force: true)).Message.Should().StartWith("an import from old:6001 is in progress: part 2 of 3 has arrived");
+        cluster.Apply(secondPart).IsAccepted.Should().BeFalse();
+        cluster.Apply(thirdPart with { ImportId = new string('c', 32) }).IsAccepted.Should().BeFalse();
+        cluster.Apply(thirdPart with { Workers = [Worker(7)] }).Message.Should().Be("worker 7 at worker-7:9191 was already imported, as worker 7 at worker-7:9191");
+        cluster.Apply(thirdPart with { Collections = ValidImport.Collections }).Message.Should().Be("collection 'docs' was already imported");
+        cluster.Apply(thirdPart with { Collections = [Collection("more", [Shard(5, 0, ulong.MaxValue, 1, 11)])] }).Message
             .Should().Be("shard 5 was already imported, in collection 'docs'");
-        cluster.Do(third).IsAccepted.Should().BeTrue();
+        cluster.Apply(thirdPart).IsAccepted.Should().BeTrue();
 
         cluster.Current.Freeze.Should().BeNull();
         cluster.Current.Shards.Keys.Should().Equal(3, 5, 8);
-        cluster.Current.SkippedShardIds.Should().Equal(new IdRange(9, 9 + ImportCluster.Margin));
-        cluster.List(1).GetArrayLength().Should().Be(1);
+        cluster.Current.SkippedShardIds.Should().Equal(new IdRange(9, 9 + ImportCluster.IdAndEpochMargin));
+        cluster.GetAssignments(1).GetArrayLength().Should().Be(1);
     }
 
     [Fact]
     public void Import_ThatWasInterrupted_IsReplacedByANewImport()
     {
-        cluster.Do(Whole with { Parts = 2 }).IsAccepted.Should().BeTrue();
+        cluster.Apply(ValidImport with { Parts = 2 }).IsAccepted.Should().BeTrue();
 
-        cluster.Do(Whole with { ImportId = new string('b', 32), Workers = [Worker(20)], Rerankers = [], Collections = [Collection("docs", [Shard(1, 0, ulong.MaxValue, 1, 20)])] })
+        cluster.Apply(ValidImport with { ImportId = new string('b', 32), Workers = [Worker(20)], Rerankers = [], Collections = [Collection("docs", [Shard(1, 0, ulong.MaxValue, 1, 20)])] })
             .IsAccepted.Should().BeTrue();
 
         cluster.Current.Workers.Keys.Should().Equal(20);
         cluster.Current.Shards.Keys.Should().Equal(1);
         cluster.Current.Rerankers.Should().BeEmpty();
         cluster.Current.WorkerIdsByRaftAddress.Should().ContainSingle();
-        var bytes = SampleSnapshot.Write(cluster.Current);
-        SampleSnapshot.Write(Domain.Serialization.SnapshotCodec.Read(new MemoryStream(bytes))).Should().Equal(bytes);
+        var bytes = SampleSnapshot.Serialize(cluster.Current);
+        SampleSnapshot.Serialize(Domain.Serialization.SnapshotCodec.Read(new MemoryStream(bytes))).Should().Equal(bytes);
     }
 }

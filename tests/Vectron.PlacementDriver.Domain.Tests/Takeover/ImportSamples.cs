@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 /// <summary>A sample import from another driver, and builders for its parts.</summary>
 internal static class ImportSamples
 {
-    public static ImportCluster Whole { get; } = new(
+    public static ImportCluster ValidImport { get; } = new(
         new string('a', 32),
         "old:6001",
         0,
@@ -16,7 +16,7 @@ internal static class ImportSamples
         [new ImportedReranker(4, "reranker:9190")],
         [Collection("docs", [Shard(5, 0, 99, 3, 1, 2, 7), Shard(3, 100, ulong.MaxValue, 1, 7, 2)])]);
 
-    public static ImportCluster With(params ImportedShard[] shards) => Whole with { Collections = [Collection("docs", shards)] };
+    public static ImportCluster ImportWithShards(params ImportedShard[] shards) => ValidImport with { Collections = [Collection("docs", shards)] };
 
     public static ImportedWorker Worker(ulong id) => new(id, $"worker-{id}:9190", $"worker-{id}:9191", SearchOnly: false, Healthy: true);
 

@@ -9,7 +9,8 @@ using static Vectron.PlacementDriver.Domain.Tests.Takeover.ImportSamples;
 namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 
 /// <summary>
-/// Tests which replicas of an imported shard count as complete. The other driver may have added empty replicas.
+/// Tests which replicas of an imported shard count as complete. The driver that the state was imported from may have
+/// added empty replicas.
 /// </summary>
 public sealed class ImportedReplicasTests
 {
@@ -21,31 +22,31 @@ public sealed class ImportedReplicasTests
     [InlineData(3, new ulong[] { 1 }, 1)]
     [InlineData(4, new ulong[0], 7)]
     [InlineData(99, new ulong[0], 7)]
-    public void Import_ShardWhoseMembersChanged_CountsOnlyTheOldestReplicasAsComplete(ulong epoch, ulong[] complete, ulong routedTo)
+    public void Import_ShardWhoseMembersChanged_CountsOnlyTheOldestReplicasAsComplete(ulong epoch, ulong[] expectedCompleteReplicas, ulong expectedRouteLeaderId)
     {
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.Do(With(Shard(5, 0, ulong.MaxValue, epoch, 1, 2, 7) with { LeaderId = 7 })).IsAccepted.Should().BeTrue();
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, epoch, 1, 2, 7) with { LeaderId = 7 })).IsAccepted.Should().BeTrue();
 
         var shard = cluster.Shard(5);
-        shard.Replicas.Where(id => cluster.Current.IsComplete(shard, id)).Should().Equal(complete);
-        ShardRouter.RouteOf(cluster.Current, shard).Shard.LeaderId.Should().Be(routedTo, "the route names the leader if no replica is known to be complete");
+        shard.Replicas.Where(id => cluster.Current.IsComplete(shard, id)).Should().Equal(expectedCompleteReplicas);
+        ShardRouter.GetRoute(cluster.Current, shard).Shard.LeaderId.Should().Be(expectedRouteLeaderId, "the route prefers a complete replica, and names the actual leader if none is known to be complete");
     }
 
     [Fact]
     public void Import_SingleReplica_CountsAsComplete()
     {
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.Do(With(Shard(5, 0, ulong.MaxValue, 3, 7)));
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 3, 7)));
 
         cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("the single replica holds all remaining data");
     }
 
     [Fact]
-    public void Import_EveryReplicaMayBeEmpty_KeepsAllUntilOneIsProvenComplete()
+    public void Import_EveryReplicaMayBeEmpty_KeepsAllReplicasUntilOneIsProvenComplete()
     {
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.Do(With(Shard(5, 0, ulong.MaxValue, 9, 1, 2, 7)) with { Workers = [Worker(1), Worker(2), Worker(7), Worker(8)] });
-        cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 9, 1, 2, 7)) with { Workers = [Worker(1), Worker(2), Worker(7), Worker(8)] });
+        cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
 
         ReportVectorCount(1, 10);
         ReportVectorCount(2, 300);
@@ -55,11 +56,11 @@ public sealed class ImportedReplicasTests
         ReportVectorCount(1, 10);
 
         (IsComplete(1), IsComplete(2), IsComplete(7)).Should().Be((false, true, true));
-        ShardRouter.RouteOf(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the leader holds fewer vectors");
+        ShardRouter.GetRoute(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the actual leader, worker 1, holds fewer vectors than worker 2");
 
         bool IsComplete(ulong worker) => cluster.Current.IsComplete(cluster.Shard(5), worker);
 
-        void ReportVectorCount(ulong worker, long vectors) => cluster.Do(TestCluster.Heartbeat(worker) with
+        void ReportVectorCount(ulong worker, long vectors) => cluster.Apply(TestCluster.Heartbeat(worker) with
         {
             RunningShards = [5],
             Leaders = [new ShardLeaderReport(5, 1)],

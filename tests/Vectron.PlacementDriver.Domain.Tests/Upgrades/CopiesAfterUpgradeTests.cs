@@ -11,41 +11,41 @@ namespace Vectron.PlacementDriver.Domain.Tests.Upgrades;
 public sealed class CopiesAfterUpgradeTests
 {
     [Fact]
-    public void Raise_AfterAReplicaWasMoved_CountsOnlyTheInitialMembersAsComplete()
+    public void RaiseFeatureLevel_AfterAReplicaWasMoved_CountsOnlyTheInitialMembersAsComplete()
     {
         var cluster = TestCluster.WithWorkers(
             4, new ClusterSettings { ShardsPerCollection = 1, CatchUpWaitMs = 30_000 }, FeatureLevels.First);
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
         cluster.UnixMs += cluster.Current.Settings.CatchUpIdleMs;
-        Beat(epoch: 1, 1, 2, 3);
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why"))])).Should().Be(CommandOutcome.Accepted(1));
-        Beat(epoch: 1, 1, 3, 4, 2);
-        Beat(epoch: 2, 2);
-        OneMove.Beat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
+        SendHeartbeats(epoch: 1, 1, 2, 3);
+        cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("test"))])).Should().Be(CommandOutcome.Accepted(1));
+        SendHeartbeats(epoch: 1, 1, 3, 4, 2);
+        SendHeartbeats(epoch: 2, 2);
+        MoveScenario.SendHeartbeat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
         cluster.Shard(1).Replicas.Should().Contain(4);
-        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeTrue("completeness is not tracked below this level");
+        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeTrue("the first feature level does not track whether copies are complete");
 
-        cluster.Do(new RaiseFeatureLevel(FeatureLevels.CompleteCopies)).IsAccepted.Should().BeTrue();
-        Beat(epoch: 2, 1, 2, 3, 4);
+        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CompleteCopies)).IsAccepted.Should().BeTrue();
+        SendHeartbeats(epoch: 2, 1, 2, 3, 4);
 
         cluster.Shard(1).Replicas.Where(id => cluster.Current.IsComplete(cluster.Shard(1), id)).Should().BeEquivalentTo([1ul, 2ul, 3ul]);
 
-        void Beat(ulong epoch, params ulong[] workers)
+        void SendHeartbeats(ulong epoch, params ulong[] workerIds)
         {
-            foreach (var id in workers)
+            foreach (var id in workerIds)
             {
-                OneMove.Beat(cluster, id, epoch, index: 150);
+                MoveScenario.SendHeartbeat(cluster, id, epoch, index: 150);
             }
         }
     }
 
     [Fact]
-    public void Members_WithNoInitialMemberLeft_CountAsCompleteOnceAllVectorCountsAreEqual()
+    public void IsComplete_NoInitialMemberLeft_IsTrueOnceAllReplicasReportTheSameVectorCount()
     {
         var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1 });
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.Create("docs");
-        cluster.Put(cluster.Shard(1) with { BootstrapMembers = [4, 5] });
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.CreateCollection("docs");
+        cluster.SetShard(cluster.Shard(1) with { BootstrapMembers = [4, 5] });
         ReportVectorCount(1);
         ReportVectorCount(2);
         cluster.Current.IsComplete(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more vectors");
@@ -54,7 +54,7 @@ public sealed class CopiesAfterUpgradeTests
 
         cluster.Current.IsComplete(cluster.Shard(1), 3).Should().BeTrue();
 
-        void ReportVectorCount(ulong worker) => cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with
+        void ReportVectorCount(ulong workerId) => cluster.Apply(MoveScenario.CreateHeartbeat(workerId, epoch: 1, index: 300, leader: 2) with
         {
             ShardLoads = [new ShardLoad(1, 290, 0)],
         });

@@ -16,44 +16,44 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
 /// <summary>
-/// Basic workers report only shard leaders. The cluster has five basic workers and one shard on workers 1, 2 and 3, led
-/// by 2.
+/// Basic workers report only shard leaders. The cluster has five basic workers and one shard on workers 1, 2 and 3.
+/// Worker 2 leads the shard.
 /// </summary>
 public sealed class BasicWorkersTests
 {
-    private const string Reason = "reports only shard leaders";
+    private const string BasicWorkerReason = "reports only shard leaders";
 
-    private readonly TestCluster cluster = Create(FeatureLevels.Newest);
+    private readonly TestCluster cluster = CreateCluster(FeatureLevels.Newest);
 
     [Fact]
     public void Replicas_ThatReportALeader_StayLiveBeyondTheDownTimeout()
     {
-        Run(cluster, 600_000);
+        SendHeartbeatsFor(cluster, 600_000);
 
-        OneMove.Members.Should().OnlyContain(id => cluster.Current.IsLive(cluster.Shard(1), id));
-        ShardRouter.RouteOf(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(OneMove.Members);
+        MoveScenario.InitialMembers.Should().OnlyContain(id => cluster.Current.IsLive(cluster.Shard(1), id));
+        ShardRouter.GetRoute(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(MoveScenario.InitialMembers);
         MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
         SteadyHeartbeat.Evaluate(cluster.Current, TestCluster.Heartbeat(1) with { Leaders = [new ShardLeaderReport(1, 2)] }, null, cluster.UnixMs)
-            .Should().NotBeNull("basic workers' heartbeats need no log entry either");
+            .Should().NotBeNull("a basic worker's unchanged heartbeat needs no log entry");
     }
 
     [Fact]
-    public void Replicas_BelowTheRequiredFeatureLevel_CountAsStoppedUntilTheLevelIsRaised()
+    public void Replicas_ClusterBelowTheRequiredFeatureLevel_CountAsStoppedUntilTheLevelIsRaised()
     {
-        var olderCluster = Create(FeatureLevels.BasicWorkers - 1);
-        Run(olderCluster, 600_000);
+        var olderCluster = CreateCluster(FeatureLevels.BasicWorkers - 1);
+        SendHeartbeatsFor(olderCluster, 600_000);
         olderCluster.Current.IsDead(olderCluster.Shard(1), 1).Should().BeTrue();
 
-        olderCluster.Do(new RaiseFeatureLevel(FeatureLevels.BasicWorkers));
-        Run(olderCluster, 5_000);
+        olderCluster.Apply(new RaiseFeatureLevel(FeatureLevels.BasicWorkers));
+        SendHeartbeatsFor(olderCluster, 5_000);
 
-        OneMove.Members.Should().OnlyContain(id => olderCluster.Current.IsLive(olderCluster.Shard(1), id));
+        MoveScenario.InitialMembers.Should().OnlyContain(id => olderCluster.Current.IsLive(olderCluster.Shard(1), id));
     }
 
     [Fact]
     public void Replica_ThatIsNoLongerReported_CountsAsStopped()
     {
-        cluster.Beat(1);
+        cluster.SendHeartbeat(1);
 
         cluster.Current.IsLive(cluster.Shard(1), 1).Should().BeFalse();
         cluster.Worker(1).IsBasic.Should().BeTrue();
@@ -66,61 +66,61 @@ public sealed class BasicWorkersTests
     public void Worker_ThatOnceSentAnExtendedField_IsNeverTreatedAsBasic(string field)
     {
         cluster.Register(1, zone: field == "zone" ? "a" : "");
-        cluster.Do(TestCluster.Heartbeat(1) with
+        cluster.Apply(TestCluster.Heartbeat(1) with
         {
             RunningShards = field == "running" ? [1] : [],
             Load = WorkerLoad.None with { CpuMilliPercent = field == "load" ? 50_000 : 0 },
         });
 
         cluster.Register(1);
-        cluster.Beat(1);
-        cluster.Beat(1, (1, 2));
+        cluster.SendHeartbeat(1);
+        cluster.SendHeartbeat(1, (1, 2));
 
         cluster.Current.IsLive(cluster.Shard(1), 1).Should().BeFalse();
     }
 
     [Fact]
-    public void MissingProgress_DoesNotMeanThatNothingWasWritten()
+    public void NewReplicaMayBeEmpty_WithoutProgressReports_IsTrue()
     {
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
 
         CopyRule.NewReplicaMayBeEmpty(cluster.Current, cluster.Shard(1)).Should().BeTrue();
     }
 
     [Fact]
-    public void MissingProgress_DoesNotMeanThatARestartMissedEverything()
+    public void IsComplete_BasicWorkerRestartsWithoutReportingProgress_StaysTrue()
     {
-        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        OneMove.Beat(cluster, 2, epoch: 1, index: 5_000);
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        MoveScenario.SendHeartbeat(cluster, 2, epoch: 1, index: 5_000);
 
         cluster.Register(1);
         cluster.UnixMs += 10_000;
-        cluster.Beat(1, (1, 2));
+        cluster.SendHeartbeat(1, (1, 2));
 
         cluster.Current.IsComplete(cluster.Shard(1), 1).Should().BeTrue();
     }
 
     [Fact]
-    public void Drain_IsRefusedWithTheReason() => cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain(Reason);
+    public void Drain_OfABasicWorker_IsRefusedWithTheReason() => cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain(BasicWorkerReason);
 
     [Fact]
-    public void Repair_WaitsAndReportsTheReason()
+    public void Repair_OfAShardOnBasicWorkers_IsBlockedAndReportsTheReason()
     {
-        cluster.Do(new DeclareDiskLost(1));
+        cluster.Apply(new DeclareDiskLost(1));
 
         MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Repair, 1, 0, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
-        Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences[^1].Should().StartWith("Worker 2 " + Reason);
+        cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Repair, 1, 0, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(BasicWorkerReason);
+        ShardExplainer.Explain(cluster.Current, cluster.Shard(1)).Sentences[^1].Should().StartWith("Worker 2 " + BasicWorkerReason);
         MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("Repairs, drains and balancing are blocked for the shards on workers 2 and 3*");
     }
 
     [Fact]
-    public void Repair_OfTheOnlyBasicWorker_GoesAhead()
+    public void Repair_OnlyTheLostWorkerIsBasic_IsPlanned()
     {
-        OneMove.Beat(cluster, 2, epoch: 1);
-        OneMove.Beat(cluster, 3, epoch: 1);
+        MoveScenario.SendHeartbeat(cluster, 2, epoch: 1);
+        MoveScenario.SendHeartbeat(cluster, 3, epoch: 1);
 
-        cluster.Do(new DeclareDiskLost(1));
+        cluster.Apply(new DeclareDiskLost(1));
 
         MovePlanner.Plan(cluster.Current).Should().ContainSingle().Which.SourceId.Should().Be(1);
     }
@@ -128,57 +128,57 @@ public sealed class BasicWorkersTests
     [Fact]
     public void Move_ToAWorkerThatTurnsOutToBeBasic_IsAbortedBeforeTheWorkerBecomesAMember()
     {
-        var movingCluster = OneMove.Starting();
+        var movingCluster = MoveScenario.CreateInStartingPhase();
 
-        movingCluster.Beat(4, (1, 0));
-        OneMove.Beat(movingCluster, 2, epoch: 1);
-        movingCluster.Do(new ReviewMoves(MoveTimeouts.FindDue(movingCluster.Current, movingCluster.UnixMs)));
+        movingCluster.SendHeartbeat(4, (1, 0));
+        MoveScenario.SendHeartbeat(movingCluster, 2, epoch: 1);
+        movingCluster.Apply(new ReviewMoves(MoveTimeouts.FindShardsToReview(movingCluster.Current, movingCluster.UnixMs)));
 
         movingCluster.Shard(1).Move.Should().BeNull();
         movingCluster.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().BeFalse();
-        movingCluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
+        movingCluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(BasicWorkerReason);
     }
 
     [Fact]
-    public void DeletedShard_LeavesTheListsWithoutAReportOfItsEpoch()
+    public void DeletedShard_WithoutEpochReports_IsRemovedAfterADelay()
     {
-        cluster.Delete("docs");
+        cluster.DeleteCollection("docs");
 
-        Run(cluster, 25_000);
+        SendHeartbeatsFor(cluster, 25_000);
         cluster.Current.Shards.Should().ContainSingle("gateways may still have the shard's route");
-        Run(cluster, 5_000);
+        SendHeartbeatsFor(cluster, 5_000);
 
         cluster.Current.Shards.Should().BeEmpty();
     }
 
     [Fact]
-    public void Freeze_EndsWithoutMembershipReportsOnceAllWorkersSentAHeartbeat()
+    public void LeaveFreeze_WithoutMembershipReports_IsAcceptedOnceTheShardsWorkersHaveSentHeartbeats()
     {
-        cluster.Do(new DeclareRestore(""));
-        cluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();
+        cluster.Apply(new DeclareRestore(""));
+        cluster.Apply(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();
 
-        Run(cluster, 15_000);
+        SendHeartbeatsFor(cluster, 15_000);
 
-        cluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
     }
 
-    private static TestCluster Create(int featureLevel)
+    private static TestCluster CreateCluster(int featureLevel)
     {
         var newCluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, featureLevel);
         newCluster.UnixMs += 1_000;
-        newCluster.Create("docs");
-        Run(newCluster, 5_000);
+        newCluster.CreateCollection("docs");
+        SendHeartbeatsFor(newCluster, 5_000);
         return newCluster;
     }
 
-    private static void Run(TestCluster target, long ms)
+    private static void SendHeartbeatsFor(TestCluster targetCluster, long durationMs)
     {
-        for (var endUnixMs = target.UnixMs + ms; target.UnixMs < endUnixMs;)
+        for (var endUnixMs = targetCluster.UnixMs + durationMs; targetCluster.UnixMs < endUnixMs;)
         {
-            target.UnixMs += 5_000;
-            foreach (var id in OneMove.Members)
+            targetCluster.UnixMs += 5_000;
+            foreach (var id in MoveScenario.InitialMembers)
             {
-                target.Beat(id, (1, 2)).IsAccepted.Should().BeTrue();
+                targetCluster.SendHeartbeat(id, (1, 2)).IsAccepted.Should().BeTrue();
             }
         }
     }

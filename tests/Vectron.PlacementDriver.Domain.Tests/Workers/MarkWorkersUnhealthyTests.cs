@@ -8,9 +8,9 @@ public sealed class MarkWorkersUnhealthyTests
     private readonly TestCluster cluster = TestCluster.WithWorkers(2);
 
     [Fact]
-    public void Apply_SilentForTheLimit_MarksOnlyThatWorker()
+    public void Apply_OneWorkerSilentForTheTimeout_MarksOnlyThatWorker()
     {
-        cluster.Silence(2);
+        cluster.MarkUnhealthy(2);
 
         cluster.Worker(1).Healthy.Should().BeTrue();
         cluster.Worker(2).Healthy.Should().BeFalse();
@@ -18,34 +18,34 @@ public sealed class MarkWorkersUnhealthyTests
     }
 
     [Fact]
-    public void Apply_HeartbeatArrivedAfterTheCheck_LeavesItHealthy()
+    public void Apply_HeartbeatArrivedAfterTheLivenessCheck_LeavesTheWorkerHealthy()
     {
-        var finding = new SilentWorker(2, cluster.Worker(2).LastHeartbeatUnixMs);
+        var silentWorker = new SilentWorker(2, cluster.Worker(2).LastHeartbeatUnixMs);
         cluster.UnixMs += 30_000;
-        cluster.Beat(2);
+        cluster.SendHeartbeat(2);
         cluster.UnixMs += 30_000;
 
-        cluster.Do(new MarkWorkersUnhealthy([finding]));
+        cluster.Apply(new MarkWorkersUnhealthy([silentWorker]));
 
         cluster.Worker(2).Healthy.Should().BeTrue();
     }
 
     [Fact]
-    public void Apply_SilenceBelowTheLimit_ChangesNothing()
+    public void Apply_SilentForLessThanTheTimeout_ChangesNothing()
     {
         var revision = cluster.Current.Revision;
         cluster.UnixMs += 29_999;
 
-        cluster.Do(new MarkWorkersUnhealthy([new SilentWorker(2, cluster.Worker(2).LastHeartbeatUnixMs)]));
+        cluster.Apply(new MarkWorkersUnhealthy([new SilentWorker(2, cluster.Worker(2).LastHeartbeatUnixMs)]));
 
         cluster.Worker(2).Healthy.Should().BeTrue();
         cluster.Current.Revision.Should().Be(revision);
     }
 
     [Fact]
-    public void Apply_UnknownRepeatedOrAbsurdFindings_ChangesNothing()
+    public void Apply_UnknownDuplicateOrInvalidEntries_ChangesNothing()
     {
-        var outcome = cluster.Do(new MarkWorkersUnhealthy(
+        var outcome = cluster.Apply(new MarkWorkersUnhealthy(
             [new SilentWorker(0, 0), new SilentWorker(9, long.MinValue), new SilentWorker(1, long.MinValue), new SilentWorker(1, -1)]));
 
         outcome.IsAccepted.Should().BeTrue();
@@ -53,11 +53,11 @@ public sealed class MarkWorkersUnhealthyTests
     }
 
     [Fact]
-    public void Heartbeat_FromAnUnhealthyWorker_MakesItHealthyAgain()
+    public void Heartbeat_FromAnUnhealthyWorker_MakesTheWorkerHealthyAgain()
     {
-        cluster.Silence(2);
+        cluster.MarkUnhealthy(2);
 
-        cluster.Beat(2);
+        cluster.SendHeartbeat(2);
 
         cluster.Worker(2).Healthy.Should().BeTrue();
     }
@@ -69,19 +69,19 @@ public sealed class MarkWorkersUnhealthyTests
     [Fact]
     public void FindSilent_LeaderWasElectedLongEnoughAgo_FindsTheSilentWorkers()
     {
-        var leaderSinceMs = cluster.UnixMs;
-        var lastHeartbeatMs = cluster.Worker(2).LastHeartbeatUnixMs;
+        var electedUnixMs = cluster.UnixMs;
+        var lastHeartbeatUnixMs = cluster.Worker(2).LastHeartbeatUnixMs;
         cluster.UnixMs += 1_000;
-        cluster.Beat(1);
+        cluster.SendHeartbeat(1);
 
-        LivenessCheck.FindSilent(cluster.Current, leaderSinceMs + 30_000, leaderSinceMs).Should().Equal(new SilentWorker(2, lastHeartbeatMs));
-        LivenessCheck.FindSilent(cluster.Current, leaderSinceMs + 29_999, leaderSinceMs).Should().BeEmpty();
+        LivenessCheck.FindSilent(cluster.Current, electedUnixMs + 30_000, electedUnixMs).Should().Equal(new SilentWorker(2, lastHeartbeatUnixMs));
+        LivenessCheck.FindSilent(cluster.Current, electedUnixMs + 29_999, electedUnixMs).Should().BeEmpty();
     }
 
     [Fact]
     public void FindSilent_SkipsUnhealthyAndJoiningWorkers()
     {
-        cluster.Silence(1, 2);
+        cluster.MarkUnhealthy(1, 2);
         cluster.Register(3);
 
         LivenessCheck.FindSilent(cluster.Current, cluster.UnixMs + 1_000_000, 0).Should().BeEmpty();

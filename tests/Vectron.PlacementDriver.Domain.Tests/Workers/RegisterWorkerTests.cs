@@ -10,7 +10,7 @@ public sealed class RegisterWorkerTests
     private readonly TestCluster cluster = new();
 
     [Fact]
-    public void Apply_NewRaftAddresses_GivesIdsFromOneInOrder()
+    public void Apply_NewRaftAddresses_AssignsSequentialIdsStartingAtOne()
     {
         cluster.Register(7).Id.Should().Be(1);
         cluster.Register(3).Id.Should().Be(2);
@@ -26,7 +26,7 @@ public sealed class RegisterWorkerTests
     {
         cluster.Register(1);
 
-        var again = TestCluster.Registration(1) with
+        var secondRegistration = TestCluster.Registration(1) with
         {
             GrpcAddress = "elsewhere:1",
             Capabilities = ["write", "gpu", "gpu"],
@@ -34,7 +34,7 @@ public sealed class RegisterWorkerTests
             Location = new WorkerLocation("r", "z", "g"),
             DataIncarnation = "disk",
         };
-        cluster.Do(again).Should().Be(CommandOutcome.Accepted(1));
+        cluster.Apply(secondRegistration).Should().Be(CommandOutcome.Accepted(1));
 
         var worker = cluster.Worker(1);
         worker.GrpcAddress.Should().Be("elsewhere:1");
@@ -48,51 +48,51 @@ public sealed class RegisterWorkerTests
     [Fact]
     public void Apply_WorkerWithReplicasRestarts_KeepsItsReplicasAndHealth()
     {
-        var withReplicas = TestCluster.WithOneShard();
-        var list = withReplicas.ListJson(1);
-        var epoch = withReplicas.Current.AssignmentsEpoch;
+        var clusterWithShard = TestCluster.WithOneShard();
+        var assignmentsJson = clusterWithShard.GetAssignmentsJson(1);
+        var epoch = clusterWithShard.Current.AssignmentsEpoch;
 
-        withReplicas.Register(1).Id.Should().Be(1);
+        clusterWithShard.Register(1).Id.Should().Be(1);
 
-        withReplicas.Worker(1).Shards.Should().Equal(1UL);
-        withReplicas.Worker(1).State.Should().Be(WorkerState.Joining);
-        withReplicas.Worker(1).Healthy.Should().BeTrue();
-        withReplicas.ListJson(1).Should().Be(list);
-        withReplicas.Current.AssignmentsEpoch.Should().Be(epoch, "no assignment changed");
+        clusterWithShard.Worker(1).Shards.Should().Equal(1UL);
+        clusterWithShard.Worker(1).State.Should().Be(WorkerState.Joining);
+        clusterWithShard.Worker(1).Healthy.Should().BeTrue();
+        clusterWithShard.GetAssignmentsJson(1).Should().Be(assignmentsJson);
+        clusterWithShard.Current.AssignmentsEpoch.Should().Be(epoch, "no assignment changed");
     }
 
     [Fact]
-    public void Apply_WorkerWithReplicasAsSearchOnly_IsRefused()
+    public void Apply_WorkerWithReplicasRegistersAsSearchOnly_IsRefused()
     {
-        var withReplicas = TestCluster.WithOneShard();
+        var clusterWithShard = TestCluster.WithOneShard();
 
-        withReplicas.Register(1, "", WorkerCapability.SearchOnly).Reason.Should().Be(RejectionReason.FailedPrecondition);
+        clusterWithShard.Register(1, "", WorkerCapability.SearchOnly).Reason.Should().Be(RejectionReason.FailedPrecondition);
 
-        withReplicas.Worker(1).IsSearchOnly.Should().BeFalse();
+        clusterWithShard.Worker(1).IsSearchOnly.Should().BeFalse();
     }
 
     [Fact]
     public void Apply_RepeatedlyWithoutAHeartbeat_WorkerStillGoesDown()
     {
         var cluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 4 });
-        cluster.Create("docs");
+        cluster.CreateCollection("docs");
         for (var i = 0; i <= 60; i++)
         {
             cluster.UnixMs += 10_000;
             cluster.Register(2);
         }
 
-        var silent = LivenessCheck.FindDown(cluster.Current, cluster.UnixMs, cluster.UnixMs - 600_000).Where(finding => finding.WorkerId == 2);
-        cluster.Do(new MarkWorkersDown([.. silent]));
+        var silentWorkers = LivenessCheck.FindDown(cluster.Current, cluster.UnixMs, cluster.UnixMs - 600_000).Where(silentWorker => silentWorker.WorkerId == 2);
+        cluster.Apply(new MarkWorkersDown([.. silentWorkers]));
         cluster.Register(2);
         cluster.Worker(2).IsDown.Should().BeTrue();
 
-        cluster.Beat(2);
+        cluster.SendHeartbeat(2);
         cluster.Worker(2).IsDown.Should().BeFalse();
     }
 
     [Fact]
-    public void Apply_BecomesSearchOnlyAndBack_UpdatesTheIndexAndTheEpoch()
+    public void Apply_SearchOnlyCapabilityAddedAndRemoved_UpdatesTheSearchOnlyIdsAndTheEpoch()
     {
         cluster.Register(1);
         var epoch = cluster.Current.AssignmentsEpoch;
@@ -109,7 +109,7 @@ public sealed class RegisterWorkerTests
     [Fact]
     public void Apply_BeyondMaxWorkers_IsRefusedExceptForKnownWorkers()
     {
-        cluster.Do(UpdateSettings.To(new ClusterSettings { MaxWorkers = 1 }));
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { MaxWorkers = 1 }));
         cluster.Register(1);
 
         var outcome = cluster.Register(2);
@@ -119,7 +119,7 @@ public sealed class RegisterWorkerTests
         cluster.Register(1).Id.Should().Be(1);
     }
 
-    public static TheoryData<string, RegisterWorker> Faults
+    public static TheoryData<string, RegisterWorker> InvalidRegistrations
     {
         get
         {
@@ -151,13 +151,13 @@ public sealed class RegisterWorkerTests
     }
 
     [Theory]
-    [MemberData(nameof(Faults))]
-    public void Apply_InvalidValue_IsRefusedAndNamesTheValue(string expected, RegisterWorker registration)
+    [MemberData(nameof(InvalidRegistrations))]
+    public void Apply_InvalidValue_IsRefusedAndNamesTheValue(string expectedMessage, RegisterWorker registration)
     {
-        var outcome = cluster.Do(registration);
+        var outcome = cluster.Apply(registration);
 
         outcome.Reason.Should().Be(RejectionReason.InvalidArgument);
-        outcome.Message.Should().Contain(expected);
+        outcome.Message.Should().Contain(expectedMessage);
         outcome.Message.ToString().Length.Should().BeLessThan(250);
         cluster.Current.Workers.Should().BeEmpty();
         cluster.Current.Revision.Should().Be(0);
@@ -168,8 +168,8 @@ public sealed class RegisterWorkerTests
     [InlineData("worker_1.example-host.internal:65535")]
     [InlineData("127.0.0.1:6201")]
     [InlineData("[::1]:6201")]
-    public void Apply_AddressAtItsBounds_IsAccepted(string address) =>
-        cluster.Do(TestCluster.Registration(1) with { GrpcAddress = address, RaftAddress = address })
+    public void Apply_ValidEdgeCaseAddress_IsAccepted(string address) =>
+        cluster.Apply(TestCluster.Registration(1) with { GrpcAddress = address, RaftAddress = address })
             .IsAccepted.Should().BeTrue();
 
     [Theory]
@@ -182,11 +182,11 @@ public sealed class RegisterWorkerTests
     [InlineData("18446744073709551616", "must be a decimal number")]
     [InlineData("1\0", "must be a decimal number")]
     [InlineData("1\0\0", "must be a decimal number")]
-    public void FindIdFault_InvalidId_ReportsTheFault(string text, string expected) =>
-        WorkerRule.ValidateId(text, out _).Should().Contain(expected);
+    public void ValidateId_InvalidId_ReturnsAnError(string text, string expectedMessage) =>
+        WorkerRule.ValidateId(text, out _).Should().Contain(expectedMessage);
 
     [Fact]
-    public void FindIdFault_LargestId_IsRead()
+    public void ValidateId_LargestId_IsParsed()
     {
         WorkerRule.ValidateId("18446744073709551615", out var id).Should().BeNull();
         id.Should().Be(ulong.MaxValue);

@@ -9,31 +9,32 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
+/// <summary>A heartbeat is steady if it changes nothing important, so that it needs no log entry of its own.</summary>
 public sealed class SteadyHeartbeatTests
 {
-    private const ulong Sender = 2;
+    private const ulong SenderId = 2;
 
-    public static TheoryData<string> Changes { get; } =
-        [.. ChangesByName.Keys];
+    public static TheoryData<string> StateChangeNames { get; } =
+        [.. StateChangesByName.Keys];
 
-    private static Dictionary<string, Action<TestCluster>> ChangesByName => new()
+    private static Dictionary<string, Action<TestCluster>> StateChangesByName => new()
     {
-        ["the cluster is frozen"] = cluster => cluster.Do(new DeclareRestore("tape 7")),
-        ["it registered again"] = cluster => cluster.Register((int)Sender),
-        ["another replica registered again and may have missed writes"] = cluster =>
+        ["the cluster is frozen"] = cluster => cluster.Apply(new DeclareRestore("backup 7")),
+        ["the worker registered again"] = cluster => cluster.Register((int)SenderId),
+        ["another worker of the shard registered again and may have missed writes"] = cluster =>
         {
-            cluster.Do(Beat() with { WorkerId = 1, Progress = [new ShardProgressReport(1, 7, 1)] });
+            cluster.Apply(CreateHeartbeat() with { WorkerId = 1, Progress = [new ShardProgressReport(1, 7, 1)] });
             cluster.Register(1);
         },
-        ["it was silent"] = cluster => cluster.Silence(Sender),
-        ["it is in maintenance"] = cluster => cluster.Do(new SetWorkerMaintenance(Sender, cluster.UnixMs + 60_000)),
-        ["its disk was lost"] = cluster => cluster.Do(new DeclareDiskLost(Sender)),
-        ["its shard retires"] = cluster => cluster.Delete("docs"),
-        ["its shard moves"] = cluster =>
+        ["the worker was silent"] = cluster => cluster.MarkUnhealthy(SenderId),
+        ["the worker is in maintenance"] = cluster => cluster.Apply(new SetWorkerMaintenance(SenderId, cluster.UnixMs + 60_000)),
+        ["the worker's disk was lost"] = cluster => cluster.Apply(new DeclareDiskLost(SenderId)),
+        ["the shard's collection was deleted"] = cluster => cluster.DeleteCollection("docs"),
+        ["the shard is being moved"] = cluster =>
         {
             cluster.Register(4);
-            cluster.Beat(4);
-            cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 3, 4, cluster.Shard(1).Epoch, CodedMessage.Empty)]));
+            cluster.SendHeartbeat(4);
+            cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 3, 4, cluster.Shard(1).Epoch, CodedMessage.Empty)]));
             cluster.Shard(1).IsMoving.Should().BeTrue();
         },
     };
@@ -41,104 +42,104 @@ public sealed class SteadyHeartbeatTests
     [Fact]
     public void Evaluate_UnchangedReport_ReturnsTheWorkerWithTheNewTimeAndLoad()
     {
-        var cluster = ClusterWithLeader();
+        var cluster = CreateClusterWithShardLeader();
         var load = WorkerLoad.None with { VectorCount = 7 };
 
-        var evaluated = SteadyHeartbeat.Evaluate(cluster.Current, Beat() with { Load = load }, heard: null, cluster.UnixMs + 5_000);
+        var updatedWorker = SteadyHeartbeat.Evaluate(cluster.Current, CreateHeartbeat() with { Load = load }, bufferedWorker: null, cluster.UnixMs + 5_000);
 
-        evaluated!.LastHeartbeatUnixMs.Should().Be(cluster.UnixMs + 5_000);
-        evaluated.Load.Should().Be(load);
-        evaluated.DiffersOnlyInHeartbeatData(cluster.Worker(Sender)).Should().BeTrue();
+        updatedWorker!.LastHeartbeatUnixMs.Should().Be(cluster.UnixMs + 5_000);
+        updatedWorker.Load.Should().Be(load);
+        updatedWorker.DiffersOnlyInHeartbeatData(cluster.Worker(SenderId)).Should().BeTrue();
     }
 
     [Theory]
-    [MemberData(nameof(Changes))]
-    public void Evaluate_AfterAStateChange_IsNotSteady(string change)
+    [MemberData(nameof(StateChangeNames))]
+    public void Evaluate_AfterAStateChange_IsNotSteady(string changeName)
     {
-        var cluster = ClusterWithLeader();
-        IsSteady(cluster, Beat()).Should().BeTrue();
+        var cluster = CreateClusterWithShardLeader();
+        IsSteady(cluster, CreateHeartbeat()).Should().BeTrue();
 
-        ChangesByName[change](cluster);
+        StateChangesByName[changeName](cluster);
 
-        IsSteady(cluster, Beat()).Should().BeFalse();
+        IsSteady(cluster, CreateHeartbeat()).Should().BeFalse();
     }
 
     [Fact]
     public void Evaluate_ChangedReport_IsNotSteady()
     {
-        var cluster = ClusterWithLeader();
+        var cluster = CreateClusterWithShardLeader();
 
-        IsSteady(cluster, Beat() with { RunningShards = [] }).Should().BeFalse("a replica stopped");
-        IsSteady(cluster, Beat() with { Leaders = [new ShardLeaderReport(1, Sender)] }).Should().BeFalse("the worker reports a different leader");
-        IsSteady(cluster, Beat() with { Leaders = [] }).Should().BeFalse("the worker no longer reports a leader");
-        IsSteady(cluster, Beat() with { RunningShards = [1, 99] }).Should().BeFalse("the worker runs an unknown shard");
-        IsSteady(cluster, Beat() with { WorkerId = 99 }).Should().BeFalse("no worker has this id");
+        IsSteady(cluster, CreateHeartbeat() with { RunningShards = [] }).Should().BeFalse("a replica stopped");
+        IsSteady(cluster, CreateHeartbeat() with { Leaders = [new ShardLeaderReport(1, SenderId)] }).Should().BeFalse("the worker reports a different leader");
+        IsSteady(cluster, CreateHeartbeat() with { Leaders = [] }).Should().BeFalse("the worker no longer reports a leader");
+        IsSteady(cluster, CreateHeartbeat() with { RunningShards = [1, 99] }).Should().BeFalse("the worker runs an unknown shard");
+        IsSteady(cluster, CreateHeartbeat() with { WorkerId = 99 }).Should().BeFalse("no worker has this id");
     }
 
     [Fact]
-    public void Evaluate_BelowTheFeatureLevel_IsNotSteady()
+    public void Evaluate_BelowTheRequiredFeatureLevel_IsNotSteady()
     {
-        var cluster = ClusterWithLeader(FeatureLevels.First);
+        var cluster = CreateClusterWithShardLeader(FeatureLevels.First);
 
-        IsSteady(cluster, Beat()).Should().BeFalse();
+        IsSteady(cluster, CreateHeartbeat()).Should().BeFalse();
     }
 
     [Fact]
     public void Evaluate_ShardWithoutALeader_IsNotSteady()
     {
         var cluster = TestCluster.WithOneShard();
-        cluster.Do(Beat() with { Leaders = [] });
+        cluster.Apply(CreateHeartbeat() with { Leaders = [] });
 
-        IsSteady(cluster, Beat() with { Leaders = [] }).Should().BeFalse();
+        IsSteady(cluster, CreateHeartbeat() with { Leaders = [] }).Should().BeFalse();
     }
 
     [Fact]
-    public void RecordSteadyBeats_SkipsAWorkerThatHasANewerHeartbeat()
+    public void RecordSteadyHeartbeats_WorkerWithANewerHeartbeat_IsSkipped()
     {
-        var cluster = ClusterWithLeader();
-        var heardUnixMs = cluster.UnixMs + 5_000;
+        var cluster = CreateClusterWithShardLeader();
+        var heartbeatUnixMs = cluster.UnixMs + 5_000;
         cluster.UnixMs += 10_000;
-        cluster.Do(Beat() with { WorkerId = 3 });
+        cluster.Apply(CreateHeartbeat() with { WorkerId = 3 });
         var worker3Before = cluster.Worker(3);
 
-        cluster.Do(new RecordSteadyBeats(
+        cluster.Apply(new RecordSteadyHeartbeats(
             cluster.UnixMs,
-            [Sender, 3],
+            [SenderId, 3],
             [5_000, 5_000],
-            [new RenewedLoad(Sender) { ShardLoads = [new ShardLoad(1, 9, 0), new ShardLoad(99, 9, 0)], Indexes = [new ReplicaIndex(1, 8)] }]));
+            [new WorkerLoadUpdate(SenderId) { ShardLoads = [new ShardLoad(1, 9, 0), new ShardLoad(99, 9, 0)], Indexes = [new ReplicaIndex(1, 8)] }]));
 
-        var renewed = cluster.Worker(Sender);
-        renewed.LastHeartbeatUnixMs.Should().Be(heardUnixMs);
-        renewed.ShardLoads.Should().Equal(new ShardLoad(1, 9, 0));
-        renewed.Indexes!.Value.Should().Equal(new ReplicaIndex(1, 8));
+        var updatedWorker = cluster.Worker(SenderId);
+        updatedWorker.LastHeartbeatUnixMs.Should().Be(heartbeatUnixMs);
+        updatedWorker.ShardLoads.Should().Equal(new ShardLoad(1, 9, 0));
+        updatedWorker.Indexes!.Value.Should().Equal(new ReplicaIndex(1, 8));
         cluster.Worker(3).Should().BeSameAs(worker3Before);
     }
 
     [Fact]
-    public void RecordSteadyBeats_SkipsAnUnhealthyWorker()
+    public void RecordSteadyHeartbeats_UnhealthyWorker_IsSkipped()
     {
-        var cluster = ClusterWithLeader();
-        cluster.Silence(Sender);
+        var cluster = CreateClusterWithShardLeader();
+        cluster.MarkUnhealthy(SenderId);
 
-        cluster.Do(new RecordSteadyBeats(cluster.UnixMs, [Sender], [0], []));
+        cluster.Apply(new RecordSteadyHeartbeats(cluster.UnixMs, [SenderId], [0], []));
 
-        cluster.Worker(Sender).Healthy.Should().BeFalse();
-        cluster.Worker(Sender).LastHeartbeatUnixMs.Should().BeLessThan(cluster.UnixMs);
+        cluster.Worker(SenderId).Healthy.Should().BeFalse();
+        cluster.Worker(SenderId).LastHeartbeatUnixMs.Should().BeLessThan(cluster.UnixMs);
     }
 
-    private static TestCluster ClusterWithLeader(int featureLevel = FeatureLevels.Newest)
+    private static TestCluster CreateClusterWithShardLeader(int featureLevel = FeatureLevels.Newest)
     {
         var cluster = TestCluster.WithOneShard(featureLevel: featureLevel);
         cluster.ReportLeaders();
         return cluster;
     }
 
-    private static RecordHeartbeat Beat() => TestCluster.Heartbeat(Sender) with
+    private static RecordHeartbeat CreateHeartbeat() => TestCluster.Heartbeat(SenderId) with
     {
         RunningShards = [1],
         Leaders = [new ShardLeaderReport(1, 1)],
     };
 
     private static bool IsSteady(TestCluster cluster, RecordHeartbeat heartbeat) =>
-        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, heard: null, cluster.UnixMs) is not null;
+        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, bufferedWorker: null, cluster.UnixMs) is not null;
 }

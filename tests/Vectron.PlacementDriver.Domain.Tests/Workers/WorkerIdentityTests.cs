@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
-/// <summary>A worker id belongs to one disk.</summary>
+/// <summary>A worker id is tied to one disk: a worker that registers with a different disk gets a new id.</summary>
 public sealed class WorkerIdentityTests
 {
     private readonly TestCluster cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 2, ReplicationFactor = 1 });
@@ -14,52 +14,52 @@ public sealed class WorkerIdentityTests
     [Fact]
     public void Register_WithADifferentDisk_RetiresTheOldIdAndAssignsANewId()
     {
-        StartWithReplicas("old");
-        var list = cluster.ListJson(1);
+        AddWorkerWithReplicas("old");
+        var assignmentsJson = cluster.GetAssignmentsJson(1);
 
-        Register("new").Id.Should().Be(2);
+        RegisterWithDisk("new").Id.Should().Be(2);
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = true, IsDown = true, Healthy = false, RaftAddress = "worker-1:9191" });
         cluster.Worker(1).Shards.Should().HaveCount(2, "the retired worker's replicas stay listed until they are replaced");
-        cluster.ListJson(1).Should().Be(list);
+        cluster.GetAssignmentsJson(1).Should().Be(assignmentsJson);
         cluster.Worker(2).RaftAddress.Should().Be("worker-1:9191");
-        cluster.Beat(1).ShouldBeRejected(
+        cluster.SendHeartbeat(1).ShouldBeRejected(
             RejectionReason.NotFound,
             "worker '1' lost its disk and its id is retired: it must register again to get a new id");
-        cluster.Beat(2).IsAccepted.Should().BeTrue();
+        cluster.SendHeartbeat(2).IsAccepted.Should().BeTrue();
     }
 
     [Fact]
     public void Register_WithTheOldDiskAgain_GetsTheOldIdBack()
     {
-        StartWithReplicas("old");
-        Register("new");
+        AddWorkerWithReplicas("old");
+        RegisterWithDisk("new");
 
-        Register("old").Id.Should().Be(1, "the disk was only unmounted, not lost");
+        RegisterWithDisk("old").Id.Should().Be(1, "the disk was only unmounted, not lost");
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = false, IsDown = false });
         cluster.Current.AbsentWorkers[2].Worker.IsRetired.Should().BeTrue();
-        cluster.Beat(1).IsAccepted.Should().BeTrue();
-        cluster.Beat(2).IsAccepted.Should().BeFalse();
-        Register("new").Id.Should().Be(2);
+        cluster.SendHeartbeat(1).IsAccepted.Should().BeTrue();
+        cluster.SendHeartbeat(2).IsAccepted.Should().BeFalse();
+        RegisterWithDisk("new").Id.Should().Be(2);
     }
 
     [Fact]
-    public void Register_WithoutADiskId_IsTheSameWorker()
+    public void Register_WithoutADiskId_KeepsTheWorkerIdAndTheStoredDiskId()
     {
-        StartWithReplicas("old");
+        AddWorkerWithReplicas("old");
 
-        Register("").Id.Should().Be(1);
+        RegisterWithDisk("").Id.Should().Be(1);
 
         cluster.Worker(1).DataIncarnation.Should().Be("old");
     }
 
     [Fact]
-    public void Register_WithItsFirstDiskId_IsTheSameWorker()
+    public void Register_WithADiskIdForTheFirstTime_KeepsTheWorkerId()
     {
-        Register("");
+        RegisterWithDisk("");
 
-        Register("first").Id.Should().Be(1);
+        RegisterWithDisk("first").Id.Should().Be(1);
 
         cluster.Worker(1).DataIncarnation.Should().Be("first");
     }
@@ -67,10 +67,10 @@ public sealed class WorkerIdentityTests
     [Fact]
     public void Register_WithAnotherDiskBeyondMaxWorkers_IsRefusedAndRetiresNoWorker()
     {
-        StartWithReplicas("old");
-        cluster.Do(UpdateSettings.To(cluster.Current.Settings with { MaxWorkers = 1 }));
+        AddWorkerWithReplicas("old");
+        cluster.Apply(UpdateSettings.ForAll(cluster.Current.Settings with { MaxWorkers = 1 }));
 
-        Register("new").Reason.Should().Be(RejectionReason.LimitReached);
+        RegisterWithDisk("new").Reason.Should().Be(RejectionReason.LimitReached);
 
         cluster.Worker(1).IsRetired.Should().BeFalse();
     }
@@ -78,67 +78,67 @@ public sealed class WorkerIdentityTests
     [Fact]
     public void DeclareDiskLost_WorkerWithReplicas_RetiresTheWorkerPermanently()
     {
-        StartWithReplicas("disk");
+        AddWorkerWithReplicas("disk");
 
-        cluster.Do(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue();
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = true, IsDown = true, Healthy = false });
-        cluster.Beat(1).Reason.Should().Be(RejectionReason.NotFound);
-        Register("disk").Id.Should().Be(2, "a disk that was declared lost never gets its id back");
-        cluster.Do(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue("the command is idempotent");
-        cluster.Do(new SetWorkerMaintenance(1, cluster.UnixMs + 1)).Reason.Should().Be(RejectionReason.FailedPrecondition);
+        cluster.SendHeartbeat(1).Reason.Should().Be(RejectionReason.NotFound);
+        RegisterWithDisk("disk").Id.Should().Be(2, "a disk that was declared lost never gets its id back");
+        cluster.Apply(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue("the command is idempotent");
+        cluster.Apply(new SetWorkerMaintenance(1, cluster.UnixMs + 1)).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }
 
     [Fact]
     public void DeclareDiskLost_WorkerWithoutReplicas_IsRemovedAtOnce()
     {
-        Register("");
-        cluster.Beat(1);
+        RegisterWithDisk("");
+        cluster.SendHeartbeat(1);
 
-        cluster.Do(new DeclareDiskLost(1));
+        cluster.Apply(new DeclareDiskLost(1));
 
         cluster.Current.Workers.Should().BeEmpty();
         cluster.Current.AbsentWorkers[1].Removed.Should().BeTrue();
-        Register("").Id.Should().Be(2);
+        RegisterWithDisk("").Id.Should().Be(2);
     }
 
     [Fact]
     public void Forget_RetiredWorkerWithoutReplicas_DoesNotWaitForTheTimeout()
     {
-        StartWithReplicas("old");
-        Register("new");
-        cluster.Beat(2);
-        cluster.Delete("docs");
+        AddWorkerWithReplicas("old");
+        RegisterWithDisk("new");
+        cluster.SendHeartbeat(2);
+        cluster.DeleteCollection("docs");
         cluster.Worker(1).Shards.Should().BeEmpty("a retired worker does not have to release its shards");
 
-        cluster.Do(new ForgetWorkers(LivenessCheck.FindForgettable(cluster.Current, cluster.UnixMs + 30_000, 0)));
+        cluster.Apply(new ForgetWorkers(LivenessCheck.FindForgettable(cluster.Current, cluster.UnixMs + 30_000, 0)));
 
         cluster.Current.Workers.Keys.Should().Equal(2UL);
     }
 
     [Fact]
-    public void Register_AtTheAddressOfARetiredWorker_MayGetItsShardsOnlyAsItsReplacement()
+    public void NewWorker_AtARetiredWorkersAddress_GetsTheRetiredWorkersShardsOnlyThroughRepair()
     {
-        StartWithReplicas("old");
-        Register("new");
-        cluster.Beat(2);
+        AddWorkerWithReplicas("old");
+        RegisterWithDisk("new");
+        cluster.SendHeartbeat(2);
         var context = new PlacementContext(cluster.Current);
 
         foreach (var shard in cluster.Current.Shards.Values)
         {
-            var question = new PlacementQuestion(context, cluster.Worker(2), shard, MoveKind.Repair, 1);
+            var request = new PlacementRequest(context, cluster.Worker(2), shard, MoveKind.Repair, 1);
 
-            DeciderChain.EvaluateShard(question).Should().Be(Verdict.Yes);
-            DeciderChain.FindRefusal(question with { Kind = MoveKind.FillUp, SourceId = 0 })!.Name.Should().Be("former-member");
+            DeciderChain.EvaluateShard(request).Should().Be(Verdict.Yes);
+            DeciderChain.FindObjectingDecider(request with { Kind = MoveKind.FillUp, SourceId = 0 })!.Name.Should().Be("former-member");
         }
     }
 
-    private void StartWithReplicas(string disk)
+    private void AddWorkerWithReplicas(string diskId)
     {
-        Register(disk).Id.Should().Be(1);
-        cluster.Beat(1);
-        cluster.Create("docs").IsAccepted.Should().BeTrue();
+        RegisterWithDisk(diskId).Id.Should().Be(1);
+        cluster.SendHeartbeat(1);
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
     }
 
-    private CommandOutcome Register(string disk) => cluster.Do(TestCluster.Registration(1) with { DataIncarnation = disk });
+    private CommandOutcome RegisterWithDisk(string diskId) => cluster.Apply(TestCluster.Registration(1) with { DataIncarnation = diskId });
 }

@@ -24,7 +24,8 @@ public sealed class SteadyHeartbeatsTests
         _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new Domain.Proposal(Guid.Empty, registration), new Domain.Proposal(Guid.Empty, heartbeat)]), 1);
     }
 
-    // The leader may just have marked the worker as silent, in an entry that is not applied yet.
+    // After the timeout, the leader may already have marked the worker as unhealthy in an entry that is not applied
+    // yet.
     [Theory]
     [InlineData(29_999, true)]
     [InlineData(30_000, false)]
@@ -32,20 +33,20 @@ public sealed class SteadyHeartbeatsTests
     {
         var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + silentMs));
         var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
-        var heartbeats = new SteadyHeartbeats(new LoneLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System);
-        var appended = ImmutableArray<Domain.Proposal>.Empty;
+        var heartbeats = new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System);
+        var appendedProposals = ImmutableArray<Domain.Proposal>.Empty;
 
-        var answered = await heartbeats.TryAnswerAsync(heartbeat, key: null);
-        _ = await new SteadyHeartbeats(new LoneLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System)
-            .HandleBatchAsync([new Domain.Proposal(Guid.Empty, heartbeat)], Append, CancellationToken.None);
+        var response = await heartbeats.TryAnswerAsync(heartbeat, key: null);
+        _ = await new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System)
+            .HandleBatchAsync([new Domain.Proposal(Guid.Empty, heartbeat)], AppendAsync, CancellationToken.None);
 
-        (answered is not null).Should().Be(isSteady);
-        appended.IsEmpty.Should().Be(isSteady, "forwarded heartbeats are treated the same");
+        (response is not null).Should().Be(isSteady);
+        appendedProposals.IsEmpty.Should().Be(isSteady, "a heartbeat that a follower forwards is handled like one sent directly to the leader");
 
-        Task<(SendResult, PendingBatch.Stamp?)> Append(ImmutableArray<Domain.Proposal> proposals, CancellationToken cancellationToken)
+        Task<(SendResult, PendingBatch.AppliedBatch?)> AppendAsync(ImmutableArray<Domain.Proposal> proposals, CancellationToken cancellationToken)
         {
-            appended = proposals;
-            return Task.FromResult<(SendResult, PendingBatch.Stamp?)>((SendResult.Applied, new PendingBatch.Stamp(2, [CommandOutcome.Accepted(1)])));
+            appendedProposals = proposals;
+            return Task.FromResult<(SendResult, PendingBatch.AppliedBatch?)>((SendResult.Applied, new PendingBatch.AppliedBatch(2, [CommandOutcome.Accepted(1)])));
         }
     }
 }

@@ -3,12 +3,13 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Tests.Storage;
-using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
+using static Vectron.PlacementDriver.Replication.Tests.Nodes.StandaloneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
 
 /// <summary>
-/// In each test, a node has committed three entries of term 2 and then meets a leader that has lost them.
+/// In each test, a node has committed three entries of term 2. It then receives a request from a leader that may have
+/// lost those entries.
 /// </summary>
 public sealed class HistoryConflictTests
 {
@@ -19,20 +20,20 @@ public sealed class HistoryConflictTests
     [InlineData(1, 2, new long[] { 3, 3, 3, 3 })] // The leader's log is longer.
     [InlineData(3, 1, new long[] { 3 })] // The leader has entries of an earlier term.
     [InlineData(1, 2, new long[] { 2 })] // A second leader in the same term wrote a different entry.
-    public async Task Append_ConflictingWithACommittedEntry_DisablesTheNode(long prevIndex, long prevTerm, long[] terms)
+    public async Task Append_ConflictingWithACommittedEntry_DisablesTheNode(long prevIndex, long prevTerm, long[] entryTerms)
     {
         await using var follower = await StartWithCommittedEntriesAsync();
 
-        var append = () => follower.AppendAsync(3, prevIndex, prevTerm, 1, [.. terms.Select(term => Entry(term, "other=1"))]);
+        var append = () => follower.AppendAsync(3, prevIndex, prevTerm, 1, [.. entryTerms.Select(term => CreateEntry(term, "other=1"))]);
 
         var refusal = (await append.Should().ThrowAsync<RpcException>()).Which.Status;
         refusal.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         refusal.Detail.Should().Contain("up to entry 3 of term 2").And.Contain("salvage").And.NotContain("empty");
-        follower.Node.Log.Says("Critical", "salvage").Should().BeTrue();
+        follower.Node.Log.HasLineContaining("Critical", "salvage").Should().BeTrue();
         await follower.Node.RestartAsync();
         follower.Node.State.Values.Keys.Should().Equal("a", "b", "c");
-        var matchingAppend = () => follower.Node.Connect().AppendEntriesAsync(
-            follower.Request(3, 3, 2, 3), Replication.Transport.PeerMetadata.Write(follower.Caller)).ResponseAsync;
+        var matchingAppend = () => follower.Node.CreatePeerClient().AppendEntriesAsync(
+            follower.CreateAppendRequest(3, 3, 2, 3), Replication.Transport.PeerMetadata.Write(follower.LeaderCaller)).ResponseAsync;
         (await matchingAppend.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be(refusal.Detail);
     }
 
@@ -44,7 +45,7 @@ public sealed class HistoryConflictTests
     {
         await using var follower = await StartWithCommittedEntriesAsync();
 
-        var install = () => InstallAsync(follower, index, term);
+        var install = () => InstallSnapshotAsync(follower, index, term);
 
         (await install.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("salvage");
         follower.Node.State.Values.Keys.Should().Equal("a", "b", "c");
@@ -57,29 +58,29 @@ public sealed class HistoryConflictTests
     {
         await using var follower = await StartWithCommittedEntriesAsync(featureLevel);
 
-        _ = await InstallAsync(follower, 9, 3);
+        _ = await InstallSnapshotAsync(follower, 9, 3);
 
         follower.Node.State.Values.Keys.Should().Equal("other");
-        var copy = BackupFolders(follower).Should().ContainSingle().Subject;
-        follower.Node.Log.Says("Warning", copy, "salvage").Should().BeTrue();
+        var backupFolder = GetBackupFolders(follower).Should().ContainSingle().Subject;
+        follower.Node.Log.HasLineContaining("Warning", backupFolder, "salvage").Should().BeTrue();
         await follower.Node.StopAsync();
         using var root = new TestFolder();
-        Directory.Move(copy, Path.Combine(root.Path, "node-2"));
-        await using var backupLog = await OpenedLog.OpenAsync(root.Path, featureLevel, nodeId: 2);
+        Directory.Move(backupFolder, Path.Combine(root.Path, "node-2"));
+        await using var backupLog = await LogFixture.OpenAsync(root.Path, featureLevel, nodeId: 2);
         _ = await backupLog.Log.CommitAsync(backupLog.Log.LastEntryIndex, CancellationToken.None);
         await backupLog.Log.WaitForApplyAsync(3, CancellationToken.None);
         backupLog.State.Values.Keys.Should().Equal("a", "b", "c");
     }
 
     [Fact]
-    public async Task Snapshot_WithTheLogsLastTerm_NeedsNoBackup()
+    public async Task Snapshot_WithTheSameTermAsTheLastLogEntry_NeedsNoBackup()
     {
         await using var follower = await StartWithCommittedEntriesAsync();
 
-        _ = await InstallAsync(follower, 9, 2);
+        _ = await InstallSnapshotAsync(follower, 9, 2);
 
         follower.Node.State.Values.Keys.Should().Equal("other");
-        BackupFolders(follower).Should().BeEmpty();
+        GetBackupFolders(follower).Should().BeEmpty();
     }
 
     [Fact]
@@ -89,27 +90,27 @@ public sealed class HistoryConflictTests
 
         for (var term = 3; term <= 6; term++)
         {
-            _ = await InstallAsync(follower, 10 * term, term);
+            _ = await InstallSnapshotAsync(follower, 10 * term, term);
         }
 
-        BackupFolders(follower).Select(copy => Path.GetFileName(copy).TrimStart('0')).Should().BeEquivalentTo("40", "50");
-        BackupFolders(follower).Should().OnlyContain(copy => Directory.GetFiles(Path.Combine(copy, "snapshots")).Length == 1);
+        GetBackupFolders(follower).Select(backupFolder => Path.GetFileName(backupFolder).TrimStart('0')).Should().BeEquivalentTo("40", "50");
+        GetBackupFolders(follower).Should().OnlyContain(backupFolder => Directory.GetFiles(Path.Combine(backupFolder, "snapshots")).Length == 1);
     }
 
-    private static async Task<LoneFollower> StartWithCommittedEntriesAsync(int featureLevel = FeatureLevels.Newest)
+    private static async Task<StandaloneFollower> StartWithCommittedEntriesAsync(int featureLevel = FeatureLevels.Newest)
     {
         var follower = await StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = featureLevel });
-        _ = await follower.AppendAsync(2, 0, 0, 3, Entry(2, "a=1"), Entry(2, "b=1"), Entry(2, "c=1"));
-        await Until.True(() => follower.Node.Raft.AppliedIndex == 3);
+        _ = await follower.AppendAsync(2, 0, 0, 3, CreateEntry(2, "a=1"), CreateEntry(2, "b=1"), CreateEntry(2, "c=1"));
+        await TestWait.UntilAsync(() => follower.Node.Raft.AppliedIndex == 3);
         return follower;
     }
 
-    private static Task<InstallSnapshotResponse> InstallAsync(LoneFollower follower, long index, long term)
+    private static Task<InstallSnapshotResponse> InstallSnapshotAsync(StandaloneFollower follower, long index, long term)
     {
-        var bytes = follower.Snapshot(index, term, "other", "1");
-        return follower.InstallAsync(new InstallSnapshotRequest { Header = follower.Header(Math.Max(3, term), index, term, bytes.Length) }, Chunk(bytes));
+        var bytes = follower.CreateSnapshot(index, term, "other", "1");
+        return follower.InstallSnapshotAsync(new InstallSnapshotRequest { Header = follower.CreateSnapshotHeader(Math.Max(3, term), index, term, bytes.Length) }, CreateSnapshotChunk(bytes));
     }
 
-    private static string[] BackupFolders(LoneFollower follower) =>
+    private static string[] GetBackupFolders(StandaloneFollower follower) =>
         Path.Combine(follower.Node.Folder, "replaced") is var folder && Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
 }

@@ -23,13 +23,13 @@ public sealed class StateComparisonTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         nodes = await HostNode.StartThreeAsync(folder);
-        await Until.True(() => nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
+        await TestWait.UntilAsync(() => nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
         var identity = new ClusterIdentity(7, new string('a', 32));
         _ = await ProposeAsync(new InitializeCluster(identity, ClusterSettings.Default));
         await WaitUntilInSyncAsync();
 
-        // Writing this file is the last step of applying the first command. After that, the states no longer change.
-        await Until.True(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
+        // Writing cluster.json is the last step of applying the first command. After that, the states no longer change.
+        await TestWait.UntilAsync(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
     }
 
     public async Task DisposeAsync()
@@ -47,19 +47,19 @@ public sealed class StateComparisonTests : IAsyncLifetime
     {
         var index = Leader.Host.Current.AppliedIndex;
 
-        await Until.True(() => Leader.Log.Says("Debug 2403 ", $"entry {index} ", "equal on 3"));
+        await TestWait.UntilAsync(() => Leader.Log.HasLineContaining("Debug 2403 ", $"entry {index} ", "equal on 3"));
 
         nodes.Should().OnlyContain(node => node.Host.Status.WaitingFor.Length == 0);
     }
 
     [Fact]
-    public async Task DifferentEventHistory_AtLevel2_IsNotAMismatch()
+    public async Task DifferentEventHistory_AtFeatureLevel2_IsNotAMismatch()
     {
-        await RaiseLevelAsync();
+        await RaiseToFeatureLevel2Async();
         ChangeState(nodes.First(node => node != Leader), state => state with { History = HistoryLedger.Empty });
 
-        var index = (await ProposeAsync(Registration(1))).Snapshot.AppliedIndex;
-        await Until.True(() => Leader.Log.Says("Debug 2403 ", $"entry {index} ", "equal on 3"));
+        var index = (await ProposeAsync(CreateRegistration(1))).Snapshot.AppliedIndex;
+        await TestWait.UntilAsync(() => Leader.Log.HasLineContaining("Debug 2403 ", $"entry {index} ", "equal on 3"));
 
         nodes.Should().OnlyContain(node => node.Host.Status.WaitingFor.Length == 0);
     }
@@ -67,40 +67,40 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task DifferingFollower_IsReportedStopsServingAndCannotRestart(int featureLevel)
+    public async Task Follower_WithADivergedState_IsReportedAndStoppedAndCannotRestart(int featureLevel)
     {
         if (featureLevel > 1)
         {
-            await RaiseLevelAsync();
+            await RaiseToFeatureLevel2Async();
         }
 
-        var differing = nodes.First(node => node != Leader);
-        Corrupt(differing);
-        _ = await ProposeAsync(Registration(1));
+        var divergedNode = nodes.First(node => node != Leader);
+        CorruptState(divergedNode);
+        _ = await ProposeAsync(CreateRegistration(1));
 
-        await Until.True(() => Leader.Log.Says("Critical 2401 ", $"node {differing.NodeId} "));
-        await Until.True(() => differing.Host.Status is { Role: RaftRole.Stopped });
+        await TestWait.UntilAsync(() => Leader.Log.HasLineContaining("Critical 2401 ", $"node {divergedNode.NodeId} "));
+        await TestWait.UntilAsync(() => divergedNode.Host.Status is { Role: RaftRole.Stopped });
 
-        differing.Host.Status.WaitingFor.Should().ContainAll("hash", "readmit");
-        var read = async () => await differing.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None);
+        divergedNode.Host.Status.WaitingFor.Should().ContainAll("hash", "readmit");
+        var read = async () => await divergedNode.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None);
         await read.Should().ThrowAsync<ReplicationException>().WithMessage("*readmit*");
-        _ = await ProposeAsync(Registration(2));
-        await differing.DisposeAsync();
-        var start = differing.StartAsync;
+        _ = await ProposeAsync(CreateRegistration(2));
+        await divergedNode.DisposeAsync();
+        var start = divergedNode.StartAsync;
         await start.Should().ThrowAsync<DataDirectoryException>().WithMessage("*verdict.json*");
     }
 
     [Fact]
-    public async Task DifferingLeader_StepsDownAndTheOtherNodesContinue()
+    public async Task Leader_WithADivergedState_StepsDownAndTheOtherNodesContinue()
     {
-        var differing = Leader;
-        Corrupt(differing);
-        _ = await ProposeAsync(Registration(1));
+        var divergedNode = Leader;
+        CorruptState(divergedNode);
+        _ = await ProposeAsync(CreateRegistration(1));
 
-        await Until.True(() => differing.Host.Status is { Role: RaftRole.Stopped });
-        await Until.True(() => nodes.Any(node => node != differing && node.Host.Status.Role == RaftRole.Leader));
+        await TestWait.UntilAsync(() => divergedNode.Host.Status is { Role: RaftRole.Stopped });
+        await TestWait.UntilAsync(() => nodes.Any(node => node != divergedNode && node.Host.Status.Role == RaftRole.Leader));
 
-        var committed = await ProposeAsync(Registration(2));
+        var committed = await ProposeAsync(CreateRegistration(2));
         committed.Outcome.IsAccepted.Should().BeTrue();
         (await Leader.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None)).Workers.Should().HaveCount(2);
     }
@@ -109,22 +109,22 @@ public sealed class StateComparisonTests : IAsyncLifetime
     public async Task TwoDifferentStates_WithoutAMajority_AreReportedButNotQuarantined()
     {
         var leader = Leader;
-        var stopped = nodes.First(node => node != leader);
-        await stopped.DisposeAsync();
-        nodes = nodes.Remove(stopped);
-        Corrupt(nodes.Single(node => node != leader));
-        _ = await ProposeAsync(Registration(1));
+        var stoppedNode = nodes.First(node => node != leader);
+        await stoppedNode.DisposeAsync();
+        nodes = nodes.Remove(stoppedNode);
+        CorruptState(nodes.Single(node => node != leader));
+        _ = await ProposeAsync(CreateRegistration(1));
 
-        await Until.True(() => nodes.Any(node => node.Log.Says("Critical 2402 ", "no majority")));
+        await TestWait.UntilAsync(() => nodes.Any(node => node.Log.HasLineContaining("Critical 2402 ", "no majority")));
 
-        nodes.Should().OnlyContain(node => !node.Log.Says("Critical 2400 "));
+        nodes.Should().OnlyContain(node => !node.Log.HasLineContaining("Critical 2400 "));
     }
 
-    private static RegisterWorker Registration(int number) => new(
-        $"localhost:{6200 + number}", $"localhost:{7200 + number}", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
+    private static RegisterWorker CreateRegistration(int workerNumber) => new(
+        $"localhost:{6200 + workerNumber}", $"localhost:{7200 + workerNumber}", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
 
     // Simulates a flipped bit in memory, or a command that two versions apply differently.
-    private static void Corrupt(HostNode node) => ChangeState(node, state => state with { NextWorkerId = state.NextWorkerId + 1 });
+    private static void CorruptState(HostNode node) => ChangeState(node, state => state with { NextWorkerId = state.NextWorkerId + 1 });
 
     private static void ChangeState(HostNode node, Func<PlacementSnapshot, PlacementSnapshot> change)
     {
@@ -135,7 +135,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
         node.Host.Placement.Restore(bytes, state.AppliedIndex, 1);
     }
 
-    private async Task RaiseLevelAsync()
+    private async Task RaiseToFeatureLevel2Async()
     {
         _ = await ProposeAsync(new RaiseFeatureLevel(2));
         await WaitUntilInSyncAsync();
@@ -143,10 +143,10 @@ public sealed class StateComparisonTests : IAsyncLifetime
 
     private async Task<CommittedCommand> ProposeAsync(Command command)
     {
-        await Until.True(() => nodes.Any(node => node.Host.Status.Role == RaftRole.Leader));
-        using var limit = new CancellationTokenSource(Until.Limit);
-        return await Leader.Host.ProposeAsync(command, key: null, DateTime.MaxValue, limit.Token);
+        await TestWait.UntilAsync(() => nodes.Any(node => node.Host.Status.Role == RaftRole.Leader));
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        return await Leader.Host.ProposeAsync(command, key: null, DateTime.MaxValue, timeout.Token);
     }
 
-    private Task WaitUntilInSyncAsync() => Until.True(() => nodes.Select(node => node.Host.Current.AppliedIndex).Distinct().Count() == 1);
+    private Task WaitUntilInSyncAsync() => TestWait.UntilAsync(() => nodes.Select(node => node.Host.Current.AppliedIndex).Distinct().Count() == 1);
 }

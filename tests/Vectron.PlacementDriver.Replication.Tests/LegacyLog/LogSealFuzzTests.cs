@@ -10,23 +10,23 @@ namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 public sealed class LogSealFuzzTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Decode_OfMutatedRecords_AcceptsOnlyIntactOnes()
+    public void Decode_MutatedInput_AcceptsOnlyIntactRecords()
     {
         var bytes = new byte[LogSealRecord.Size];
         var record = LogSealRecord.Empty with { Sequence = 3, LastIndex = 9, CommitIndex = 8, Term = 2 };
         record.Encode(bytes);
 
-        var (tried, accepted) = new Mutator([bytes], seed: 1).Run<ArgumentException>(input =>
+        var (inputCount, acceptedCount) = new Mutator([bytes], seed: 1).Run<ArgumentException>(input =>
         {
             Array.Resize(ref input, LogSealRecord.Size);
-            if (LogSealRecord.Decode(input) is { } read)
+            if (LogSealRecord.Decode(input) is { } decoded)
             {
-                (read with { Vote = record.Vote }).Should().Be(record);
-                read.Vote.Length.Should().Be(0);
+                (decoded with { Vote = record.Vote }).Should().Be(record);
+                decoded.Vote.Length.Should().Be(0);
             }
         });
 
-        output.WriteLine($"{tried} inputs, {accepted} accepted");
-        tried.Should().BePositive();
+        output.WriteLine($"{inputCount} inputs, {acceptedCount} accepted");
+        inputCount.Should().BePositive();
     }
 }

@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 
 /// <summary>
-/// The seal survives torn writes, and the log's files are repaired or refused when they contradict it.
+/// The seal file holds two checksummed records of the legacy log's last index, commit index, term and vote, so it
+/// survives a torn write. Log files that contradict the seal are repaired or refused. A replacement happens when a new
+/// leader overwrites uncommitted entries.
 /// </summary>
 public sealed class LogSealTests : IDisposable
 {
@@ -15,20 +17,20 @@ public sealed class LogSealTests : IDisposable
 
     private string SealPath => Path.Combine(folder.Path, "log.seal");
 
-    private string CheckpointPath => Path.Combine(folder.Path, LogFiles.Checkpoint);
+    private string CheckpointPath => Path.Combine(folder.Path, LogFiles.CheckpointFileName);
 
-    private string StatePath => Path.Combine(folder.Path, LogFiles.NodeState);
+    private string StatePath => Path.Combine(folder.Path, LogFiles.NodeStateFileName);
 
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public void Open_Again_ReturnsTheNewestRecord()
+    public void Open_ExistingSeal_ReturnsTheNewestRecord()
     {
         var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
         using (var seal = LogSeal.Open(SealPath))
         {
-            seal.Reach(10, 8, 2, since: 0);
-            seal.Vote(3, candidate);
+            seal.Advance(10, 8, 2, expectedReplacementCount: 0);
+            seal.RecordVote(3, candidate);
             seal.BeginReplacement(9);
         }
 
@@ -45,8 +47,8 @@ public sealed class LogSealTests : IDisposable
     {
         using (var seal = LogSeal.Open(SealPath))
         {
-            seal.Reach(10, 8, 2, since: 0);
-            seal.Reach(11, 8, 2, since: 0);
+            seal.Advance(10, 8, 2, expectedReplacementCount: 0);
+            seal.Advance(11, 8, 2, expectedReplacementCount: 0);
         }
 
         FlipBit(SealPath, recordOffset + 20);
@@ -62,7 +64,7 @@ public sealed class LogSealTests : IDisposable
     {
         using (var seal = LogSeal.Open(SealPath))
         {
-            seal.Reach(5, 1, 1, since: 0);
+            seal.Advance(5, 1, 1, expectedReplacementCount: 0);
             seal.BeginReplacement(1);
         }
 
@@ -90,21 +92,21 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Reach_WithAnIndexFromBeforeAReplacement_IgnoresThatIndex()
+    public void Advance_WithAnIndexFromBeforeAReplacement_IgnoresThatIndex()
     {
         using var seal = LogSeal.Open(SealPath);
-        var before = seal.Replacements;
+        var earlierReplacementCount = seal.ReplacementCount;
         seal.BeginReplacement(1);
         seal.EndReplacement(3);
 
-        seal.Reach(5, 1, 2, before);
+        seal.Advance(5, 1, 2, earlierReplacementCount);
 
         seal.Current.Should().BeEquivalentTo(new { LastIndex = 3, CommitIndex = 1, Term = 2 });
     }
 
     // A test cannot cut the power, so check that the file is opened for write-through; see proc_pid_fdinfo(5).
     [SkippableFact]
-    public void Replacement_IsWrittenThrough()
+    public void Open_OnLinux_OpensTheFileForWriteThrough()
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "only Linux shows the flags of an open file");
         using var seal = LogSeal.Open(SealPath);
@@ -114,12 +116,12 @@ public sealed class LogSealTests : IDisposable
             .Select(link => File.ReadLines($"/proc/self/fdinfo/{Path.GetFileName(link)}").Single(line => line.StartsWith("flags:", StringComparison.Ordinal)))
             .Select(line => Convert.ToInt32(line["flags:".Length..].Trim(), 8));
 
-        const int synchronous = 0x101000; // O_SYNC
-        flags.Should().Contain(value => (value & synchronous) == synchronous);
+        const int syncFlag = 0x101000; // O_SYNC
+        flags.Should().Contain(value => (value & syncFlag) == syncFlag);
     }
 
     [Fact]
-    public void Open_WithBothRecordsTorn_IsRefusedNamingTheFile()
+    public void Open_WithBothRecordsTorn_ThrowsWithTheFileName()
     {
         LogSeal.Open(SealPath).Dispose();
         FlipBit(SealPath, 20);
@@ -130,7 +132,7 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Run_CheckpointBehindTheSeal_IsRepaired()
+    public void LogCheck_CheckpointBehindTheSeal_RepairsTheCheckpoint()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 3, lastIndex: 5);
 
@@ -140,7 +142,7 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Run_AfterAnInterruptedReplacement_TruncatesTheReplacedEntries()
+    public void LogCheck_AfterAnInterruptedReplacement_TruncatesTheReplacedEntries()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 3, lastIndex: 9);
 
@@ -149,10 +151,10 @@ public sealed class LogSealTests : IDisposable
         ReadCheckpoint().Should().Be((3, 5));
     }
 
-    // Both records may still have the IsReplacing flag after a power failure, because the first release does not flush
-    // them.
+    // After a power failure, both seal records may still have the IsReplacing flag, because the first release does not
+    // flush the seal.
     [Fact]
-    public void Run_WhenTheFirstReleaseRanAfterAReplacement_KeepsItsEntries()
+    public void LogCheck_FirstReleaseAppendedAfterAReplacement_KeepsTheAppendedEntries()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 8, lastIndex: 9);
 
@@ -162,7 +164,7 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Run_CheckpointThatCommitsTooMuch_IsLowered()
+    public void LogCheck_CheckpointCommitIndexAheadOfTheSeal_LowersTheCommitIndex()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 9, lastIndex: 9);
 
@@ -172,7 +174,7 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Run_CheckpointOfAnotherVersion_IsRefusedNamingTheFile()
+    public void LogCheck_CheckpointWithAnUnknownVersion_ThrowsWithTheFileName()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
         FlipBit(CheckpointPath, 0);
@@ -183,27 +185,27 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Theory]
-    [InlineData(4, true, 1, "an earlier term")]
-    [InlineData(5, false, 1, "no vote")]
-    [InlineData(5, true, 2, "another vote")]
-    public void Run_StateThatForgetsAVote_IsRefusedNamingTheFile(long term, bool voted, byte candidate, string what)
+    [InlineData(4, true, 1, "the state file has an earlier term")]
+    [InlineData(5, false, 1, "the state file has no vote")]
+    [InlineData(5, true, 2, "the state file has a vote for another candidate")]
+    public void LogCheck_StateFileLacksTheSealedVote_ThrowsWithTheFileName(long term, bool hasVoted, byte candidate, string because)
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
-        WriteState(term, voted, candidate);
+        WriteStateFile(term, hasVoted, candidate);
         var seal = LogSealRecord.Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
 
         var act = () => LogCheck.Run(folder.Path, seal, NullLogger.Instance);
 
-        act.Should().Throw<DataDirectoryException>(what).WithMessage($"{StatePath} is damaged*");
+        act.Should().Throw<DataDirectoryException>(because).WithMessage($"{StatePath} is damaged*");
     }
 
     [Theory]
     [InlineData(5, 1)]
     [InlineData(6, 2)]
-    public void Run_StateWithTheVoteOrALaterTerm_IsAccepted(long term, byte candidate)
+    public void LogCheck_StateFileHasTheSealedVoteOrALaterTerm_Succeeds(long term, byte candidate)
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
-        WriteState(term, voted: true, candidate);
+        WriteStateFile(term, hasVoted: true, candidate);
         var seal = LogSealRecord.Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
 
         var act = () => LogCheck.Run(folder.Path, seal, NullLogger.Instance);
@@ -224,10 +226,10 @@ public sealed class LogSealTests : IDisposable
         return (BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(4)), BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(12)));
     }
 
-    private void WriteState(long term, bool voted, byte candidate)
+    private void WriteStateFile(long term, bool hasVoted, byte candidate)
     {
         var bytes = new byte[1 + 28 + 8];
-        bytes[0] = voted ? (byte)1 : (byte)0;
+        bytes[0] = hasVoted ? (byte)1 : (byte)0;
         bytes.AsSpan(1, 28).Fill(candidate);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(29), term);
         File.WriteAllBytes(StatePath, bytes);

@@ -15,80 +15,80 @@ public sealed class ReplacementTests : IDisposable
 
     private string SealPath => Path.Combine(folder.Path, "node-1", "log.seal");
 
-    private string CheckpointPath => Path.Combine(folder.Path, "node-1", "wal", LogFiles.Checkpoint);
+    private string CheckpointPath => Path.Combine(folder.Path, "node-1", "wal", LogFiles.CheckpointFileName);
 
     public void Dispose() => folder.Dispose();
 
-    // Copy the log's files right after the acknowledgement, because closing the log would write more.
+    // Copy the log's files right after the acknowledgement, because closing the log would change them.
     [Fact]
-    public async Task Append_OverOtherEntries_TruncatesTheLogBeforeItReturns()
+    public async Task Append_OverExistingEntries_TruncatesTheLogBeforeReturning()
     {
-        using var copy = new TestFolder();
-        await using var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
+        using var copyFolder = new TestFolder();
+        await using var opened = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First);
         await AppendAsync(opened.Log, 1, [1, 1, 1, 1, 1]);
         await AppendAsync(opened.Log, 2, [2, 2]);
         foreach (var file in Directory.EnumerateFiles(folder.Path, "*", SearchOption.AllDirectories)
             .Where(file => !Path.GetFileName(file).StartsWith("lock", StringComparison.Ordinal)))
         {
-            var target = Path.Combine(copy.Path, Path.GetRelativePath(folder.Path, file));
+            var target = Path.Combine(copyFolder.Path, Path.GetRelativePath(folder.Path, file));
             _ = Directory.CreateDirectory(Path.GetDirectoryName(target)!);
             File.Copy(file, target);
         }
 
-        await using var reopened = await OpenedLog.OpenAsync(copy.Path, FeatureLevels.First);
+        await using var reopened = await LogFixture.OpenAsync(copyFolder.Path, FeatureLevels.First);
         (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 2);
     }
 
-    // The log writes the new entries first and its new end afterwards. The power fails between the two.
+    // The log first writes the new entries and then its new last index. The power fails between these two writes.
     [Fact]
     public async Task Open_AfterAPowerFailureDuringAReplacement_DoesNotRestoreReplacedEntries()
     {
-        byte[] seal = [], checkpoint = [];
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, CaptureSealAsync))
+        byte[] sealBytes = [], checkpointBytes = [];
+        await using (var opened = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First, CaptureSealAsync))
         {
             await AppendAsync(opened.Log, 1, [1, 1, 1, 1, 1]);
-            checkpoint = await File.ReadAllBytesAsync(CheckpointPath);
+            checkpointBytes = await File.ReadAllBytesAsync(CheckpointPath);
             await AppendAsync(opened.Log, 2, [2, 2]);
         }
 
-        await File.WriteAllBytesAsync(CheckpointPath, checkpoint);
-        await File.WriteAllBytesAsync(SealPath, seal);
+        await File.WriteAllBytesAsync(CheckpointPath, checkpointBytes);
+        await File.WriteAllBytesAsync(SealPath, sealBytes);
 
-        await using (var reopened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
+        await using (var reopened = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First))
         {
             (await reopened.ReadTermsAsync()).Should().Equal(1);
             await AppendAsync(reopened.Log, 2, [2, 2, 2]);
         }
 
-        await using var last = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
-        (await last.ReadTermsAsync()).Should().Equal([1, 2, 2, 2], "entries acknowledged after the restart are kept");
+        await using var reopenedAgain = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First);
+        (await reopenedAgain.ReadTermsAsync()).Should().Equal([1, 2, 2, 2], "entries acknowledged after the restart are kept");
 
         async Task CaptureSealAsync(CancellationToken cancellationToken)
         {
             var bytes = await File.ReadAllBytesAsync(SealPath, cancellationToken);
-            seal = LogSealRecord.Decode(bytes) is { IsReplacing: true } ? bytes : seal;
+            sealBytes = LogSealRecord.Decode(bytes) is { IsReplacing: true } ? bytes : sealBytes;
         }
     }
 
-    // A cancelled call has started a replacement. Entries that the node later appends as the leader must not be cut
-    // off.
+    // An append starts to replace entries and is then cancelled. Entries that the node later appends as the leader must
+    // not be truncated.
     [Fact]
-    public async Task Append_AfterACancelledReplacement_IsKept()
+    public async Task Append_AfterACancelledReplacement_SurvivesARestart()
     {
         var flushCount = 0;
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, CancelOnceAsync))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First, CancelOnceAsync))
         {
             await AppendAsync(opened.Log, 1, [1, 1, 1]);
             flushCount = 1;
             var cancelledAppend = () => AppendAsync(opened.Log, 2, [2]);
             await cancelledAppend.Should().ThrowAsync<OperationCanceledException>();
 
-            _ = await opened.Log.AppendAsync(Entry(3), CancellationToken.None);
+            _ = await opened.Log.AppendAsync(CreateEntry(3), CancellationToken.None);
             await ((DurableLog)opened.Log).FlushAsync();
             LogSealRecord.Decode(await File.ReadAllBytesAsync(SealPath))!.IsReplacing.Should().BeFalse();
         }
 
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First);
         (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 3);
 
         // The first flush happens before the replacement, and the second flush completes the replacement.
@@ -96,9 +96,9 @@ public sealed class ReplacementTests : IDisposable
             flushCount > 0 && ++flushCount == 3 ? Task.FromCanceled(new CancellationToken(canceled: true)) : Task.CompletedTask;
     }
 
-    private static BinaryLogEntry Entry(long term) => new() { Term = term, Content = "a=1"u8.ToArray() };
+    private static BinaryLogEntry CreateEntry(long term) => new() { Term = term, Content = "a=1"u8.ToArray() };
 
-    private static async Task AppendAsync(INodeLog log, long index, long[] terms) =>
+    private static async Task AppendAsync(INodeLog log, long startIndex, long[] terms) =>
         await log.AppendAsync(
-            new LogEntryProducer<BinaryLogEntry>([.. terms.Select(Entry)]), index, skipCommitted: false, CancellationToken.None);
+            new LogEntryProducer<BinaryLogEntry>([.. terms.Select(CreateEntry)]), startIndex, skipCommitted: false, CancellationToken.None);
 }

@@ -8,18 +8,18 @@ namespace Vectron.PlacementDriver.Replication.Tests.Network;
 /// </summary>
 internal sealed class MemoryConnection : DefaultConnectionContext
 {
-    private readonly CancellationTokenSource closed = new();
+    private readonly CancellationTokenSource closedSource = new();
 
     public MemoryConnection()
     {
         var (fromClient, toServer, fromServer, toClient) = (new Pipe(), new Pipe(), new Pipe(), new Pipe());
         (FromClient, ToServer, FromServer, ToClient) = (fromClient.Reader, toServer.Writer, fromServer.Reader, toClient.Writer);
         Transport = new DuplexPipe(toServer.Reader, fromServer.Writer);
-        Client = new DuplexStream(toClient.Reader.AsStream(), fromClient.Writer.AsStream(), this);
-        ConnectionClosed = closed.Token;
+        ClientStream = new DuplexStream(toClient.Reader.AsStream(), fromClient.Writer.AsStream(), this);
+        ConnectionClosed = closedSource.Token;
     }
 
-    public Stream Client { get; }
+    public Stream ClientStream { get; }
 
     public PipeReader FromClient { get; }
 
@@ -29,7 +29,7 @@ internal sealed class MemoryConnection : DefaultConnectionContext
 
     public PipeWriter ToClient { get; }
 
-    public override void Abort(ConnectionAbortedException abortReason) => _ = closed.CancelAsync();
+    public override void Abort(ConnectionAbortedException abortReason) => _ = closedSource.CancelAsync();
 
     public override ValueTask DisposeAsync()
     {

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
 /// <summary>
 /// Connects a test's nodes through pipes instead of sockets, below HTTP/2 and gRPC. Nodes are identified by their
-/// ports. As with TCP, bytes arrive in order, a partition delays them, and a loss ends the connection.
+/// ports. As with TCP, bytes arrive in order, a partition delays them, and a lost write closes the connection.
 /// </summary>
 internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
 {
@@ -17,55 +17,55 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
 
     private readonly Random random = new(seed);
     private readonly ConcurrentDictionary<int, Listener> listeners = new();
-    private readonly ConcurrentDictionary<(int From, int To), bool> cuts = new();
+    private readonly ConcurrentDictionary<(int From, int To), bool> blockedLinks = new();
 
     /// <summary>The minimum one-way latency.</summary>
-    public TimeSpan Delay { get; set; }
+    public TimeSpan Latency { get; set; }
 
-    /// <summary>The maximum random latency that is added to <see cref="Delay"/>.</summary>
+    /// <summary>The maximum random latency that is added to <see cref="Latency"/>.</summary>
     public TimeSpan Jitter { get; set; }
 
     /// <summary>How long it takes to resolve a name and connect.</summary>
-    public TimeSpan ConnectTime { get; set; }
+    public TimeSpan ConnectDelay { get; set; }
 
-    /// <summary>The share of writes that are lost, together with their connection.</summary>
-    public double Loss { get; set; }
+    /// <summary>The fraction of writes that are lost, from 0 to 1. A lost write closes its connection.</summary>
+    public double LossRate { get; set; }
 
     /// <summary>Blocks the traffic from one node to another.</summary>
-    public void Cut(int from, int to) => cuts[(from, to)] = true;
+    public void BlockTraffic(int fromPort, int toPort) => blockedLinks[(fromPort, toPort)] = true;
 
     /// <summary>Removes all partitions.</summary>
-    public void Heal() => cuts.Clear();
+    public void Heal() => blockedLinks.Clear();
 
-    public async ValueTask<Stream> DialAsync(int from, int to, CancellationToken cancellationToken)
+    public async ValueTask<Stream> ConnectAsync(int fromPort, int toPort, CancellationToken cancellationToken)
     {
-        await Task.Delay(ConnectTime, cancellationToken);
-        await WaitWhileCutAsync(from, to, cancellationToken);
-        await WaitWhileCutAsync(to, from, cancellationToken);
+        await Task.Delay(ConnectDelay, cancellationToken);
+        await WaitWhileBlockedAsync(fromPort, toPort, cancellationToken);
+        await WaitWhileBlockedAsync(toPort, fromPort, cancellationToken);
         var connection = new MemoryConnection();
-        if (!listeners.TryGetValue(to, out var listener) || !listener.Waiting.Writer.TryWrite(connection))
+        if (!listeners.TryGetValue(toPort, out var listener) || !listener.PendingConnections.Writer.TryWrite(connection))
         {
             throw new SocketException((int)SocketError.ConnectionRefused);
         }
 
-        _ = ForwardAsync(connection, connection.FromClient, connection.ToServer, from, to);
-        _ = ForwardAsync(connection, connection.FromServer, connection.ToClient, to, from);
-        return connection.Client;
+        _ = ForwardAsync(connection, connection.FromClient, connection.ToServer, fromPort, toPort);
+        _ = ForwardAsync(connection, connection.FromServer, connection.ToClient, toPort, fromPort);
+        return connection.ClientStream;
     }
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new(listeners[((IPEndPoint)endpoint).Port] = new Listener(endpoint));
 
-    private static async Task ReadAsync(PipeReader source, ChannelWriter<(byte[], Task)> inFlight, Func<Task> startDelay, CancellationToken closed)
+    private static async Task ReadAsync(PipeReader source, ChannelWriter<(byte[], Task)> inFlight, Func<Task> startDelay, CancellationToken connectionClosed)
     {
         try
         {
             for (var isOpen = true; isOpen;)
             {
-                var read = await source.ReadAsync(closed);
-                _ = inFlight.TryWrite((System.Buffers.BuffersExtensions.ToArray(read.Buffer), startDelay()));
-                source.AdvanceTo(read.Buffer.End);
-                isOpen = !read.IsCompleted;
+                var result = await source.ReadAsync(connectionClosed);
+                _ = inFlight.TryWrite((System.Buffers.BuffersExtensions.ToArray(result.Buffer), startDelay()));
+                source.AdvanceTo(result.Buffer.End);
+                isOpen = !result.IsCompleted;
             }
         }
         catch (Exception e) when (e is OperationCanceledException or IOException)
@@ -76,17 +76,17 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
         inFlight.Complete();
     }
 
-    private async Task ForwardAsync(MemoryConnection connection, PipeReader source, PipeWriter target, int from, int to)
+    private async Task ForwardAsync(MemoryConnection connection, PipeReader source, PipeWriter target, int fromPort, int toPort)
     {
         var inFlight = Channel.CreateUnbounded<(byte[] Bytes, Task Arrival)>();
-        var reading = ReadAsync(source, inFlight.Writer, () => Task.Delay(Delay + (Jitter * NextRandom())), connection.ConnectionClosed);
+        var readTask = ReadAsync(source, inFlight.Writer, () => Task.Delay(Latency + (Jitter * NextRandom())), connection.ConnectionClosed);
         try
         {
             await foreach (var (bytes, arrival) in inFlight.Reader.ReadAllAsync())
             {
                 await arrival;
-                await WaitWhileCutAsync(from, to, connection.ConnectionClosed);
-                if (NextRandom() < Loss)
+                await WaitWhileBlockedAsync(fromPort, toPort, connection.ConnectionClosed);
+                if (NextRandom() < LossRate)
                 {
                     break;
                 }
@@ -100,14 +100,14 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
         }
 
         connection.Abort();
-        await reading;
+        await readTask;
         await source.CompleteAsync();
         await target.CompleteAsync();
     }
 
-    private async Task WaitWhileCutAsync(int from, int to, CancellationToken cancellationToken)
+    private async Task WaitWhileBlockedAsync(int fromPort, int toPort, CancellationToken cancellationToken)
     {
-        while (cuts.ContainsKey((from, to)))
+        while (blockedLinks.ContainsKey((fromPort, toPort)))
         {
             await Task.Delay(PartitionPollInterval, cancellationToken);
         }
@@ -123,18 +123,18 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
 
     private sealed class Listener(EndPoint endPoint) : IConnectionListener
     {
-        public Channel<ConnectionContext> Waiting { get; } = Channel.CreateUnbounded<ConnectionContext>();
+        public Channel<ConnectionContext> PendingConnections { get; } = Channel.CreateUnbounded<ConnectionContext>();
 
         public EndPoint EndPoint => endPoint;
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
-            await Waiting.Reader.WaitToReadAsync(cancellationToken) ? await Waiting.Reader.ReadAsync(cancellationToken) : null;
+            await PendingConnections.Reader.WaitToReadAsync(cancellationToken) ? await PendingConnections.Reader.ReadAsync(cancellationToken) : null;
 
         public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => DisposeAsync();
 
         public ValueTask DisposeAsync()
         {
-            _ = Waiting.Writer.TryComplete();
+            _ = PendingConnections.Writer.TryComplete();
             return ValueTask.CompletedTask;
         }
     }

@@ -1,28 +1,28 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
-/// <summary>Elections with the default timings, on disks and networks that are slow but good enough to serve.</summary>
+/// <summary>Tests elections with the default timings on disks and networks that are slow but still usable.</summary>
 public sealed class SlowElectionTests
 {
     [Theory]
     [InlineData(250, 0, 0)]
     [InlineData(0, 100, 0)]
     [InlineData(0, 0, 1_200)]
-    public async Task Cluster_OnSlowDisksOrASlowNetwork_StartsAndReplacesItsLeader(int writeMs, int oneWayMs, int connectMs)
+    public async Task Cluster_OnSlowDisksOrASlowNetwork_StartsAndReplacesItsLeader(int writeDelayMs, int latencyMs, int connectDelayMs)
     {
         await using var cluster = new MemoryCluster(3);
-        (cluster.Network.Delay, cluster.Network.ConnectTime) = (TimeSpan.FromMilliseconds(oneWayMs), TimeSpan.FromMilliseconds(connectMs));
+        (cluster.Network.Latency, cluster.Network.ConnectDelay) = (TimeSpan.FromMilliseconds(latencyMs), TimeSpan.FromMilliseconds(connectDelayMs));
         foreach (var node in cluster.Nodes)
         {
-            cluster.SetWriteTime(node, TimeSpan.FromMilliseconds(writeMs));
+            cluster.SetWriteDelay(node, TimeSpan.FromMilliseconds(writeDelayMs));
         }
 
         await cluster.StartAsync();
         var leader = await cluster.CommitAsync(cluster.Nodes, "before");
         await leader.StopAsync();
 
-        var next = await cluster.CommitAsync([.. cluster.Nodes.Where(node => node != leader)], "after");
+        var newLeader = await cluster.CommitAsync([.. cluster.Nodes.Where(node => node != leader)], "after");
 
-        next.State.Values.Keys.Should().Contain(["before", "after"]);
+        newLeader.State.Values.Keys.Should().Contain(["before", "after"]);
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class SlowElectionTests
         await using var cluster = new MemoryCluster(1);
         await cluster.StartAsync();
         var node = cluster.Nodes[0];
-        cluster.SetWriteTime(node, TimeSpan.FromMilliseconds(210));
+        cluster.SetWriteDelay(node, TimeSpan.FromMilliseconds(210));
 
         for (var i = 0; i < 3; i++)
         {

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
+/// <summary>The contents of a <see cref="KeyValueState"/>, captured for a snapshot.</summary>
 internal sealed class CapturedValues(ImmutableSortedDictionary<string, string> values, Func<Task>? beforeWrite) : ICapturedState
 {
     public void WriteTo(Stream stream)

@@ -15,7 +15,7 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
 {
     private WebApplication? listener;
 
-    public RecordedLog Log { get; } = new();
+    public RecordingLogger Log { get; } = new();
 
     public ulong NodeId => options.NodeId;
 
@@ -37,9 +37,9 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref listener, null) is { } running)
+        if (Interlocked.Exchange(ref listener, null) is { } runningListener)
         {
-            await running.DisposeAsync();
+            await runningListener.DisposeAsync();
             await Host.DisposeAsync();
         }
     }
@@ -55,7 +55,7 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
     /// <summary>Creates three nodes without starting them.</summary>
     public static ImmutableArray<HostNode> CreateThree(string folder)
     {
-        var members = TestCluster.NewMembers(3);
+        var members = TestCluster.CreateMembers(3);
         return [.. members.Select(member => new HostNode(new ReplicationOptions
         {
             NodeId = member.NodeId,

@@ -9,40 +9,40 @@ namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 public sealed class MemberSurveyTests
 {
     [Fact]
-    public void Describe_OfARejectedCertificate_GivesOnlyTheInnerReason()
+    public void Describe_RejectedCertificate_ReturnsOnlyTheInnerExceptionMessage()
     {
         const string Reason = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 to 2025-12-31 only";
         var wrapped = new HttpRequestException("An exception occurred while invoking the PlaintextStreamFilter.", new AuthenticationException(Reason));
 
-        MemberSurvey.Describe(Failure(StatusCode.Internal, wrapped)).Should().Be(Reason);
-        MemberSurvey.Describe(Failure(StatusCode.Unavailable, wrapped)).Should().Be(Reason);
+        MemberSurvey.Describe(CreateRpcException(StatusCode.Internal, wrapped)).Should().Be(Reason);
+        MemberSurvey.Describe(CreateRpcException(StatusCode.Unavailable, wrapped)).Should().Be(Reason);
     }
 
     [Theory]
     [InlineData(SocketError.HostNotFound)]
     [InlineData(SocketError.TryAgain)]
     [InlineData(SocketError.NoData)]
-    public void Describe_OfAnUnknownHostName_SaysThatItCannotBeResolved(SocketError error)
+    public void Describe_UnknownHostName_ReportsThatTheNameCannotBeResolved(SocketError error)
     {
-        var failure = Failure(StatusCode.Unavailable, new HttpRequestException("Name or service not known", new SocketException((int)error)));
+        var failure = CreateRpcException(StatusCode.Unavailable, new HttpRequestException("Name or service not known", new SocketException((int)error)));
 
         MemberSurvey.Describe(failure).Should().Be("its host name cannot be resolved");
-        UnsentCall.FindMisconfiguration(failure).Should().StartWith("its host name cannot be resolved: correct the name");
+        PeerCallFailure.FindMisconfiguration(failure).Should().StartWith("its host name cannot be resolved: correct the name");
     }
 
     [Fact]
-    public void Describe_OfAnyOtherError_ReturnsTheMembersMessage()
+    public void Describe_OtherErrors_ReportsNoResponseOrReturnsTheStatusDetail()
     {
-        MemberSurvey.Describe(Failure(StatusCode.Unavailable, new HttpRequestException("refused"))).Should().Be("does not answer");
-        MemberSurvey.Describe(Failure(StatusCode.DeadlineExceeded, null)).Should().Be("does not answer");
-        MemberSurvey.Describe(Failure(StatusCode.FailedPrecondition, null)).Should().Be("detail");
+        MemberSurvey.Describe(CreateRpcException(StatusCode.Unavailable, new HttpRequestException("refused"))).Should().Be("does not answer");
+        MemberSurvey.Describe(CreateRpcException(StatusCode.DeadlineExceeded, null)).Should().Be("does not answer");
+        MemberSurvey.Describe(CreateRpcException(StatusCode.FailedPrecondition, null)).Should().Be("detail");
     }
 
     [Theory]
     [InlineData("this is node 1 (a1), the caller, node 2, knows it as a2: its data directory is not the one that was admitted. Restore that directory, or readmit node 1 with incarnation a1", true)]
     [InlineData("this is node 1 (a1), the caller, node 2, means node 3: correct the addresses", false)]
-    public void IsDirectoryMismatch_WithAFirstReleaseError_MatchesTheText(string detail, bool expected) =>
+    public void IsDirectoryMismatch_ErrorFromTheFirstRelease_IsDetectedByItsText(string detail, bool expected) =>
         CallGuard.IsDirectoryMismatch(new RpcException(new Status(StatusCode.FailedPrecondition, detail))).Should().Be(expected);
 
-    private static RpcException Failure(StatusCode code, Exception? cause) => new(new Status(code, "detail", cause!));
+    private static RpcException CreateRpcException(StatusCode code, Exception? cause) => new(new Status(code, "detail", cause!));
 }

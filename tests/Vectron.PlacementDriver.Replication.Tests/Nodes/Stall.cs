@@ -6,12 +6,12 @@ internal sealed class Stall
     private readonly TaskCompletionSource entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task Entered => entered.Task.WaitAsync(Until.Limit);
+    public Task Entered => entered.Task.WaitAsync(TestWait.Timeout);
 
-    public Task Wait()
+    public Task WaitAsync()
     {
         _ = entered.TrySetResult();
-        return released.Task.WaitAsync(Until.Limit);
+        return released.Task.WaitAsync(TestWait.Timeout);
     }
 
     public void Release() => released.TrySetResult();

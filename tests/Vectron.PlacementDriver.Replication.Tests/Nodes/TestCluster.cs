@@ -16,16 +16,16 @@ internal sealed class TestCluster : IAsyncDisposable
         ElectionTimeoutMax = TimeSpan.FromMilliseconds(3000),
         HeartbeatInterval = TimeSpan.FromMilliseconds(200),
         WaitingLogInterval = TimeSpan.FromMilliseconds(200),
-        Hello = TimeSpan.FromSeconds(5),
+        ControlCallTimeout = TimeSpan.FromSeconds(5),
     };
 
     private readonly TestFolder folder = new();
 
-    public TestCluster(int size, Func<ReplicationOptions, ReplicationOptions>? adjust = null)
+    public TestCluster(int nodeCount, Func<ReplicationOptions, ReplicationOptions>? configure = null)
     {
-        var members = NewMembers(size);
-        adjust ??= options => options;
-        Nodes = [.. members.Select(member => new TestNode(adjust(new ReplicationOptions
+        var members = CreateMembers(nodeCount);
+        configure ??= options => options;
+        Nodes = [.. members.Select(member => new TestNode(configure(new ReplicationOptions
         {
             DataDirectory = folder.Path,
             ClusterNumber = 7,
@@ -39,26 +39,26 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public TestNode Leader => Nodes.First(IsRunningLeader);
 
-    public IEnumerable<TestNode> Followers => Nodes.Where(node => node.Runs && !IsRunningLeader(node));
+    public IEnumerable<TestNode> Followers => Nodes.Where(node => node.IsRunning && !IsRunningLeader(node));
 
-    public static async Task<TestCluster> StartAsync(int size, Func<ReplicationOptions, ReplicationOptions>? adjust = null)
+    public static async Task<TestCluster> StartAsync(int nodeCount, Func<ReplicationOptions, ReplicationOptions>? configure = null)
     {
-        var cluster = new TestCluster(size, adjust);
+        var cluster = new TestCluster(nodeCount, configure);
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
-        await cluster.ElectAsync();
+        await cluster.ElectLeaderAsync();
         return cluster;
     }
 
     /// <summary>
     /// Makes the first node start an election now instead of waiting for a timeout, and waits for a leader.
     /// </summary>
-    public async Task ElectAsync()
+    public async Task ElectLeaderAsync()
     {
         if (Nodes.Length > 1)
         {
             var first = Nodes[0];
-            await Until.True(() => Nodes.All(node => node.Raft.Local.IsAdmitted));
-            _ = await first.Connect().StandForElectionAsync(new StandForElectionRequest { Term = first.Raft.Term }, first.From(Nodes[1]));
+            await TestWait.UntilAsync(() => Nodes.All(node => node.Raft.Local.IsAdmitted));
+            _ = await first.CreatePeerClient().StandForElectionAsync(new StandForElectionRequest { Term = first.Raft.Term }, first.CreateHeadersFrom(Nodes[1]));
         }
 
         await WaitForLeaderAsync();
@@ -67,30 +67,30 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>
     /// Waits until all running nodes agree on one leader and have the initial member list from the log.
     /// </summary>
-    public async Task WaitForLeaderAsync() => await Until.True(() =>
+    public async Task WaitForLeaderAsync() => await TestWait.UntilAsync(() =>
     {
-        var running = Nodes.Where(node => node.Runs).ToList();
-        return running.Count(node => node.Raft.IsLeader) == 1
-            && running.All(node => node.Raft.Leader?.Identity == Leader.Raft.Local.Identity && node.Raft.Engine.Members.Count > 0)
-            && running.All(node => node.Raft.Local.Members.Version > 0);
+        var runningNodes = Nodes.Where(node => node.IsRunning).ToList();
+        return runningNodes.Count(node => node.Raft.IsLeader) == 1
+            && runningNodes.All(node => node.Raft.Leader?.Identity == Leader.Raft.Local.Identity && node.Raft.Engine.Members.Count > 0)
+            && runningNodes.All(node => node.Raft.Local.Members.Version > 0);
     });
 
-    /// <summary>Cuts a node off from all others, in both directions, or connects it again.</summary>
-    public void SetIsolated(TestNode node, bool isolated)
+    /// <summary>Disconnects a node from all other nodes in both directions, or reconnects it.</summary>
+    public void SetIsolated(TestNode node, bool isIsolated)
     {
-        node.Faults.CutOff = isolated;
+        node.Faults.ShouldDropAllCalls = isIsolated;
         foreach (var other in Nodes.Where(other => other != node))
         {
-            other.Faults.CutOffFrom = isolated ? node.Options.NodeId : 0;
+            other.Faults.BlockedCallerId = isIsolated ? node.Options.NodeId : 0;
         }
     }
 
     /// <summary>Waits until every running node has applied everything that the leader has committed.</summary>
-    public async Task WaitUntilInSyncAsync() => await Until.True(() =>
-        Nodes.Where(node => node.Runs).Select(node => (node.Raft.AppliedIndex, node.Raft.CommitIndex, node.State.Hash)).Distinct().Count() == 1
+    public async Task WaitUntilInSyncAsync() => await TestWait.UntilAsync(() =>
+        Nodes.Where(node => node.IsRunning).Select(node => (node.Raft.AppliedIndex, node.Raft.CommitIndex, node.State.Hash)).Distinct().Count() == 1
         && Leader.Raft.AppliedIndex == Leader.Raft.LastIndex);
 
-    public async Task PutAsync(int count, string prefix = "key")
+    public async Task PutKeysAsync(int count, string prefix = "key")
     {
         for (var i = 0; i < count; i++)
         {
@@ -107,15 +107,15 @@ internal sealed class TestCluster : IAsyncDisposable
     /// </summary>
     public async Task PutUntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string conditionText = "")
     {
-        using var limit = new CancellationTokenSource(Until.Limit);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
         for (var i = 0; !condition(); i++)
         {
-            if (limit.IsCancellationRequested)
+            if (timeout.IsCancellationRequested)
             {
-                throw new TimeoutException($"condition not met within {Until.Limit}: {conditionText}");
+                throw new TimeoutException($"condition not met within {TestWait.Timeout}: {conditionText}");
             }
 
-            await PutAsync(1, $"until{i}-");
+            await PutKeysAsync(1, $"until{i}-");
         }
     }
 
@@ -129,8 +129,8 @@ internal sealed class TestCluster : IAsyncDisposable
         folder.Dispose();
     }
 
-    private static bool IsRunningLeader(TestNode node) => node.Runs && node.Raft.IsLeader;
+    private static bool IsRunningLeader(TestNode node) => node.IsRunning && node.Raft.IsLeader;
 
-    public static ImmutableArray<InitialMember> NewMembers(int count) =>
+    public static ImmutableArray<InitialMember> CreateMembers(int count) =>
         [.. FreePorts.Take(count).Select((port, i) => new InitialMember((ulong)(i + 1), PeerAddress.Parse($"localhost:{port}")))];
 }

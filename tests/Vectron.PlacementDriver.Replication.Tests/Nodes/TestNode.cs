@@ -23,9 +23,9 @@ internal sealed class TestNode : IAsyncDisposable
 
     public ReplicationOptions Options { get; set; }
 
-    public RecordedLog Log { get; } = new();
+    public RecordingLogger Log { get; } = new();
 
-    public Faults Faults { get; } = new();
+    public FaultInterceptor Faults { get; } = new();
 
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
@@ -38,20 +38,20 @@ internal sealed class TestNode : IAsyncDisposable
     /// <summary>The node id in every caller's simulated certificate; null for callers without a certificate.</summary>
     public ulong? CertificateNodeId { get; set; }
 
-    /// <summary>Replaces the listening sockets; null to listen on loopback.</summary>
-    public IConnectionListenerFactory? Listeners { get; set; }
+    /// <summary>A listener factory to use instead of sockets; null to listen on loopback.</summary>
+    public IConnectionListenerFactory? ListenerFactory { get; set; }
 
     public string Folder => Path.Combine(Options.DataDirectory, $"node-{Options.NodeId}");
 
-    public bool Runs => listener is not null;
+    public bool IsRunning => listener is not null;
 
     public async Task StartAsync()
     {
         State = new KeyValueState
         {
             FeatureLevel = Options.MaxFeatureLevel,
-            BeforeWrite = State.BeforeWrite,
-            BeforeRestore = State.BeforeRestore,
+            BeforeSnapshotWrite = State.BeforeSnapshotWrite,
+            BeforeSnapshotRestore = State.BeforeSnapshotRestore,
             OnApplied = State.OnApplied,
         };
         Raft = await Task.Run(() => RaftNode.Open(Options, State, Log, Time, BeforeFlush));
@@ -72,9 +72,9 @@ internal sealed class TestNode : IAsyncDisposable
     /// </summary>
     public async Task StopAsync()
     {
-        if (Interlocked.Exchange(ref listener, null) is { } running)
+        if (Interlocked.Exchange(ref listener, null) is { } runningListener)
         {
-            await running.DisposeAsync();
+            await runningListener.DisposeAsync();
         }
 
         await Raft.DisposeAsync();
@@ -87,7 +87,7 @@ internal sealed class TestNode : IAsyncDisposable
     }
 
     /// <summary>Changes the port on which the node listens after its next start.</summary>
-    public void MoveTo(int port) => Options = Options with
+    public void ChangePort(int port) => Options = Options with
     {
         InitialMembers =
         [
@@ -99,55 +99,55 @@ internal sealed class TestNode : IAsyncDisposable
     public async Task<(long Index, long Term)?> PutAsync(string key, string value)
     {
         var payload = $"{key}={value}";
-        var proposal = new Proposal(payload);
-        using var limit = new CancellationTokenSource(Until.Limit);
-        var outcome = await Raft.ReplicateAsync(Encoding.UTF8.GetBytes(payload), Raft.LeadershipTerm, proposal, limit.Token);
-        return outcome is ReplicationOutcome.IndexApplied ? proposal.Place : null;
+        var proposal = new ProposalContext(payload);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        var outcome = await Raft.ReplicateAsync(Encoding.UTF8.GetBytes(payload), Raft.LeadershipTerm, proposal, timeout.Token);
+        return outcome is ReplicationOutcome.IndexApplied ? proposal.LogPosition : null;
     }
 
     /// <summary>Creates a peer client for this node. The test supplies the caller's metadata with each call.</summary>
-    public PeerService.PeerServiceClient Connect() =>
-        new(PeerConnection.Open(Options.NodeId, Options.Address, Options.Timings, Options.SecureConnection));
+    public PeerService.PeerServiceClient CreatePeerClient() =>
+        new(PeerConnection.Open(Options.NodeId, Options.Address, Options.Timings, Options.ConfigureTls));
 
-    /// <summary>The metadata of a call from another node to this one.</summary>
-    public Metadata From(TestNode other) => PeerMetadata.Write(other.Raft.Local.CreateCallerFor(Raft.Local.Identity));
+    /// <summary>Creates the headers for a call from another node to this node.</summary>
+    public Metadata CreateHeadersFrom(TestNode other) => PeerMetadata.Write(other.Raft.Local.CreateCallerFor(Raft.Local.Identity));
 
     public async ValueTask DisposeAsync()
     {
-        if (Runs)
+        if (IsRunning)
         {
             await StopAsync();
         }
     }
 
-    private static void Http2(ListenOptions endpoint) => endpoint.Protocols = HttpProtocols.Http2;
+    private static void UseHttp2(ListenOptions endpoint) => endpoint.Protocols = HttpProtocols.Http2;
 
     private async Task<WebApplication> ListenAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
         _ = builder.Logging.ClearProviders();
-        if (Listeners is null)
+        if (ListenerFactory is null)
         {
-            _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenLocalhost(Options.Address.Port, Http2));
+            _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenLocalhost(Options.Address.Port, UseHttp2));
         }
         else
         {
-            _ = builder.Services.RemoveAll<IConnectionListenerFactory>().AddSingleton(Listeners);
-            _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, Options.Address.Port, Http2));
+            _ = builder.Services.RemoveAll<IConnectionListenerFactory>().AddSingleton(ListenerFactory);
+            _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, Options.Address.Port, UseHttp2));
         }
 
         _ = builder.Services.AddSingleton(Raft.PeerServer).AddSingleton(Faults);
         _ = builder.Services.AddGrpc(grpc =>
         {
             grpc.MaxReceiveMessageSize = null;
-            grpc.Interceptors.Add<Faults>();
+            grpc.Interceptors.Add<FaultInterceptor>();
         });
         var app = builder.Build();
         _ = app.Use((context, next) =>
         {
-            if (CertificateNodeId is { } caller)
+            if (CertificateNodeId is { } callerId)
             {
-                context.Features.Set(new AuthenticatedNode(caller));
+                context.Features.Set(new AuthenticatedNode(callerId));
             }
 
             return next(context);

@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>A follower without Raft. The test answers its proposals in place of the leader.</summary>
-/// <param name="leader">Answers what the follower forwards; null when it knows no leader.</param>
-internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeResponse>>? leader = null) : IConsensus, IPeerCalls
+/// <summary>A fake follower that forwards its proposals to the test, which acts as the leader.</summary>
+/// <param name="leaderHandler">Handles the forwarded proposals; null if the follower knows no leader.</param>
+internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeResponse>>? leaderHandler = null) : IConsensus, IPeerCalls
 {
     public bool IsLeader => false;
 
@@ -16,19 +16,19 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
 
     public long Term => 1;
 
-    public IPeerCalls? LeaderCalls => leader is null ? null : this;
+    public IPeerCalls? LeaderClient => leaderHandler is null ? null : this;
 
     public CancellationToken Lifetime => CancellationToken.None;
 
     /// <summary>Creates a batcher that sends through this node, without starting it.</summary>
-    public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderMonitor leaders, TimeProvider time)
+    public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderMonitor leaderMonitor, TimeProvider time)
     {
-        var commit = new LeaderCommit(this, new ClusterClock(time, () => 0), () => 1);
-        var route = new ProposalRoute(this, commit, new ProposalForwarder(this, leaders, () => 1), () => "no leader");
-        return new ProposalBatcher(queue, route, leaders, time, NullLogger.Instance);
+        var commit = new BatchCommitter(this, new ClusterClock(time, () => 0), () => 1);
+        var route = new ProposalRouter(this, commit, new ProposalForwarder(this, leaderMonitor, () => 1), () => "no leader");
+        return new ProposalBatcher(queue, route, leaderMonitor, time, NullLogger.Instance);
     }
 
-    public Task<ProposeResponse> ProposeAsync(ProposeRequest request, TimeSpan deadline, CancellationToken cancellationToken) => leader!(request);
+    public Task<ProposeResponse> ProposeAsync(ProposeRequest request, TimeSpan deadline, CancellationToken cancellationToken) => leaderHandler!(request);
 
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 

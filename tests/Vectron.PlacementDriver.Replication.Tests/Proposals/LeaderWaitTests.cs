@@ -14,11 +14,11 @@ public sealed class LeaderWaitTests : IDisposable
 {
     private static readonly TimeSpan WaitTime = TimeSpan.FromSeconds(1);
 
-    private readonly LeaderMonitor leaders = new();
+    private readonly LeaderMonitor leaderMonitor = new();
     private readonly ForwardingFollower node = new();
-    private readonly TimeProvider time = new SlowStopwatch();
+    private readonly TimeProvider time = new SlowTimeProvider();
 
-    public void Dispose() => leaders.Dispose();
+    public void Dispose() => leaderMonitor.Dispose();
 
     [Theory]
     [InlineData(2_000, 1_000, false)]
@@ -28,13 +28,13 @@ public sealed class LeaderWaitTests : IDisposable
     [InlineData(60, 40, true)]
     [InlineData(4_900, 100_000, false)]
     [InlineData(5_100, 100_000, true)]
-    public void Wait_EndsAtTheTimeoutOrShortlyBeforeTheDeadline(int waitedMs, int leftMs, bool isOver)
+    public void LeaderWait_ExpiresAtTheTimeoutOrShortlyBeforeTheDeadline(int waitedMs, int msUntilDeadline, bool isExpired)
     {
         var clock = new SettableTimeProvider(DateTimeOffset.UnixEpoch);
-        var startedAt = clock.GetTimestamp();
+        var startTimestamp = clock.GetTimestamp();
         clock.Advance(TimeSpan.FromMilliseconds(waitedMs));
 
-        ProposalBatcher.IsOverdue(startedAt, clock.GetUtcNow().UtcDateTime.AddMilliseconds(leftMs), clock).Should().Be(isOver);
+        ProposalBatcher.HasLeaderWaitExpired(startTimestamp, clock.GetUtcNow().UtcDateTime.AddMilliseconds(msUntilDeadline), clock).Should().Be(isExpired);
     }
 
     [Fact]
@@ -45,24 +45,24 @@ public sealed class LeaderWaitTests : IDisposable
         clock.Advance(WaitTime * 2);
         monitor.IsLeaderlessFor(WaitTime).Should().BeTrue("a node begins without a leader");
 
-        monitor.Signal(hasLeader: true);
+        monitor.NotifyLeaderChanged(hasLeader: true);
         clock.Advance(WaitTime * 2);
         monitor.IsLeaderlessFor(WaitTime).Should().BeFalse();
 
-        monitor.Signal(hasLeader: false);
+        monitor.NotifyLeaderChanged(hasLeader: false);
         monitor.IsLeaderlessFor(WaitTime).Should().BeFalse("an election may be under way");
         clock.Advance(WaitTime * 2);
-        monitor.Signal(hasLeader: false);
-        monitor.IsLeaderlessFor(WaitTime).Should().BeTrue("a lost election changes nothing");
+        monitor.NotifyLeaderChanged(hasLeader: false);
+        monitor.IsLeaderlessFor(WaitTime).Should().BeTrue("a failed election does not restart the leaderless period");
     }
 
     [Fact]
     public async Task Read_WithoutALeader_FailsWithTheReasonBeforeItsDeadline()
     {
-        var barrier = new ReadBarrier(node, new ReplicatedPlacement(new StateDigests()), leaders, () => "no leader", time);
+        var barrier = new ReadBarrier(node, new ReplicatedPlacement(new StateDigests()), leaderMonitor, () => "no leader", time);
         var deadline = DateTime.UtcNow + WaitTime;
 
-        var read = () => barrier.ReadAsync(deadline, CancellationToken.None).AsTask().WaitAsync(Until.Limit);
+        var read = () => barrier.ReadAsync(deadline, CancellationToken.None).AsTask().WaitAsync(TestWait.Timeout);
 
         (await read.Should().ThrowAsync<ReplicationException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicationFailure.Unavailable);
     }
@@ -71,11 +71,11 @@ public sealed class LeaderWaitTests : IDisposable
     public async Task Write_WithoutALeader_FailsWithTheReasonBeforeItsDeadline()
     {
         var queue = new ProposalQueue(10, time);
-        await using var batcher = Start(queue);
-        using var withoutDeadline = queue.Enqueue(NewProposal(), CancellationToken.None);
-        using var withDeadline = queue.Enqueue(NewProposal(), trace: null, DateTime.UtcNow + WaitTime, CancellationToken.None);
+        await using var batcher = StartBatcher(queue);
+        using var withoutDeadline = queue.Enqueue(CreateProposal(), CancellationToken.None);
+        using var withDeadline = queue.Enqueue(CreateProposal(), traceSpan: null, DateTime.UtcNow + WaitTime, CancellationToken.None);
 
-        var write = () => withDeadline.Completion.WaitAsync(Until.Limit);
+        var write = () => withDeadline.Completion.WaitAsync(TestWait.Timeout);
 
         (await write.Should().ThrowAsync<ReplicationException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicationFailure.Unavailable);
         withoutDeadline.IsCompleted.Should().BeFalse("a caller without a deadline keeps waiting");
@@ -84,34 +84,34 @@ public sealed class LeaderWaitTests : IDisposable
     [Theory]
     [InlineData(4, false)]
     [InlineData(1, true)]
-    public async Task Write_BehindWritesWithoutADeadline_FailsWithTheReasonBeforeItsDeadline(int slots, bool areHeartbeats)
+    public async Task Write_QueuedBehindWritesWithoutADeadline_FailsWithTheReasonBeforeItsDeadline(int blockingWriteCount, bool areHeartbeats)
     {
         var queue = new ProposalQueue(10, time);
-        await using var batcher = Start(queue);
-        for (var slot = 0; slot < slots; slot++)
+        await using var batcher = StartBatcher(queue);
+        for (var i = 0; i < blockingWriteCount; i++)
         {
-            _ = queue.Enqueue(NewProposal(areHeartbeats), CancellationToken.None);
-            await Until.True(() => queue.Count == 0);
+            _ = queue.Enqueue(CreateProposal(areHeartbeats), CancellationToken.None);
+            await TestWait.UntilAsync(() => queue.Count == 0);
         }
 
-        using var withDeadline = queue.Enqueue(NewProposal(areHeartbeats), trace: null, DateTime.UtcNow + WaitTime, CancellationToken.None);
+        using var withDeadline = queue.Enqueue(CreateProposal(areHeartbeats), traceSpan: null, DateTime.UtcNow + WaitTime, CancellationToken.None);
 
-        var write = () => withDeadline.Completion.WaitAsync(Until.Limit);
+        var write = () => withDeadline.Completion.WaitAsync(TestWait.Timeout);
         await write.Should().ThrowAsync<ReplicationException>().WithMessage("no leader");
     }
 
-    private static Domain.Proposal NewProposal(bool isHeartbeat = false) =>
+    private static Domain.Proposal CreateProposal(bool isHeartbeat = false) =>
         new(Guid.NewGuid(), isHeartbeat ? new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []) : new RemoveWorker(1));
 
-    private ProposalBatcher Start(ProposalQueue queue)
+    private ProposalBatcher StartBatcher(ProposalQueue queue)
     {
-        var batcher = node.CreateBatcher(queue, leaders, time);
+        var batcher = node.CreateBatcher(queue, leaderMonitor, time);
         batcher.Start();
         return batcher;
     }
 
     /// <summary>A clock so slow that only a caller's deadline can end a wait during the test.</summary>
-    private sealed class SlowStopwatch : TimeProvider
+    private sealed class SlowTimeProvider : TimeProvider
     {
         public override long GetTimestamp() => base.GetTimestamp() / 100;
     }

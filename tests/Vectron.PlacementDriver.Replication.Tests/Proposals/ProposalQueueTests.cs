@@ -6,23 +6,23 @@ using Vectron.PlacementDriver.Replication.Proposals;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>Tests which proposals the queue accepts under overload.</summary>
+/// <summary>Tests which proposals the queue accepts under overload, and how many it dequeues at a time.</summary>
 public sealed class ProposalQueueTests
 {
     private const int Capacity = 4;
 
     private static readonly RecordHeartbeat Heartbeat = new(1, WorkerLoad.None, [], [], [], []);
-    private static readonly RecordHeartbeat LongHeartbeat = Heartbeat with { RunningShards = [.. new ulong[100_000]] };
-    private static readonly CreateCollection Creation = new("docs", 4, Distance.Cosine);
+    private static readonly RecordHeartbeat LargeHeartbeat = Heartbeat with { RunningShards = [.. new ulong[100_000]] };
+    private static readonly CreateCollection BulkCommand = new("docs", 4, Distance.Cosine);
 
     private readonly ProposalQueue queue = new(Capacity, TimeProvider.System);
 
     [Fact]
     public void Enqueue_OfABulkOperation_IsRefusedWhenTheQueueIsHalfFull()
     {
-        Fill(Capacity / 2, Creation);
+        EnqueueMany(Capacity / 2, BulkCommand);
 
-        var enqueue = () => queue.Enqueue(NewProposal(Creation), CancellationToken.None);
+        var enqueue = () => queue.Enqueue(NewProposal(BulkCommand), CancellationToken.None);
 
         enqueue.Should().Throw<ReplicationException>().Which.Kind.Should().Be(ReplicationFailure.Overloaded);
     }
@@ -30,9 +30,9 @@ public sealed class ProposalQueueTests
     [Fact]
     public void Enqueue_OfAHeartbeat_IsAcceptedWhenTheQueueIsHalfFull()
     {
-        Fill(Capacity / 2, Creation);
+        EnqueueMany(Capacity / 2, BulkCommand);
 
-        Fill(Capacity / 2, Heartbeat);
+        EnqueueMany(Capacity / 2, Heartbeat);
 
         queue.Dequeue(Capacity).Should().HaveCount(Capacity);
     }
@@ -40,7 +40,7 @@ public sealed class ProposalQueueTests
     [Fact]
     public void Enqueue_WhenTheQueueIsFull_IsRefused()
     {
-        Fill(Capacity, Heartbeat);
+        EnqueueMany(Capacity, Heartbeat);
 
         var enqueue = () => queue.Enqueue(NewProposal(Heartbeat), CancellationToken.None);
 
@@ -50,46 +50,46 @@ public sealed class ProposalQueueTests
     [Fact]
     public void Dequeue_OfMoreBytesThanAnEntryMayHold_LeavesTheRestQueued()
     {
-        Fill(3, LongHeartbeat);
-        var length = LongHeartbeat.EstimateBytes();
+        EnqueueMany(3, LargeHeartbeat);
+        var heartbeatBytes = LargeHeartbeat.EstimateBytes();
 
-        queue.Dequeue(Capacity, 2 * length).Should().HaveCount(2);
-        queue.Dequeue(Capacity, 2 * length).Should().HaveCount(1);
+        queue.Dequeue(Capacity, 2 * heartbeatBytes).Should().HaveCount(2);
+        queue.Dequeue(Capacity, 2 * heartbeatBytes).Should().HaveCount(1);
     }
 
     [Fact]
-    public void Dequeue_OfAnOversizedProposal_TakesItAlone()
+    public void Dequeue_WithOversizedProposals_ReturnsOneAtATime()
     {
-        Fill(2, LongHeartbeat);
+        EnqueueMany(2, LargeHeartbeat);
 
         queue.Dequeue(Capacity, 1).Should().HaveCount(1);
         queue.Dequeue(Capacity, 1).Should().HaveCount(1);
     }
 
     [Fact]
-    public void Enqueue_BeyondTheByteCapacity_IsRefusedUntilSomeAreTaken()
+    public void Enqueue_BeyondTheByteCapacity_IsRefusedUntilAProposalIsDequeued()
     {
-        var many = new ProposalQueue(int.MaxValue, TimeProvider.System);
-        var countThatFits = ProposalQueue.ByteCapacity / LongHeartbeat.EstimateBytes();
+        var largeQueue = new ProposalQueue(int.MaxValue, TimeProvider.System);
+        var countThatFits = ProposalQueue.ByteCapacity / LargeHeartbeat.EstimateBytes();
         for (var i = 0; i < countThatFits; i++)
         {
-            _ = many.Enqueue(NewProposal(LongHeartbeat), CancellationToken.None);
+            _ = largeQueue.Enqueue(NewProposal(LargeHeartbeat), CancellationToken.None);
         }
 
-        var enqueue = () => many.Enqueue(NewProposal(LongHeartbeat), CancellationToken.None);
+        var enqueue = () => largeQueue.Enqueue(NewProposal(LargeHeartbeat), CancellationToken.None);
 
         enqueue.Should().Throw<ReplicationException>().Which.Kind.Should().Be(ReplicationFailure.Overloaded);
-        _ = many.Dequeue(1);
+        _ = largeQueue.Dequeue(1);
         enqueue.Should().NotThrow();
     }
 
     [Fact]
-    public void Enqueue_AfterClose_IsUnavailableForEveryCommand()
+    public void Enqueue_AfterClose_ThrowsUnavailableForEveryCommand()
     {
-        Fill(Capacity, Heartbeat);
+        EnqueueMany(Capacity, Heartbeat);
         queue.Close();
 
-        foreach (var command in (Command[])[Heartbeat, Creation])
+        foreach (var command in (Command[])[Heartbeat, BulkCommand])
         {
             var enqueue = () => queue.Enqueue(NewProposal(command), CancellationToken.None);
 
@@ -99,7 +99,7 @@ public sealed class ProposalQueueTests
 
     private static Proposal NewProposal(Command command) => new(Guid.NewGuid(), command);
 
-    private void Fill(int count, Command command)
+    private void EnqueueMany(int count, Command command)
     {
         for (var i = 0; i < count; i++)
         {

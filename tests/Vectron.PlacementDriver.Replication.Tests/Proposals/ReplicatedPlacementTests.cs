@@ -21,7 +21,7 @@ public sealed class ReplicatedPlacementTests
         var apply = () => placement.Apply(new AppliedEntry(1, 1, new ReadOnlySequence<byte>(entry.WrittenMemory), null));
 
         apply.Should().Throw<UnreadableStateException>().WithMessage("*at feature level 2*-max-feature-level 1*")
-            .Which.IsOfHigherLevel.Should().BeTrue();
+            .Which.IsFeatureLevelTooHigh.Should().BeTrue();
         placement.Current.FeatureLevel.Should().Be(1, "the unsupported level must not be applied");
     }
 
@@ -41,19 +41,19 @@ public sealed class ReplicatedPlacementTests
     [InlineData(0, 1, null)]
     [InlineData(2, 2, null)]
     [InlineData(0, 2, "node 4 (version 0.1.0) supports feature levels up to 1, but the cluster is at level 2: *")]
-    public void FindFeatureLevelProblem_ForAJoiningNode_ReportsTheMissingLevel(uint supported, int level, string? expected)
+    public void FindFeatureLevelProblem_ForAJoiningNode_ReportsOnlyAnUnsupportedClusterLevel(uint maxSupportedLevel, int clusterLevel, string? expectedPattern)
     {
-        var node = new NodeIdentity { NodeId = 4, Version = "0.1.0", MaxFeatureLevel = supported };
+        var node = new NodeIdentity { NodeId = 4, Version = "0.1.0", MaxFeatureLevel = maxSupportedLevel };
 
-        var problem = PeerHello.FindFeatureLevelProblem(node, level);
+        var problem = PeerHelloClient.FindFeatureLevelProblem(node, clusterLevel);
 
-        if (expected is null)
+        if (expectedPattern is null)
         {
             problem.Should().BeNull();
         }
         else
         {
-            problem.Should().Match(expected);
+            problem.Should().Match(expectedPattern);
         }
     }
 }

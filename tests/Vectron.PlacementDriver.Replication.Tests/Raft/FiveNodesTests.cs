@@ -15,53 +15,53 @@ public sealed class FiveNodesTests
     public async Task Write_OnLeaderWithOneFollower_IsNotCommitted()
     {
         await using var cluster = await TestCluster.StartAsync(5);
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         await cluster.WaitUntilInSyncAsync();
         var leader = cluster.Leader;
         var stopped = cluster.Followers.Take(3).ToArray();
         await Task.WhenAll(stopped.Select(node => node.StopAsync()));
 
-        var written = await leader.PutAsync("alone", "1");
+        var result = await leader.PutAsync("alone", "1");
 
-        written.Should().BeNull("two of five are not a majority");
+        result.Should().BeNull("two of five are not a majority");
         leader.State.Values.Should().HaveCount(3);
 
         await Task.WhenAll(stopped.Select(node => node.StartAsync()));
         await cluster.WaitForLeaderAsync();
-        await cluster.PutAsync(1, "after");
+        await cluster.PutKeysAsync(1, "after");
         await cluster.WaitUntilInSyncAsync();
     }
 
     [Fact]
-    public async Task Append_ThatSendsOnlySomeEntries_IsNotCountedByDotNext()
+    public async Task Append_ThatSendsOnlySomeEntries_DoesNotCountTowardTheCommitQuorum()
     {
         await using var cluster = await TestCluster.StartAsync(5);
         var leader = cluster.Leader.Raft;
-        var before = leader.LastIndex;
+        var prevIndex = leader.LastIndex;
         _ = await Task.WhenAll(Enumerable.Range(0, 5_000).Select(i => cluster.Leader.PutAsync($"key{i}", "1")));
-        var round = new Round(leader.Engine.Members.First(member => member.IsRemote), leader.LeadershipTerm, before);
+        var round = new ReplicationRound(leader.Engine.Members.First(member => member.IsRemote), leader.LeadershipTerm, prevIndex);
 
-        var result = await leader.Engine.AuditTrail.ReadAsync(round, before + 1, leader.LastIndex, CancellationToken.None);
+        var result = await leader.Engine.AuditTrail.ReadAsync(round, prevIndex + 1, leader.LastIndex, CancellationToken.None);
 
-        // DotNext commits the median index of the first three answers. If it counted this partial answer, it could
-        // commit entries that only two of five nodes have.
-        round.Sent.Should().BeLessThan(5_000);
+        // DotNext commits the median index of the first three responses. If it counted the response to this partial
+        // append, it could commit entries that only two of five nodes have.
+        round.EntryCount.Should().BeLessThan(5_000);
         result.Should().Be(HeartbeatResult.Replicated);
     }
 
     [Fact]
-    public async Task Rounds_AfterAFollowerCaughtUp_DoNotWaitForTwoHungNodes()
+    public async Task ReplicationRounds_AfterAFollowerCaughtUp_DoNotWaitForTwoHungNodes()
     {
         await using var cluster = await TestCluster.StartAsync(5);
         var leader = cluster.Leader;
         var (lagging, hung, stall) = (cluster.Followers.First(), cluster.Followers.Skip(2).ToArray(), new Stall());
-        lagging.Faults.Before = method => method == "AppendEntries"
-            ? throw new RpcException(new Status(StatusCode.Unavailable, "away")) : Task.CompletedTask;
+        lagging.Faults.BeforeCall = method => method == "AppendEntries"
+            ? throw new RpcException(new Status(StatusCode.Unavailable, "dropped by the test")) : Task.CompletedTask;
         _ = await Task.WhenAll(Enumerable.Range(0, 16_000).Select(i => leader.PutAsync($"key{i}", "1")));
-        lagging.Faults.Before = null;
+        lagging.Faults.BeforeCall = null;
         var member = leader.Raft.Engine.Members.Single(member => member.Identity.NodeId == lagging.Options.NodeId);
-        await Until.True(() => member.MatchIndex == leader.Raft.LastIndex);
-        Array.ForEach(hung, node => node.Faults.Before = method => method == "AppendEntries" ? stall.Wait() : Task.CompletedTask);
+        await TestWait.UntilAsync(() => member.MatchIndex == leader.Raft.LastIndex);
+        Array.ForEach(hung, node => node.Faults.BeforeCall = method => method == "AppendEntries" ? stall.WaitAsync() : Task.CompletedTask);
 
         var startedAt = Stopwatch.GetTimestamp();
         for (var round = 0; round < 3; round++)
@@ -69,13 +69,13 @@ public sealed class FiveNodesTests
             await leader.Raft.Engine.ForceReplicationAsync();
         }
 
-        Stopwatch.GetElapsedTime(startedAt).Should().BeLessThan(TestCluster.Timings.Append);
+        Stopwatch.GetElapsedTime(startedAt).Should().BeLessThan(TestCluster.Timings.AppendTimeout);
         stall.Release();
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Writes_OnAnyThreeOfFive_AreCommittedAndKept()
+    public async Task Writes_WithAnyTwoOfFiveNodesStopped_AreCommittedAndRetained()
     {
         await using var cluster = await TestCluster.StartAsync(5);
         var pairs = Enumerable.Range(0, 5).SelectMany(first => Enumerable.Range(0, first).Select(second => (First: first, Second: second)));
@@ -86,7 +86,7 @@ public sealed class FiveNodesTests
             await Task.WhenAll(stopped.Select(node => node.StopAsync()));
             await cluster.WaitForLeaderAsync();
 
-            await cluster.PutAsync(5, $"without-{first}-{second}-");
+            await cluster.PutKeysAsync(5, $"without-{first}-{second}-");
 
             written += 5;
             await Task.WhenAll(stopped.Select(node => node.StartAsync()));
@@ -98,30 +98,30 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
-    public async Task AddMember_TwiceToThreeNodesUnderWrites_GrowsTheClusterToFive()
+    public async Task AddMember_DuringWrites_GrowsTheClusterFromThreeNodesToFive()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader;
-        await using var fourth = Newcomer(cluster, 4);
-        await using var fifth = Newcomer(cluster, 5);
+        await using var fourth = CreateJoiningNode(cluster, 4);
+        await using var fifth = CreateJoiningNode(cluster, 5);
         await Task.WhenAll(fourth.StartAsync(), fifth.StartAsync());
-        using var limit = new CancellationTokenSource(Until.Limit);
-        var grown = false;
-        var writing = WriteAsync();
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        var areMembersAdded = false;
+        var writeTask = WriteAsync();
 
-        (await leader.Raft.Membership.AddAsync(fourth.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
-        (await leader.Raft.Membership.AddAsync(fifth.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
-        Volatile.Write(ref grown, true);
-        var written = await writing;
+        (await leader.Raft.Membership.AddAsync(fourth.Raft.Local.Identity, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
+        (await leader.Raft.Membership.AddAsync(fifth.Raft.Local.Identity, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
+        Volatile.Write(ref areMembersAdded, true);
+        var written = await writeTask;
 
         await Task.WhenAll(cluster.Followers.ToArray().Select(node => node.StopAsync()));
-        (await leader.PutAsync("with the new ones", "1")).Should().NotBeNull("three of five are a majority");
-        await Until.True(() => new[] { leader, fourth, fifth }.All(node => node.State.Values.Count == written + 1));
+        (await leader.PutAsync("after-growth", "1")).Should().NotBeNull("three of five are a majority");
+        await TestWait.UntilAsync(() => new[] { leader, fourth, fifth }.All(node => node.State.Values.Count == written + 1));
 
         async Task<int> WriteAsync()
         {
             var count = 0;
-            for (; !Volatile.Read(ref grown); count++)
+            for (; !Volatile.Read(ref areMembersAdded); count++)
             {
                 (await leader.PutAsync($"key{count}", "1")).Should().NotBeNull();
             }
@@ -131,56 +131,56 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
-    public async Task AddMember_FourTimesToASingleNodeUnderWrites_GrowsTheClusterToFive()
+    public async Task AddMember_DuringWrites_GrowsTheClusterFromOneNodeToFive()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var first = cluster.Nodes[0];
         var ports = FreePorts.Take(4);
         var members = ports.Select((port, i) => new InitialMember((ulong)i + 2, PeerAddress.Parse($"localhost:{port}"))).ToArray();
-        var newcomers = members.Select((member, i) => new TestNode(first.Options with
+        var joiningNodes = members.Select((member, i) => new TestNode(first.Options with
         {
             NodeId = member.NodeId,
             InitialMembers = [member, members[(i + 1) % 4], members[(i + 2) % 4]],
         })).ToArray();
         try
         {
-            using var limit = new CancellationTokenSource(Until.Limit);
-            var grown = false;
+            using var timeout = new CancellationTokenSource(TestWait.Timeout);
+            var areMembersAdded = false;
             var writers = Enumerable.Range(0, 8).Select(writer => Task.Run(async () =>
             {
                 var count = 0;
-                for (; !Volatile.Read(ref grown); count++)
+                for (; !Volatile.Read(ref areMembersAdded); count++)
                 {
                     (await first.PutAsync($"w{writer}-{count}", "1")).Should().NotBeNull();
                 }
 
                 return count;
             })).ToArray();
-            foreach (var newcomer in newcomers)
+            foreach (var joiningNode in joiningNodes)
             {
-                await newcomer.StartAsync();
-                (await first.Raft.Membership.AddAsync(newcomer.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
+                await joiningNode.StartAsync();
+                (await first.Raft.Membership.AddAsync(joiningNode.Raft.Local.Identity, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
             }
 
-            Volatile.Write(ref grown, true);
+            Volatile.Write(ref areMembersAdded, true);
             var written = (await Task.WhenAll(writers)).Sum();
-            await Until.True(() => newcomers.All(node => node.State.Values.Count == written && node.Raft.Engine.Members.Count == 5));
+            await TestWait.UntilAsync(() => joiningNodes.All(node => node.State.Values.Count == written && node.Raft.Engine.Members.Count == 5));
 
             await first.StopAsync();
-            await newcomers[0].StopAsync();
-            await Until.True(() => newcomers.Skip(1).Any(node => node.Raft.IsLeader));
-            (await newcomers.Skip(1).First(node => node.Raft.IsLeader).PutAsync("after", "1")).Should().NotBeNull();
+            await joiningNodes[0].StopAsync();
+            await TestWait.UntilAsync(() => joiningNodes.Skip(1).Any(node => node.Raft.IsLeader));
+            (await joiningNodes.Skip(1).First(node => node.Raft.IsLeader).PutAsync("after", "1")).Should().NotBeNull();
         }
         finally
         {
-            foreach (var newcomer in newcomers)
+            foreach (var joiningNode in joiningNodes)
             {
-                await newcomer.DisposeAsync();
+                await joiningNode.DisposeAsync();
             }
         }
     }
 
-    private static TestNode Newcomer(TestCluster cluster, ulong nodeId) => new(cluster.Nodes[0].Options with
+    private static TestNode CreateJoiningNode(TestCluster cluster, ulong nodeId) => new(cluster.Nodes[0].Options with
     {
         NodeId = nodeId,
         InitialMembers =
@@ -191,16 +191,16 @@ public sealed class FiveNodesTests
     });
 
     /// <summary>Sends entries from the log to a member, like one of DotNext's replication rounds.</summary>
-    private sealed class Round(PeerMember member, long term, long previous) : ILogEntryConsumer<IRaftLogEntry, HeartbeatResult>
+    private sealed class ReplicationRound(PeerMember member, long term, long prevIndex) : ILogEntryConsumer<IRaftLogEntry, HeartbeatResult>
     {
-        public int Sent { get; private set; }
+        public int EntryCount { get; private set; }
 
         public async ValueTask<HeartbeatResult> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken token)
             where TEntry : IRaftLogEntry
             where TList : IReadOnlyList<TEntry>
         {
-            Sent = entries.Count;
-            return (await member.AppendEntriesAsync<TEntry, TList>(term, entries, previous, term, previous, token)).Value.Result;
+            EntryCount = entries.Count;
+            return (await member.AppendEntriesAsync<TEntry, TList>(term, entries, prevIndex, term, prevIndex, token)).Value.Result;
         }
     }
 }

@@ -24,34 +24,34 @@ public sealed class LeadershipTransferTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public async Task HandOver_OfTheLeader_DoesNotWaitForAnElectionTimeout(int size)
+    public async Task TransferBeforeShutdown_OnTheLeader_DoesNotWaitForAnElectionTimeout(int size)
     {
         await using var cluster = await TestCluster.StartAsync(size, options => options with { Timings = SlowTimings });
-        await cluster.PutAsync(5);
+        await cluster.PutKeysAsync(5);
         var oldLeader = cluster.Leader;
         var term = oldLeader.Raft.LeadershipTerm;
 
         using var beforeElectionTimeout = new CancellationTokenSource(SlowTimings.ElectionTimeoutMin);
-        (await oldLeader.Raft.LeadershipTransfer.RunAsync(beforeElectionTimeout.Token)).Should().BeTrue("the successor starts an election, and the old leader votes for it");
+        (await oldLeader.Raft.LeadershipTransfer.TransferBeforeShutdownAsync(beforeElectionTimeout.Token)).Should().BeTrue("the successor starts an election, and the old leader votes for it");
 
         await cluster.WaitForLeaderAsync();
         cluster.Leader.Should().NotBeSameAs(oldLeader);
-        cluster.Leader.Raft.LeadershipTerm.Should().Be(term + 1, "the first election was won");
-        await cluster.PutAsync(1, "after");
+        cluster.Leader.Raft.LeadershipTerm.Should().Be(term + 1, "the successor wins the first election");
+        await cluster.PutKeysAsync(1, "after");
     }
 
     [Fact]
-    public async Task Transfer_ThereAndBack_LeavesEveryNodeAbleToLead()
+    public async Task Transfer_RepeatedSeveralTimes_ElectsANewLeaderEachTime()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        for (var turn = 0; turn < 4; turn++)
+        for (var round = 0; round < 4; round++)
         {
             var oldLeader = cluster.Leader;
-            using var limit = new CancellationTokenSource(Until.Limit);
-            (await oldLeader.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
+            using var timeout = new CancellationTokenSource(TestWait.Timeout);
+            (await oldLeader.Raft.LeadershipTransfer.TransferAsync(timeout.Token)).Should().BeTrue();
             await cluster.WaitForLeaderAsync();
             cluster.Leader.Should().NotBeSameAs(oldLeader);
-            await cluster.PutAsync(3, $"turn{turn}-");
+            await cluster.PutKeysAsync(3, $"turn{round}-");
         }
 
         await cluster.WaitUntilInSyncAsync();
@@ -63,32 +63,32 @@ public sealed class LeadershipTransferTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (oldLeader, term) = (cluster.Leader, cluster.Leader.Raft.LeadershipTerm);
-        using var limit = new CancellationTokenSource(Until.Limit);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
-        var transfers = Enumerable.Range(0, 4).Select(_ => oldLeader.Raft.LeadershipTransfer.TransferAsync(limit.Token)).ToArray();
+        var transfers = Enumerable.Range(0, 4).Select(_ => oldLeader.Raft.LeadershipTransfer.TransferAsync(timeout.Token)).ToArray();
 
         (await Task.WhenAll(transfers)).Should().AllBeEquivalentTo(true);
         await cluster.WaitForLeaderAsync();
         cluster.Leader.Should().NotBeSameAs(oldLeader);
         cluster.Leader.Raft.LeadershipTerm.Should().Be(term + 1);
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
     }
 
     [Fact]
-    public async Task HandOver_WhileAnotherTransferIsCancelled_StillSucceeds()
+    public async Task TransferBeforeShutdown_WhenAConcurrentTransferIsCancelled_StillSucceeds()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (oldLeader, stall) = (cluster.Leader, new Stall());
         foreach (var follower in cluster.Followers)
         {
-            follower.Faults.Before = method => method == "AppendEntries" ? stall.Wait() : Task.CompletedTask;
+            follower.Faults.BeforeCall = method => method == "AppendEntries" ? stall.WaitAsync() : Task.CompletedTask;
         }
 
         await stall.Entered;
         using var cancellation = new CancellationTokenSource();
-        using var limit = new CancellationTokenSource(Until.Limit);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
         var cancelledTransfer = oldLeader.Raft.LeadershipTransfer.TransferAsync(cancellation.Token);
-        var shutdownTransfer = oldLeader.Raft.LeadershipTransfer.RunAsync(limit.Token);
+        var shutdownTransfer = oldLeader.Raft.LeadershipTransfer.TransferBeforeShutdownAsync(timeout.Token);
         await cancellation.CancelAsync();
         (await cancelledTransfer).Should().BeFalse();
         stall.Release();
@@ -97,7 +97,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task Transfer_UnderWrites_LeavesNoOutcomeUnknown()
+    public async Task Transfer_DuringWrites_GivesEveryWriteADefiniteOutcome()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var oldLeader = cluster.Leader;
@@ -109,14 +109,14 @@ public sealed class LeadershipTransferTests
             {
                 var payload = $"w{writer}-{i}=1";
                 outcome = await oldLeader.Raft.ReplicateAsync(
-                    Encoding.UTF8.GetBytes(payload), oldLeader.Raft.LeadershipTerm, new Proposal(payload), CancellationToken.None);
+                    Encoding.UTF8.GetBytes(payload), oldLeader.Raft.LeadershipTerm, new ProposalContext(payload), CancellationToken.None);
                 outcomes.Enqueue(outcome);
             }
         })).ToArray();
-        await Until.True(() => outcomes.Count > 50);
+        await TestWait.UntilAsync(() => outcomes.Count > 50);
 
-        using var limit = new CancellationTokenSource(Until.Limit);
-        (await oldLeader.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        (await oldLeader.Raft.LeadershipTransfer.TransferAsync(timeout.Token)).Should().BeTrue();
         await Task.WhenAll(writers);
 
         outcomes.Should().OnlyContain(outcome => outcome != ReplicationOutcome.Unknown);
@@ -126,22 +126,22 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task HandOver_WhenStandForElectionFails_FallsBackToTheElectionTimeout()
+    public async Task TransferBeforeShutdown_WhenStandForElectionFails_FallsBackToTheElectionTimeout()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var oldLeader = cluster.Leader;
         foreach (var follower in cluster.Followers)
         {
-            follower.Faults.Before = method => method == "StandForElection"
-                ? throw LostCall() : Task.CompletedTask;
+            follower.Faults.BeforeCall = method => method == "StandForElection"
+                ? throw CreateDroppedCallError() : Task.CompletedTask;
         }
 
-        using var limit = new CancellationTokenSource(Until.Limit);
-        (await oldLeader.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue("a follower's election timeout elects the next leader");
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        (await oldLeader.Raft.LeadershipTransfer.TransferBeforeShutdownAsync(timeout.Token)).Should().BeTrue("a follower starts an election when its election timeout expires");
 
         await cluster.WaitForLeaderAsync();
         oldLeader.Log.Lines.Should().Contain(line => line.Contains("did not start an election at once", StringComparison.Ordinal));
-        await cluster.PutAsync(1);
+        await cluster.PutKeysAsync(1);
     }
 
     [Fact]
@@ -150,45 +150,46 @@ public sealed class LeadershipTransferTests
         await using var cluster = await TestCluster.StartAsync(3);
         var oldLeader = cluster.Leader;
         var (successor, lagging) = (cluster.Followers.First(), cluster.Followers.Last());
-        lagging.Faults.Before = method => method == "AppendEntries" ? throw LostCall() : Task.CompletedTask;
-        await cluster.PutAsync(1);
-        successor.Faults.Before = method =>
+        lagging.Faults.BeforeCall = method => method == "AppendEntries" ? throw CreateDroppedCallError() : Task.CompletedTask;
+        await cluster.PutKeysAsync(1);
+        successor.Faults.BeforeCall = method =>
         {
             if (method == "StandForElection")
             {
                 cluster.SetIsolated(successor, true);
-                throw LostCall();
+                throw CreateDroppedCallError();
             }
 
             return Task.CompletedTask;
         };
 
-        // Use the node's lifetime token, as after a failed snapshot, so that no caller cancels the wait.
-        var transferred = await oldLeader.Raft.LeadershipTransfer.TransferAsync(oldLeader.Raft.Lifetime).WaitAsync(Until.Limit);
+        // Pass the node's lifetime token, as production code does after a failed snapshot. Nothing cancels this token
+        // during the test, so the transfer must end by itself.
+        var transferred = await oldLeader.Raft.LeadershipTransfer.TransferAsync(oldLeader.Raft.Lifetime).WaitAsync(TestWait.Timeout);
 
         transferred.Should().BeFalse();
-        lagging.Faults.Before = null; // Reset only now: an append in flight could have let this node catch up.
-        await Until.True(() => oldLeader.Raft.IsLeader);
-        await cluster.PutAsync(1, "after");
+        lagging.Faults.BeforeCall = null; // If cleared earlier, an in-flight append could have let this node catch up.
+        await TestWait.UntilAsync(() => oldLeader.Raft.IsLeader);
+        await cluster.PutKeysAsync(1, "after");
     }
 
     [Fact]
-    public async Task VoteAtOnce_WithOverlappingScopes_RestoresTheElectionTimeout()
+    public async Task AllowImmediateVoting_WithOverlappingScopes_RestoresTheElectionTimeout()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var engine = cluster.Leader.Raft.Engine;
-        var before = engine.ElectionTimeout;
+        var originalTimeout = engine.ElectionTimeout;
         using var elections = new ElectionControl(engine);
-        var (first, second) = (elections.VoteImmediately(), elections.VoteImmediately());
+        var (first, second) = (elections.AllowImmediateVoting(), elections.AllowImmediateVoting());
 
         first.Dispose();
         second.Dispose();
 
-        engine.ElectionTimeout.Should().Be(before);
+        engine.ElectionTimeout.Should().Be(originalTimeout);
     }
 
     [Fact]
-    public async Task StandForElection_InAnotherTerm_ChangesNothing()
+    public async Task StandForElection_InAnOlderTermOrOnTheLeader_IsRefused()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (leader, follower) = (cluster.Leader, cluster.Followers.First());
@@ -202,7 +203,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task StandForElection_OfANodeWhoseStateDiffers_IsRefused()
+    public async Task StandForElection_OnAQuarantinedNode_IsRefused()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (leader, follower) = (cluster.Leader, cluster.Followers.First());
@@ -213,11 +214,11 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task Quarantine_ThatCannotBeRecorded_StillEndsLeadership()
+    public async Task Quarantine_ThatCannotBePersisted_StillEndsLeadership()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader;
-        _ = Directory.CreateDirectory(Path.Combine(leader.Folder, "verdict.json", "in the way"));
+        _ = Directory.CreateDirectory(Path.Combine(leader.Folder, "verdict.json", "blocks-the-file"));
 
         var quarantine = () => leader.Raft.QuarantineAsync(new StateMismatch(1, "00", "11"), CancellationToken.None);
 
@@ -225,8 +226,8 @@ public sealed class LeadershipTransferTests
         leader.Raft.IsLeader.Should().BeFalse();
     }
 
-    private static RpcException LostCall() => new(new Status(StatusCode.Unavailable, "lost by the test"));
+    private static RpcException CreateDroppedCallError() => new(new Status(StatusCode.Unavailable, "dropped by the test"));
 
     private static async Task<bool> RequestElectionAsync(TestNode node, TestNode caller, long term) =>
-        (await node.Connect().StandForElectionAsync(new StandForElectionRequest { Term = term }, node.From(caller))).Standing;
+        (await node.CreatePeerClient().StandForElectionAsync(new StandForElectionRequest { Term = term }, node.CreateHeadersFrom(caller))).Standing;
 }

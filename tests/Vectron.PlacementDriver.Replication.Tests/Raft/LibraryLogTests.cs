@@ -15,7 +15,7 @@ public sealed class LibraryLogTests
     };
 
     [Fact]
-    public async Task Log_OfANodeWithoutAMajority_DoesNotGrowWithEachElection()
+    public async Task Logging_OfRepeatedFailedElections_StaysAtDebugLevel()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var survivor = cluster.Nodes[0];
@@ -25,31 +25,31 @@ public sealed class LibraryLogTests
         await survivor.RestartAsync();
         await WaitForElectionsAsync(survivor, 3);
 
-        var before = CountVisibleLines(survivor);
+        var initialCount = CountNonDebugLines(survivor);
         await WaitForElectionsAsync(survivor, 10);
 
-        CountVisibleLines(survivor).Should().Be(before);
+        CountNonDebugLines(survivor).Should().Be(initialCount);
     }
 
     [Fact]
-    public async Task Log_OfALeaderWhoseDeadFollowerNeedsASnapshot_DoesNotGrowWithEachRound()
+    public async Task Logging_OfSnapshotAttemptsToAStoppedFollower_StaysAtDebugLevel()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
         await cluster.Followers.First().StopAsync();
-        var rounds = cluster.Nodes.SelectMany(node => node.Log.Lines).Where(line => line.Contains("Installing snapshot", StringComparison.Ordinal));
+        var snapshotLogLines = cluster.Nodes.SelectMany(node => node.Log.Lines).Where(line => line.Contains("Installing snapshot", StringComparison.Ordinal));
 
-        await cluster.PutUntilAsync(rounds.Any);
+        await cluster.PutUntilAsync(snapshotLogLines.Any);
 
-        rounds.Should().AllSatisfy(line => line.Should().StartWith(nameof(LogLevel.Debug)));
+        snapshotLogLines.Should().AllSatisfy(line => line.Should().StartWith(nameof(LogLevel.Debug)));
     }
 
-    private static int CountVisibleLines(TestNode node) => node.Log.Lines.Count(line => !line.StartsWith(nameof(LogLevel.Debug), StringComparison.Ordinal));
+    private static int CountNonDebugLines(TestNode node) => node.Log.Lines.Count(line => !line.StartsWith(nameof(LogLevel.Debug), StringComparison.Ordinal));
 
-    // DotNext logs each election at debug level, so count those lines.
+    // Each election logs a DotNext event (id 74006 or 74002) at debug level, so count those lines.
     private static async Task WaitForElectionsAsync(TestNode node, int count)
     {
-        var before = CountElections();
-        await Until.True(() => CountElections() >= before + count);
+        var initialCount = CountElections();
+        await TestWait.UntilAsync(() => CountElections() >= initialCount + count);
 
         int CountElections() => node.Log.Lines.Count(line => line.Contains("74006", StringComparison.Ordinal) || line.Contains("74002", StringComparison.Ordinal));
     }

@@ -7,15 +7,15 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Tests membership changes and proofs of leadership.</summary>
+/// <summary>Tests membership changes, and how a leader confirms its leadership before it serves a read.</summary>
 public sealed class MembershipTests
 {
     [Fact]
-    public async Task AddMember_WhenTheNewNodeMissesTheList_StillAllowsAnElection()
+    public async Task AddMember_WhenTheNewNodeMissesTheMemberList_StillAllowsAnElection()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var first = cluster.Nodes[0];
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         var ports = FreePorts.Take(3);
         await using var second = new TestNode(first.Options with
         {
@@ -23,22 +23,22 @@ public sealed class MembershipTests
             InitialMembers = [.. ports.Select((port, i) => new InitialMember((ulong)i + 2, PeerAddress.Parse($"localhost:{port}")))],
         });
         await second.StartAsync();
-        using var limit = new CancellationTokenSource(Until.Limit);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
         // Let the new node catch up, but drop the next entry, which is the member list. The only existing member
         // commits that entry on its own.
-        var last = first.Raft.LastIndex;
-        second.Faults.Before = method => method == "AppendEntries" && first.Raft.LastIndex > last + 1
-            ? throw new RpcException(new Status(StatusCode.Unavailable, "lost on the way")) : Task.CompletedTask;
-        (await first.Raft.Membership.AddAsync(second.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
+        var lastIndex = first.Raft.LastIndex;
+        second.Faults.BeforeCall = method => method == "AppendEntries" && first.Raft.LastIndex > lastIndex + 1
+            ? throw new RpcException(new Status(StatusCode.Unavailable, "dropped by the test")) : Task.CompletedTask;
+        (await first.Raft.Membership.AddAsync(second.Raft.Local.Identity, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
         await first.StopAsync();
         second.Raft.Local.IsAdmitted.Should().BeFalse("the new node never received the member list");
-        second.Faults.Before = null;
+        second.Faults.BeforeCall = null;
 
         await first.StartAsync();
 
-        await Until.True(() => first.Raft.IsLeader || second.Raft.IsLeader);
-        await Until.True(() => second.Raft.Local.IsAdmitted && second.State.Values.Count == 3);
+        await TestWait.UntilAsync(() => first.Raft.IsLeader || second.Raft.IsLeader);
+        await TestWait.UntilAsync(() => second.Raft.Local.IsAdmitted && second.State.Values.Count == 3);
     }
 
     [Fact]
@@ -52,46 +52,46 @@ public sealed class MembershipTests
             InitialMembers = [.. leader.Options.InitialMembers.Take(2), new InitialMember(4, PeerAddress.Parse($"localhost:{FreePorts.Take()}"))],
         });
         await fourth.StartAsync();
-        using var limit = new CancellationTokenSource(Until.Limit);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
         // Adding a member writes three entries, and the last is the member list. The caller cancels while only the
         // leader has that entry.
         var (memberListIndex, stall) = (leader.Raft.LastIndex + 3, new Stall());
         foreach (var follower in cluster.Followers)
         {
-            follower.Faults.Before = method => method == "AppendEntries" && leader.Raft.LastIndex >= memberListIndex ? stall.Wait() : Task.CompletedTask;
+            follower.Faults.BeforeCall = method => method == "AppendEntries" && leader.Raft.LastIndex >= memberListIndex ? stall.WaitAsync() : Task.CompletedTask;
         }
 
-        using var interrupted = new CancellationTokenSource();
-        var adding = leader.Raft.Membership.AddAsync(fourth.Raft.Local.Identity, interrupted.Token);
-        await Until.True(() => leader.Raft.LastIndex == memberListIndex);
-        await interrupted.CancelAsync();
-        await ((Func<Task>)(() => adding)).Should().ThrowAsync<OperationCanceledException>();
+        using var cancellation = new CancellationTokenSource();
+        var addTask = leader.Raft.Membership.AddAsync(fourth.Raft.Local.Identity, cancellation.Token);
+        await TestWait.UntilAsync(() => leader.Raft.LastIndex == memberListIndex);
+        await cancellation.CancelAsync();
+        await ((Func<Task>)(() => addTask)).Should().ThrowAsync<OperationCanceledException>();
 
-        var removing = leader.Raft.Membership.RemoveAsync(removed.Options.NodeId, limit.Token);
-        await Until.True(() => leader.Raft.LastIndex > memberListIndex);
+        var removeTask = leader.Raft.Membership.RemoveAsync(removed.Options.NodeId, timeout.Token);
+        await TestWait.UntilAsync(() => leader.Raft.LastIndex > memberListIndex);
         stall.Release();
 
-        (await removing).Should().Be(MemberChangeOutcome.Done);
-        leader.Raft.Local.Members.Sorted.Select(member => member.NodeId).Should().Equal(
-            new ulong[] { 1, 2, 3, 4 }.Except([removed.Options.NodeId]), "one change must not undo another");
+        (await removeTask).Should().Be(MemberChangeOutcome.Done);
+        leader.Raft.Local.Members.SortedMembers.Select(member => member.NodeId).Should().Equal(
+            new ulong[] { 1, 2, 3, 4 }.Except([removed.Options.NodeId]), "the removal must not undo the interrupted addition");
     }
 
     [Fact]
     public async Task RemoveMember_OnAFollowerOrOfAnUnknownNode_ReportsTheReason()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        using var limit = new CancellationTokenSource(Until.Limit);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
-        (await cluster.Followers.First().Raft.Membership.RemoveAsync(1, limit.Token)).Should().Be(MemberChangeOutcome.NotLeader);
-        (await cluster.Leader.Raft.Membership.RemoveAsync(9, limit.Token)).Should().Be(MemberChangeOutcome.UnknownNode);
+        (await cluster.Followers.First().Raft.Membership.RemoveAsync(1, timeout.Token)).Should().Be(MemberChangeOutcome.NotLeader);
+        (await cluster.Leader.Raft.Membership.RemoveAsync(9, timeout.Token)).Should().Be(MemberChangeOutcome.UnknownNode);
     }
 
     [Fact]
     public async Task ProveLeadership_OnEachNode_ReturnsAnIndexOnlyOnTheLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
 
         var readIndex = await cluster.Leader.Raft.ProveLeadershipAsync(witness: default, CancellationToken.None);
 
@@ -109,22 +109,22 @@ public sealed class MembershipTests
         var oldLeader = cluster.Leader;
         foreach (var node in cluster.Followers)
         {
-            node.Faults.CutOff = true;
+            node.Faults.ShouldDropAllCalls = true;
         }
 
-        using var limit = new CancellationTokenSource(Until.Limit);
-        (await oldLeader.Raft.ProveLeadershipAsync(witness: default, limit.Token)).Should().BeNull();
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        (await oldLeader.Raft.ProveLeadershipAsync(witness: default, timeout.Token)).Should().BeNull();
     }
 
     [Fact]
-    public async Task ProveLeadership_WhileEveryFollowersDiskStalls_DoesNotWaitForTheDisks()
+    public async Task ProveLeadership_WhileFollowerDisksStall_DoesNotWaitForTheDisks()
     {
         var stall = new Stall();
         var isStalling = false;
         await using var cluster = new TestCluster(3);
         foreach (var node in cluster.Nodes)
         {
-            node.BeforeFlush = _ => isStalling ? stall.Wait() : Task.CompletedTask;
+            node.BeforeFlush = _ => isStalling ? stall.WaitAsync() : Task.CompletedTask;
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
@@ -143,14 +143,14 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task ProveLeadership_WithAWitnessOfThisTerm_NeedsNoOtherMember()
+    public async Task ProveLeadership_WhenAFollowerConfirmedTheCurrentTerm_ContactsNoOtherMember()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader.Raft;
         var follower = cluster.Followers.First();
         foreach (var node in cluster.Followers)
         {
-            node.Faults.CutOff = true;
+            node.Faults.ShouldDropAllCalls = true;
         }
 
         var readIndex = await leader.ProveLeadershipAsync(
@@ -160,14 +160,14 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task ProveLeadership_WithAWitnessOfAnotherTerm_IgnoresTheWitness()
+    public async Task ProveLeadership_WhenAFollowerConfirmedADifferentTerm_IgnoresThatConfirmation()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader.Raft;
         var follower = cluster.Followers.First();
         foreach (var node in cluster.Followers)
         {
-            node.Faults.CutOff = true;
+            node.Faults.ShouldDropAllCalls = true;
         }
 
         var readIndex = await leader.ProveLeadershipAsync(
@@ -181,13 +181,13 @@ public sealed class MembershipTests
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var raft = cluster.Leader.Raft;
-        await cluster.PutAsync(1);
-        var last = raft.LastIndex;
+        await cluster.PutKeysAsync(1);
+        var lastIndex = raft.LastIndex;
 
         var outcome = await raft.ReplicateAsync("a=1"u8.ToArray(), raft.LeadershipTerm - 1, context: null, CancellationToken.None);
 
         outcome.Should().Be(ReplicationOutcome.NotLeader);
-        raft.LastIndex.Should().Be(last);
+        raft.LastIndex.Should().Be(lastIndex);
     }
 
     [Fact]
@@ -201,11 +201,11 @@ public sealed class MembershipTests
         using var cancelled = new CancellationTokenSource();
         await cancelled.CancelAsync();
 
-        var unavailable = () => member.SynchronizeAsync(0, CancellationToken.None);
-        var cancel = () => member.SynchronizeAsync(0, cancelled.Token);
+        var callStoppedMember = () => member.SynchronizeAsync(0, CancellationToken.None);
+        var callWithCancelledToken = () => member.SynchronizeAsync(0, cancelled.Token);
 
-        await unavailable.Should().ThrowAsync<MemberUnavailableException>();
-        (await cancel.Should().ThrowAsync<OperationCanceledException>()).Which.CancellationToken.Should().Be(cancelled.Token);
+        await callStoppedMember.Should().ThrowAsync<MemberUnavailableException>();
+        (await callWithCancelledToken.Should().ThrowAsync<OperationCanceledException>()).Which.CancellationToken.Should().Be(cancelled.Token);
     }
 
     [Theory]

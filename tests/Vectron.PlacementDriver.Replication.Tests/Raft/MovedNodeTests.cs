@@ -7,38 +7,38 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class MovedNodeTests
 {
     [Fact]
-    public async Task Start_OfALoneNodeAtANewAddress_UpdatesTheMemberList()
+    public async Task Start_OfTheOnlyNodeAtANewAddress_UpdatesTheMemberList()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.Nodes[0];
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         await node.StopAsync();
 
-        node.MoveTo(FreePorts.Take());
+        node.ChangePort(FreePorts.Take());
         await node.StartAsync();
 
-        await Until.True(() => node.Raft.Local.FormerAddress is null && node.Raft.IsLeader);
+        await TestWait.UntilAsync(() => node.Raft.Local.FormerAddress is null && node.Raft.IsLeader);
         node.Raft.Local.Members.Find(1).Should().Be(node.Raft.Local.Identity);
         node.State.Values.Should().HaveCount(3);
     }
 
     [Fact]
-    public async Task Start_OfAFollowerAtANewAddress_RejoinsAfterRemovalAndAddition()
+    public async Task Follower_RestartedAtANewAddress_RejoinsAfterBeingRemovedAndAddedAgain()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var moved = cluster.Followers.First();
         await moved.StopAsync();
-        moved.MoveTo(FreePorts.Take());
+        moved.ChangePort(FreePorts.Take());
         await moved.StartAsync();
-        await cluster.PutAsync(3);
-        using var limit = new CancellationTokenSource(Until.Limit);
+        await cluster.PutKeysAsync(3);
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
         moved.Raft.Local.FormerAddress.Should().NotBeNull("the member list still has the old address");
-        (await cluster.Leader.Raft.Membership.RemoveAsync(moved.Options.NodeId, limit.Token)).Should().Be(MemberChangeOutcome.Done);
-        (await cluster.Leader.Raft.Membership.AddAsync(moved.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
+        (await cluster.Leader.Raft.Membership.RemoveAsync(moved.Options.NodeId, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
+        (await cluster.Leader.Raft.Membership.AddAsync(moved.Raft.Local.Identity, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
 
         await cluster.WaitUntilInSyncAsync();
-        await Until.True(() => moved.Raft is { Engine.WasRemoved: false, Leader: not null, Local.FormerAddress: null });
+        await TestWait.UntilAsync(() => moved.Raft is { Engine.WasRemoved: false, Leader: not null, Local.FormerAddress: null });
         moved.State.Values.Should().HaveCount(3);
     }
 
@@ -52,18 +52,18 @@ public sealed class MovedNodeTests
         var (moved, other, third) = (cluster.Leader, cluster.Followers.First(), cluster.Followers.Last());
         await Task.WhenAll(other.StopAsync(), third.StopAsync());
         await moved.StopAsync();
-        moved.MoveTo(FreePorts.Take());
+        moved.ChangePort(FreePorts.Take());
 
         // The moved node can still be elected, because it can call the others. Their calls to its old address fail.
         await Task.WhenAll(moved.StartAsync(), other.StartAsync());
-        await Until.True(() => moved.Raft.IsLeader && other.Raft.Local.Members.Find(moved.Options.NodeId) == moved.Raft.Local.Identity);
+        await TestWait.UntilAsync(() => moved.Raft.IsLeader && other.Raft.Local.Members.Find(moved.Options.NodeId) == moved.Raft.Local.Identity);
         await third.StartAsync();
         await cluster.WaitUntilInSyncAsync();
-        using var limit = new CancellationTokenSource(Until.Limit);
-        (await moved.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        (await moved.Raft.LeadershipTransfer.TransferAsync(timeout.Token)).Should().BeTrue();
         await cluster.WaitForLeaderAsync();
 
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         await cluster.WaitUntilInSyncAsync();
         cluster.Leader.Should().NotBe(moved, "a new leader must be able to reach the moved node");
         moved.State.Values.Should().HaveCount(3);

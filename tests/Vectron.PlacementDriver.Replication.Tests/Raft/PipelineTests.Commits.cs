@@ -11,49 +11,49 @@ public sealed partial class PipelineTests
     [Fact]
     public async Task Commit_WithThreeNodes_NeedsOneFollower()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         log.CommitIndex.Should().Be(1);
         Append("b");
         log.CommitIndex.Should().Be(1, "no follower has acknowledged the entry");
 
-        first.Answer();
+        firstFollower.Respond();
 
-        await Until.True(() => log.CommitIndex == 2);
+        await TestWait.UntilAsync(() => log.CommitIndex == 2);
     }
 
     [Fact]
     public async Task CommitIndex_WithoutFurtherEntries_IsSentAfterAMillisecond()
     {
-        await ReplicateFirstEntryAsync(first);
-        await ReplicateFirstEntryAsync(second);
-        time.Advance(FollowerReplicator.Pace);
-        first.Answer();
-        second.Answer();
-        await Until.True(() => first.Sender.InFlight + second.Sender.InFlight == 0);
+        await ReplicateFirstEntryAsync(firstFollower);
+        await ReplicateFirstEntryAsync(secondFollower);
+        time.Advance(FollowerReplicator.MaxBatchDelay);
+        firstFollower.Respond();
+        secondFollower.Respond();
+        await TestWait.UntilAsync(() => firstFollower.Sender.RequestsInFlight + secondFollower.Sender.RequestsInFlight == 0);
         Append("b");
-        first.Answer();
-        second.Answer();
-        await Until.True(() => log.CommitIndex == 2 && first.Sender.InFlight + second.Sender.InFlight == 0);
-        var before = first.Requests.Count();
+        firstFollower.Respond();
+        secondFollower.Respond();
+        await TestWait.UntilAsync(() => log.CommitIndex == 2 && firstFollower.Sender.RequestsInFlight + secondFollower.Sender.RequestsInFlight == 0);
+        var requestCountBefore = firstFollower.Requests.Count();
 
-        time.Advance(FollowerReplicator.Pace);
+        time.Advance(FollowerReplicator.MaxBatchDelay);
 
-        await Until.True(() => first.Sender.CommitSent == 2 && second.Sender.CommitSent == 2);
-        first.Requests.Skip(before).Should().Equal("2/5:");
-        first.Answer();
-        time.Advance(FollowerReplicator.Pace);
-        first.Requests.Should().HaveCount(before + 1, "the commit index is sent only once");
+        await TestWait.UntilAsync(() => firstFollower.Sender.SentCommitIndex == 2 && secondFollower.Sender.SentCommitIndex == 2);
+        firstFollower.Requests.Skip(requestCountBefore).Should().Equal("2/5:");
+        firstFollower.Respond();
+        time.Advance(FollowerReplicator.MaxBatchDelay);
+        firstFollower.Requests.Should().HaveCount(requestCountBefore + 1, "the commit index is sent only once");
     }
 
     [Fact]
     public async Task Commit_WithFiveNodes_NeedsTwoFollowers()
     {
-        var others = Enumerable.Range(4, 2).Select(node => new HeldMember((ulong)node, log, time)).ToArray();
-        log.Electors = [new LocalMember(), first, second, .. others];
-        await ReplicateFirstEntryAsync(first);
+        var others = Enumerable.Range(4, 2).Select(nodeId => new FakeRemoteMember((ulong)nodeId, log, time)).ToArray();
+        log.VotingMembers = [new FakeLocalMember(), firstFollower, secondFollower, .. others];
+        await ReplicateFirstEntryAsync(firstFollower);
         log.CommitIndex.Should().Be(0);
 
-        await ReplicateFirstEntryAsync(second);
+        await ReplicateFirstEntryAsync(secondFollower);
 
         log.CommitIndex.Should().Be(1);
     }
@@ -61,53 +61,53 @@ public sealed partial class PipelineTests
     [Fact]
     public async Task Commit_AfterTheLogEnteredALaterTerm_DoesNotAdvance()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
-        log.Term = 6; // This node has voted for another candidate, possibly before its log had the entry.
+        log.Term = 6; // This node has voted in a later term, possibly before entry "b" was in its log.
 
-        first.Answer();
+        firstFollower.Respond();
 
-        await Until.True(() => first.Sender.MatchIndexIn(5) == 2);
+        await TestWait.UntilAsync(() => firstFollower.Sender.GetMatchIndex(5) == 2);
         log.CommitIndex.Should().Be(1);
     }
 
     [Fact]
-    public async Task Commit_OfAnEarlierTermsEntry_WaitsForAnEntryOfThisTerm()
+    public async Task Commit_OfAnEntryFromAnEarlierTerm_WaitsForAnEntryOfTheCurrentTerm()
     {
         log.Append(3, "old");
-        var round = first.RoundAsync(5, 0, 0, (3, "old"));
-        first.Answer(AppendOutcome.Replicated);
+        var round = firstFollower.RunReplicationRoundAsync(5, 0, 0, (3, "old"));
+        firstFollower.Respond(AppendOutcome.Replicated);
         _ = await round;
         log.CommitIndex.Should().Be(0, "a newer leader may still overwrite the entry (Raft, figure 8)");
 
         Append("a");
-        first.Answer();
+        firstFollower.Respond();
 
-        await Until.True(() => log.CommitIndex == 2);
+        await TestWait.UntilAsync(() => log.CommitIndex == 2);
     }
 
     [Fact]
-    public async Task Answer_ThatCoversOnlyEntriesOfEarlierTerms_IsNotCountedByDotNext()
+    public async Task Response_ForEntriesOfEarlierTermsOnly_DoesNotCountTowardACommit()
     {
         log.Append(3, "old");
-        var round = first.RoundAsync(5, 0, 0, (3, "old"));
+        var round = firstFollower.RunReplicationRoundAsync(5, 0, 0, (3, "old"));
 
-        first.Answer(AppendOutcome.ReplicatedWithLeaderTerm);
+        firstFollower.Respond(AppendOutcome.ReplicatedWithLeaderTerm);
 
-        (await round).Value.Result.Should().Be(HeartbeatResult.Replicated, "a member repeats ReplicatedWithLeaderTerm even for entries of earlier terms");
+        (await round).Value.Result.Should().Be(HeartbeatResult.Replicated, "entries of earlier terms must not count toward a commit, whatever the member reports");
     }
 
     [Fact]
-    public async Task Answer_FromAnEarlierLeaderTerm_IsNotCounted()
+    public async Task Response_FromAnEarlierLeaderTerm_DoesNotAdvanceTheMatchIndex()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
         (log.Term, log.LeadershipTerm) = (7, 7);
 
-        first.Answer();
+        firstFollower.Respond();
 
-        await Until.True(() => first.Sender.InFlight == 0);
-        first.Sender.MatchIndexIn(7).Should().Be(0);
-        pipeline.ReachesMajority(7).Should().BeFalse();
+        await TestWait.UntilAsync(() => firstFollower.Sender.RequestsInFlight == 0);
+        firstFollower.Sender.GetMatchIndex(7).Should().Be(0);
+        pipeline.CanReachMajority(7).Should().BeFalse();
     }
 }

@@ -6,95 +6,96 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
 /// <summary>
-/// Tests which entries the leader sends without waiting for DotNext's rounds, and when it sends them.
+/// Tests which entries the leader sends without waiting for DotNext's replication rounds, and when it sends them.
+/// Requests are written as "prevIndex/prevTerm: text/term", so "1/5: b/5" appends "b" of term 5 after entry 1.
 /// </summary>
 public sealed partial class PipelineTests
 {
     private readonly FakeTimeProvider time = new();
-    private readonly LeadersLog log = new() { Term = 5, LeadershipTerm = 5 };
-    private readonly HeldMember first;
-    private readonly HeldMember second;
-    private readonly Pipeline pipeline;
+    private readonly FakeRaftEngine log = new() { Term = 5, LeadershipTerm = 5 };
+    private readonly FakeRemoteMember firstFollower;
+    private readonly FakeRemoteMember secondFollower;
+    private readonly ReplicationPipeline pipeline;
 
     public PipelineTests()
     {
-        first = new HeldMember(2, log, time);
-        second = new HeldMember(3, log, time);
-        pipeline = new Pipeline(log);
-        log.Electors = [new LocalMember(), first, second];
-        foreach (var member in new[] { first, second })
+        firstFollower = new FakeRemoteMember(2, log, time);
+        secondFollower = new FakeRemoteMember(3, log, time);
+        pipeline = new ReplicationPipeline(log);
+        log.VotingMembers = [new FakeLocalMember(), firstFollower, secondFollower];
+        foreach (var member in new[] { firstFollower, secondFollower })
         {
-            member.Sender.Answered += pipeline.Advance;
-            member.Sender.Answered += member.Replicator!.Wake;
+            member.Sender.RequestCompleted += pipeline.AdvanceCommitIndex;
+            member.Sender.RequestCompleted += member.Replicator!.Wake;
         }
     }
 
     [Fact]
     public async Task Entry_WhileAnotherIsInFlight_IsSentAfterAMillisecond()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
         Append("c");
-        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "a new entry waits briefly, so that it can be batched");
+        firstFollower.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "a new entry waits briefly, so that it can be batched");
 
-        time.Advance(FollowerReplicator.Pace);
+        time.Advance(FollowerReplicator.MaxBatchDelay);
 
-        first.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
     }
 
     [Fact]
     public async Task Entry_WhileOnlyACommitIndexIsInFlight_IsSentAtOnce()
     {
-        await ReplicateFirstEntryAsync(first);
-        time.Advance(FollowerReplicator.Pace);
-        first.Requests.Should().Equal("0/0: a/5", "1/5:");
+        await ReplicateFirstEntryAsync(firstFollower);
+        time.Advance(FollowerReplicator.MaxBatchDelay);
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5:");
 
         Append("b");
 
-        first.Requests.Should().Equal("0/0: a/5", "1/5:", "1/5: b/5");
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5:", "1/5: b/5");
     }
 
     [Fact]
     public async Task CommitIndex_ThatAMemberWaitsFor_IsSentImmediatelyAndOnlyOnce()
     {
-        await ReplicateFirstEntryAsync(first);
-        pipeline.SendCommit(nodeId: 3, index: 1);
-        first.Requests.Should().Equal("0/0: a/5");
+        await ReplicateFirstEntryAsync(firstFollower);
+        pipeline.SendCommitIndex(nodeId: 3, index: 1);
+        firstFollower.Requests.Should().Equal("0/0: a/5");
 
-        pipeline.SendCommit(nodeId: 2, index: 1);
-        pipeline.SendCommit(nodeId: 2, index: 1);
+        pipeline.SendCommitIndex(nodeId: 2, index: 1);
+        pipeline.SendCommitIndex(nodeId: 2, index: 1);
 
-        await Until.True(() => first.Requests.Count() > 1);
-        first.Requests.Should().Equal("0/0: a/5", "1/5:");
+        await TestWait.UntilAsync(() => firstFollower.Requests.Count() > 1);
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5:");
     }
 
     [Fact]
-    public async Task Entry_ThatIsNotDueYetWhenTheTimerFires_WaitsForAWholeMillisecond()
+    public async Task Entry_ThatIsNotYetDueWhenTheTimerFires_WaitsAnotherFullMillisecond()
     {
-        await ReplicateFirstEntryAsync(first);
-        time.Advance(FollowerReplicator.Pace / 2);
+        await ReplicateFirstEntryAsync(firstFollower);
+        time.Advance(FollowerReplicator.MaxBatchDelay / 2);
         Append("b");
         Append("c");
 
-        time.Advance(FollowerReplicator.Pace / 2);
-        time.Advance(FollowerReplicator.Pace / 2);
-        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "a real timer with a shorter delay would spin");
+        time.Advance(FollowerReplicator.MaxBatchDelay / 2);
+        time.Advance(FollowerReplicator.MaxBatchDelay / 2);
+        firstFollower.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "a real timer would busy-loop with a delay below one millisecond");
 
-        time.Advance(FollowerReplicator.Pace / 2);
-        first.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
+        time.Advance(FollowerReplicator.MaxBatchDelay / 2);
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
     }
 
     [Fact]
-    public async Task Entries_AppendedDuringARequest_AreSentTogetherAfterItsAnswer()
+    public async Task Entries_AppendedDuringARequest_AreSentTogetherAfterTheResponse()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
         Append("c");
         Append("d");
 
-        first.Answer();
+        firstFollower.Respond();
 
-        await Until.True(() => first.Requests.Last() == "2/5: c/5 d/5");
+        await TestWait.UntilAsync(() => firstFollower.Requests.Last() == "2/5: c/5 d/5");
     }
 
     [Fact]
@@ -102,157 +103,157 @@ public sealed partial class PipelineTests
     {
         Append("a");
 
-        first.Requests.Should().BeEmpty();
-        pipeline.ReachesMajority(5).Should().BeFalse();
+        firstFollower.Requests.Should().BeEmpty();
+        pipeline.CanReachMajority(5).Should().BeFalse();
     }
 
     [Fact]
-    public async Task Round_AfterThePipelineSentEntries_DoesNotResendThem()
+    public async Task ReplicationRound_AfterThePipelineSentEntries_DoesNotResendThem()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
 
-        var round = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
-        first.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
-        var heartbeat = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
-        first.Requests.Last().Should().Be("3/5:", "a heartbeat after the last sent entry confirms all of them");
+        var round = firstFollower.RunReplicationRoundAsync(5, 1, 5, (5, "b"), (5, "c"));
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
+        var heartbeat = firstFollower.RunReplicationRoundAsync(5, 1, 5, (5, "b"), (5, "c"));
+        firstFollower.Requests.Last().Should().Be("3/5:", "all entries were already sent, so an empty append is enough to confirm them");
 
-        first.Answer();
-        first.Answer();
-        first.Answer();
+        firstFollower.Respond();
+        firstFollower.Respond();
+        firstFollower.Respond();
         (await round).Value.Result.Should().Be(DotNext.Net.Cluster.Consensus.Raft.HeartbeatResult.ReplicatedWithLeaderTerm);
         _ = await heartbeat;
     }
 
     [Fact]
-    public async Task Round_AfterAnAppendFailed_ResendsAllEntries()
+    public async Task ReplicationRound_AfterAnAppendFailed_ResendsAllEntries()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
-        first.Fail();
-        await Until.True(() => first.Sender.SentIndexIn(5) is null);
-        pipeline.ReachesMajority(5).Should().BeFalse();
+        firstFollower.FailOldestRequest();
+        await TestWait.UntilAsync(() => firstFollower.Sender.GetSentIndex(5) is null);
+        pipeline.CanReachMajority(5).Should().BeFalse();
         Append("c");
 
-        _ = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
+        _ = firstFollower.RunReplicationRoundAsync(5, 1, 5, (5, "b"), (5, "c"));
 
-        first.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "1/5: b/5 c/5");
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "1/5: b/5 c/5");
     }
 
     [Fact]
     public async Task Append_ThatTheMemberRejects_StopsThePipeline()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
-        first.Answer(AppendOutcome.Rejected);
+        firstFollower.Respond(AppendOutcome.Rejected);
 
-        await Until.True(() => first.Sender.SentIndexIn(5) is null);
+        await TestWait.UntilAsync(() => firstFollower.Sender.GetSentIndex(5) is null);
         Append("c");
-        first.Requests.Should().Equal("0/0: a/5", "1/5: b/5");
+        firstFollower.Requests.Should().Equal("0/0: a/5", "1/5: b/5");
     }
 
     [Fact]
-    public async Task Entries_OfANewerLeader_AreNotSentInThisTerm()
+    public async Task Entries_OfANewerLeader_AreNotSentInTheOldTerm()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         log.BeforeRead = () =>
         {
             log.Term = 6;
             log.Truncate(1);
-            log.Append(4, "an entry of the later leader's log");
-            log.Append(6, "its own");
+            log.Append(4, "an old entry from the newer leader");
+            log.Append(6, "the first entry of term 6");
             return Task.CompletedTask;
         };
 
         Append("b");
 
-        first.Requests.Should().Equal("0/0: a/5");
+        firstFollower.Requests.Should().Equal("0/0: a/5");
     }
 
     [Fact]
-    public async Task CommitIndex_OfANewerLeader_IsNotSentInThisTerm()
+    public async Task CommitIndex_OfANewerLeader_IsNotSentInTheOldTerm()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         log.BeforeCommitIndexRead = () => log.Term = 6; // A later leader's entry replaces "b" and is committed.
 
         Append("b");
 
-        first.Requests.Should().Equal(["0/0: a/5"], "the member would wrongly treat \"b\" as committed");
+        firstFollower.Requests.Should().Equal(["0/0: a/5"], "the member would wrongly treat \"b\" as committed");
     }
 
     [Fact]
-    public async Task Round_WhileThePipelineWaitsForTheLog_IsNotBlocked()
+    public async Task ReplicationRound_WhileThePipelineWaitsForTheLog_IsNotBlocked()
     {
-        await ReplicateFirstEntryAsync(first);
-        var cleanUp = new Stall();
-        log.BeforeRead = cleanUp.Wait;
+        await ReplicateFirstEntryAsync(firstFollower);
+        var logCleanup = new Stall();
+        log.BeforeRead = logCleanup.WaitAsync;
         Append("b");
-        await cleanUp.Entered;
+        await logCleanup.Entered;
 
-        var round = first.RoundAsync(5, 1, 5, (5, "b"));
-        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "the log's cleanup waits for the round, so blocking the round would deadlock");
-        cleanUp.Release();
-        first.Answer();
+        var round = firstFollower.RunReplicationRoundAsync(5, 1, 5, (5, "b"));
+        firstFollower.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "the log's cleanup waits for the round, so blocking the round would deadlock");
+        logCleanup.Release();
+        firstFollower.Respond();
 
         _ = await round;
-        first.Requests.Should().HaveCount(2, "the pipeline must not resend what the round has sent");
+        firstFollower.Requests.Should().HaveCount(2, "the pipeline must not resend what the round has sent");
     }
 
     [Fact]
     public async Task Entries_ThatASnapshotHasReplaced_AreNotSentByThePipeline()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         log.IsCompacted = true;
 
         Append("b");
 
-        first.Requests.Should().Equal("0/0: a/5");
-        first.Sender.SentIndexIn(5).Should().BeNull();
+        firstFollower.Requests.Should().Equal("0/0: a/5");
+        firstFollower.Sender.GetSentIndex(5).Should().BeNull();
     }
 
     [Fact]
-    public async Task Entries_ToASilentMember_AreLimitedInCountAndSize()
+    public async Task Entries_ToAnUnresponsiveMember_AreLimitedInCountAndSize()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         for (var i = 0; i < 20; i++)
         {
             Append(new string('x', 100 << 10));
-            time.Advance(FollowerReplicator.Pace);
+            time.Advance(FollowerReplicator.MaxBatchDelay);
         }
 
-        first.Sender.BytesInFlight.Should().BeInRange(256 << 10, 400 << 10);
-        first.Requests.Should().HaveCount(1 + 3);
-        first.Answer();
-        await Until.True(() => first.Requests.Count() > 4);
+        firstFollower.Sender.BytesInFlight.Should().BeInRange(256 << 10, 400 << 10);
+        firstFollower.Requests.Should().HaveCount(1 + 3);
+        firstFollower.Respond();
+        await TestWait.UntilAsync(() => firstFollower.Requests.Count() > 4);
     }
 
     [Fact]
     public async Task Entries_AfterSteppingDownInTheSameTerm_AreNotSent()
     {
-        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(firstFollower);
         log.LeadershipToken = new CancellationToken(canceled: true);
 
         Append("b");
 
-        first.Requests.Should().Equal("0/0: a/5");
+        firstFollower.Requests.Should().Equal("0/0: a/5");
     }
 
     // Simulates the start of a leader's term: a DotNext round replicates its first entry.
-    private async Task ReplicateFirstEntryAsync(HeldMember member)
+    private async Task ReplicateFirstEntryAsync(FakeRemoteMember member)
     {
         if (log.LastIndex == 0)
         {
             log.Append(5, "a");
         }
 
-        var round = member.RoundAsync(5, 0, 0, (5, "a"));
-        member.Answer();
+        var round = member.RunReplicationRoundAsync(5, 0, 0, (5, "a"));
+        member.Respond();
         _ = await round;
     }
 
     private void Append(string text)
     {
         log.Append(log.LeadershipTerm, text);
-        pipeline.Wake();
+        pipeline.WakeReplicators();
     }
 }

@@ -15,27 +15,27 @@ public sealed class VoteRoundsTests
     [Fact]
     public async Task Round_OnceAMajorityHasAgreed_NoLongerWaitsForAMemberThatHangs()
     {
-        var hanging = AskAsync(2, _ => new TaskCompletionSource<string>().Task);
-        _ = await AskAsync(0, _ => Task.FromResult("yes"));
-        _ = await AskAsync(1, _ => Task.FromResult("yes"));
+        var hangingRequest = RequestVoteAsync(2, _ => new TaskCompletionSource<string>().Task);
+        _ = await RequestVoteAsync(0, _ => Task.FromResult("yes"));
+        _ = await RequestVoteAsync(1, _ => Task.FromResult("yes"));
 
-        (await hanging.WaitAsync(Until.Limit)).Should().BeNull();
+        (await hangingRequest.WaitAsync(TestWait.Timeout)).Should().BeNull();
     }
 
     [Fact]
-    public async Task Round_WithoutAMajority_WaitsForTheLastAnswer()
+    public async Task Round_WithoutAMajority_WaitsForTheLastResponse()
     {
-        var last = new TaskCompletionSource<string>();
-        _ = await AskAsync(0, _ => Task.FromResult("yes"));
-        _ = await AskAsync(1, _ => Task.FromResult("no"));
-        var waiting = AskAsync(2, _ => last.Task);
-        last.SetResult("yes");
+        var lastResponse = new TaskCompletionSource<string>();
+        _ = await RequestVoteAsync(0, _ => Task.FromResult("yes"));
+        _ = await RequestVoteAsync(1, _ => Task.FromResult("no"));
+        var pendingRequest = RequestVoteAsync(2, _ => lastResponse.Task);
+        lastResponse.SetResult("yes");
 
-        (await waiting).Should().Be("yes");
+        (await pendingRequest).Should().Be("yes");
     }
 
     [Fact]
-    public async Task Deadline_AfterLateAnswers_DoublesUpToALimitAndResetsWithALeader()
+    public async Task VoteDeadline_AfterTimeouts_DoublesUpToALimitUntilItIsReset()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var timeoutError = new MemberUnavailableException(cluster.Leader.Raft.Leader!, "late", new RpcException(new Status(StatusCode.DeadlineExceeded, "")));
@@ -45,23 +45,23 @@ public sealed class VoteRoundsTests
         {
             if (round == 5)
             {
-                rounds.Reset();
+                rounds.ResetBackoff();
             }
 
-            _ = await AskAsync(0, deadline =>
+            _ = await RequestVoteAsync(0, deadline =>
             {
                 deadlines.Add(deadline.TotalMilliseconds);
                 return Task.FromResult("yes");
             });
-            foreach (var member in (int[])[1, 2])
+            foreach (var memberIndex in (int[])[1, 2])
             {
-                await FluentActions.Awaiting(() => AskAsync(member, _ => Task.FromException<string>(timeoutError))).Should().ThrowAsync<MemberUnavailableException>();
+                await FluentActions.Awaiting(() => RequestVoteAsync(memberIndex, _ => Task.FromException<string>(timeoutError))).Should().ThrowAsync<MemberUnavailableException>();
             }
         }
 
         deadlines.Should().Equal(125, 250, 500, 1_000, 1_000, 125);
     }
 
-    private Task<string?> AskAsync(int member, Func<TimeSpan, Task<string>> ask) =>
-        rounds.AskAsync(Members[member], term: 1, isPreVote: true, ask, answer => answer == "yes", CancellationToken.None);
+    private Task<string?> RequestVoteAsync(int memberIndex, Func<TimeSpan, Task<string>> sendRequest) =>
+        rounds.RequestVoteAsync(Members[memberIndex], term: 1, isPreVote: true, sendRequest, response => response == "yes", CancellationToken.None);
 }

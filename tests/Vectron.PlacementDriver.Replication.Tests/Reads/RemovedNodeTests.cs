@@ -7,26 +7,26 @@ namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 public sealed class RemovedNodeTests
 {
     [Fact]
-    public async Task Calls_OfARemovedNode_AreRefusedWithoutWaitingForALeader()
+    public async Task Calls_ToARemovedNode_AreRefusedWithoutWaitingForALeader()
     {
         using var folder = new TestFolder();
         var nodes = await HostNode.StartThreeAsync(folder.Path);
         try
         {
             // A member can be removed only while enough of the others are serving.
-            await Until.True(() => nodes.All(node => node.Host.Status.WaitingFor.Length == 0)
+            await TestWait.UntilAsync(() => nodes.All(node => node.Host.Status.WaitingFor.Length == 0)
                 && nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
             var leader = nodes.Single(node => node.Host.Status.Role == RaftRole.Leader);
             var removed = nodes.First(node => node != leader);
-            using var limit = new CancellationTokenSource(Until.Limit);
+            using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
-            var change = await leader.Host.Members.RemoveAsync(removed.NodeId, dryRun: false, limit.Token);
+            var change = await leader.Host.Members.RemoveAsync(removed.NodeId, dryRun: false, timeout.Token);
             change.Outcome.Should().Be(MemberChangeOutcome.Done, change.Message);
-            await Until.True(() => removed.Host.Status.WaitingFor.Contains("removed", StringComparison.Ordinal));
+            await TestWait.UntilAsync(() => removed.Host.Status.WaitingFor.Contains("removed", StringComparison.Ordinal));
 
-            Action read = () => _ = removed.Host.ReadAsync(DateTime.MaxValue, limit.Token).AsTask();
-            read.Should().Throw<ReplicationException>("a read that waited would not throw here").WithMessage("*was removed*");
-            var write = () => removed.Host.ProposeAsync(new RemoveWorker(1), key: null, DateTime.MaxValue, limit.Token);
+            Action read = () => _ = removed.Host.ReadAsync(DateTime.MaxValue, timeout.Token).AsTask();
+            read.Should().Throw<ReplicationException>("the read must fail synchronously, without waiting for a leader").WithMessage("*was removed*");
+            var write = () => removed.Host.ProposeAsync(new RemoveWorker(1), key: null, DateTime.MaxValue, timeout.Token);
             await write.Should().ThrowAsync<ReplicationException>().WithMessage("*was removed*");
         }
         finally

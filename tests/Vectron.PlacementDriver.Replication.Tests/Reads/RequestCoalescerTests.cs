@@ -3,32 +3,32 @@ using Vectron.PlacementDriver.Replication.Reads;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 
-/// <summary>Tests which round each caller joins.</summary>
+/// <summary>Tests how concurrent callers share one execution (a round) of a request.</summary>
 public sealed class RequestCoalescerTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task Join_WhileARoundIsInProgress_GetsTheResultOfTheNextRound()
     {
         var started = new SemaphoreSlim(0);
         var proceed = new SemaphoreSlim(0);
-        var count = 0;
-        var rounds = new RequestCoalescer<int>(async () =>
+        var roundCount = 0;
+        var coalescer = new RequestCoalescer<int>(async () =>
         {
-            var number = Interlocked.Increment(ref count);
+            var roundNumber = Interlocked.Increment(ref roundCount);
             started.Release();
-            (await proceed.WaitAsync(Limit)).Should().BeTrue();
-            return number;
+            (await proceed.WaitAsync(WaitTimeout)).Should().BeTrue();
+            return roundNumber;
         });
-        var first = rounds.JoinAsync(CancellationToken.None);
-        (await started.WaitAsync(Limit)).Should().BeTrue();
+        var first = coalescer.JoinAsync(CancellationToken.None);
+        (await started.WaitAsync(WaitTimeout)).Should().BeTrue();
 
-        var second = rounds.JoinAsync(CancellationToken.None);
-        var third = rounds.JoinAsync(CancellationToken.None);
+        var second = coalescer.JoinAsync(CancellationToken.None);
+        var third = coalescer.JoinAsync(CancellationToken.None);
         proceed.Release(2);
 
-        (await Task.WhenAll(first, second, third).WaitAsync(Limit)).Should().Equal(1, 2, 2);
+        (await Task.WhenAll(first, second, third).WaitAsync(WaitTimeout)).Should().Equal(1, 2, 2);
     }
 
     [Theory]
@@ -36,55 +36,55 @@ public sealed class RequestCoalescerTests
     [InlineData(16)]
     [InlineData(17)]
     [InlineData(1_000)]
-    public async Task Join_ByManyConcurrentCallers_AnswersAllCallers(int callers)
+    public async Task Join_ByManyConcurrentCallers_ReturnsTheResultToEveryCaller(int callerCount)
     {
-        var rounds = new RequestCoalescer<string>(() => Task.FromResult("answer"), callers => TimeSpan.FromMilliseconds(callers / 16));
+        var coalescer = new RequestCoalescer<string>(() => Task.FromResult("answer"), callerCount => TimeSpan.FromMilliseconds(callerCount / 16));
 
-        var answers = await Task.WhenAll(Enumerable.Range(0, callers)
-            .Select(_ => Task.Run(() => rounds.JoinAsync(CancellationToken.None)))).WaitAsync(Limit);
+        var results = await Task.WhenAll(Enumerable.Range(0, callerCount)
+            .Select(_ => Task.Run(() => coalescer.JoinAsync(CancellationToken.None)))).WaitAsync(WaitTimeout);
 
-        answers.Should().HaveCount(callers).And.AllBe("answer");
+        results.Should().HaveCount(callerCount).And.AllBe("answer");
     }
 
     [Fact]
-    public async Task Join_ByManyCallers_EndsThePauseEarly()
+    public async Task Join_WhenEnoughCallersWait_EndsThePauseBetweenRoundsEarly()
     {
-        var count = 0;
-        var rounds = new RequestCoalescer<int>(() => Task.FromResult(++count), _ => TimeSpan.FromHours(1), new FakeTimeProvider(), crowd: 3);
-        await rounds.JoinAsync(CancellationToken.None).WaitAsync(Limit);
+        var roundCount = 0;
+        var coalescer = new RequestCoalescer<int>(() => Task.FromResult(++roundCount), _ => TimeSpan.FromHours(1), new FakeTimeProvider(), callerThreshold: 3);
+        await coalescer.JoinAsync(CancellationToken.None).WaitAsync(WaitTimeout);
 
-        var answers = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => rounds.JoinAsync(CancellationToken.None))).WaitAsync(Limit);
+        var results = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => coalescer.JoinAsync(CancellationToken.None))).WaitAsync(WaitTimeout);
 
-        answers.Should().Equal(2, 2, 2);
+        results.Should().Equal(2, 2, 2);
     }
 
     [Fact]
     public async Task Join_WhenARoundFails_ThrowsAndTheNextRoundStillRuns()
     {
-        var count = 0;
-        var rounds = new RequestCoalescer<int>(() => ++count == 1
-            ? Task.FromException<int>(new InvalidOperationException("the first fails"))
-            : Task.FromResult(count));
+        var roundCount = 0;
+        var coalescer = new RequestCoalescer<int>(() => ++roundCount == 1
+            ? Task.FromException<int>(new InvalidOperationException("the first round fails"))
+            : Task.FromResult(roundCount));
 
-        var failed = () => rounds.JoinAsync(CancellationToken.None).WaitAsync(Limit);
+        var join = () => coalescer.JoinAsync(CancellationToken.None).WaitAsync(WaitTimeout);
 
-        await failed.Should().ThrowAsync<InvalidOperationException>();
-        (await rounds.JoinAsync(CancellationToken.None).WaitAsync(Limit)).Should().Be(2);
+        await join.Should().ThrowAsync<InvalidOperationException>();
+        (await coalescer.JoinAsync(CancellationToken.None).WaitAsync(WaitTimeout)).Should().Be(2);
     }
 
     [Fact]
     public async Task Join_CancelledByOneCaller_DoesNotAffectTheOthers()
     {
         var proceed = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var rounds = new RequestCoalescer<int>(() => proceed.Task);
+        var coalescer = new RequestCoalescer<int>(() => proceed.Task);
         using var cancellation = new CancellationTokenSource();
-        var cancelledCall = rounds.JoinAsync(cancellation.Token);
-        var otherCall = rounds.JoinAsync(CancellationToken.None);
+        var cancelledCall = coalescer.JoinAsync(cancellation.Token);
+        var otherCall = coalescer.JoinAsync(CancellationToken.None);
 
         await cancellation.CancelAsync();
 
         await ((Func<Task>)(() => cancelledCall)).Should().ThrowAsync<OperationCanceledException>();
         proceed.SetResult(7);
-        (await otherCall.WaitAsync(Limit)).Should().Be(7);
+        (await otherCall.WaitAsync(WaitTimeout)).Should().Be(7);
     }
 }

@@ -9,12 +9,12 @@ namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 public sealed class UnstartedNodeTests
 {
     [Fact]
-    public async Task Calls_WhileTheFirstStartWaitsForOtherNodes_AreRefusedAtOnce()
+    public async Task Calls_WhileANewNodeWaitsForItsPeers_AreRefusedImmediately()
     {
         using var folder = new TestFolder();
         await using var node = HostNode.CreateThree(folder.Path)[0];
         await node.StartAsync();
-        await Until.True(() => node.Host.Status.WaitingFor.Contains("does not answer", StringComparison.Ordinal));
+        await TestWait.UntilAsync(() => node.Host.Status.WaitingFor.Contains("does not answer", StringComparison.Ordinal));
 
         var read = () => node.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None);
         var write = () => node.Host.ProposeAsync(new RemoveWorker(1), null, DateTime.MaxValue, CancellationToken.None);

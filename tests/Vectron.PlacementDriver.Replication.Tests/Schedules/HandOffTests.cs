@@ -45,7 +45,7 @@ public sealed class HandOffTests
     });
 
     [Fact]
-    public void Proposal_CompletedWhileItIsCancelled_EndsWithOneResult() => Race.Run(Repetitions, () =>
+    public void PendingProposal_CompletedFailedAndCancelledConcurrently_CompletesWithoutThrowing() => Race.Run(Repetitions, () =>
     {
         var cancellation = new CancellationTokenSource();
         var pending = new PendingProposal(NewProposal(), 0, cancellation.Token);
@@ -59,36 +59,36 @@ public sealed class HandOffTests
     });
 
     [Fact]
-    public void Batch_ReadWhileItsOutcomeIsSet_ShowsAllOrNothing() => Race.Run(Repetitions, () =>
+    public void PendingBatch_ReadWhileItsResultIsBeingSet_ReturnsACompleteResultOrNull() => Race.Run(Repetitions, () =>
     {
         var proposal = NewProposal();
         var pending = new PendingBatch(term: 3, proposal.Id);
         var batch = new CommandBatch(1, [proposal]);
         ImmutableArray<CommandOutcome> outcomes = [CommandOutcome.Accepted(7)];
-        PendingBatch.Stamp? seen = null;
-        return ([() => pending.Offer(3, 9, batch, outcomes), () => pending.Offer(4, 9, batch, outcomes), () => seen = pending.Applied], () =>
+        PendingBatch.AppliedBatch? observedResult = null;
+        return ([() => pending.RecordIfMatching(3, 9, batch, outcomes), () => pending.RecordIfMatching(4, 9, batch, outcomes), () => observedResult = pending.Applied], () =>
         {
-            (seen is null || (seen.Index == 9 && seen.Outcomes[0].Id == 7)).Should().BeTrue();
+            (observedResult is null || (observedResult.Index == 9 && observedResult.Outcomes[0].Id == 7)).Should().BeTrue();
             pending.Applied.Should().NotBeNull();
         }
         );
     });
 
     [Fact]
-    public void LeaderToken_TakenBeforeALeaderChange_IsCancelled() => Race.Run(Repetitions, () =>
+    public void LeaderChangedToken_ObtainedBeforeALeaderChange_IsCancelled() => Race.Run(Repetitions, () =>
     {
         var monitor = new LeaderMonitor();
         var leader = 1;
-        var (seen, token) = (0, CancellationToken.None);
-        return ([() => (token, seen) = (monitor.UntilChange, Volatile.Read(ref leader)), () =>
+        var (observedLeader, token) = (0, CancellationToken.None);
+        return ([() => (token, observedLeader) = (monitor.LeaderChangedToken, Volatile.Read(ref leader)), () =>
         {
             Volatile.Write(ref leader, 2);
-            monitor.Signal();
+            monitor.NotifyLeaderChanged();
         }], () =>
         {
-            if (seen == 1)
+            if (observedLeader == 1)
             {
-                SpinWait.SpinUntil(() => token.IsCancellationRequested, Nodes.Until.Limit).Should().BeTrue("the token was taken while the old leader was current");
+                SpinWait.SpinUntil(() => token.IsCancellationRequested, Nodes.TestWait.Timeout).Should().BeTrue("the token was obtained before the leader changed");
             }
 
             monitor.Dispose();
@@ -97,21 +97,21 @@ public sealed class HandOffTests
     });
 
     [Fact]
-    public async Task Round_JoinedByManyThreads_AlwaysStartsAfterTheCall()
+    public async Task RequestCoalescer_JoinedByManyThreads_ReturnsARoundThatStartedAfterTheCall()
     {
         var startedRounds = 0;
-        var round = new RequestCoalescer<int>(async () =>
+        var coalescer = new RequestCoalescer<int>(async () =>
         {
-            var number = Interlocked.Increment(ref startedRounds);
+            var roundNumber = Interlocked.Increment(ref startedRounds);
             await Task.Yield();
-            return number;
+            return roundNumber;
         });
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(async () =>
         {
             for (var i = 0; i < 20_000; i++)
             {
-                var before = Volatile.Read(ref startedRounds);
-                (await round.JoinAsync(CancellationToken.None)).Should().BeGreaterThan(before);
+                var roundsBeforeCall = Volatile.Read(ref startedRounds);
+                (await coalescer.JoinAsync(CancellationToken.None)).Should().BeGreaterThan(roundsBeforeCall);
             }
         })));
     }

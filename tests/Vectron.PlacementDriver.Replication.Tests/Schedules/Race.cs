@@ -12,19 +12,19 @@ internal static class Race
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs a race many times.</summary>
-    /// <param name="times">The number of repetitions. A slow machine runs fewer.</param>
+    /// <param name="maxRepetitions">The maximum number of repetitions. A slow machine runs fewer.</param>
     /// <param name="prepare">
     /// Creates the shared state, and returns each thread's action and the check to run after all have finished.
     /// </param>
-    public static void Run(int times, Func<(Action[] Threads, Action Check)> prepare)
+    public static void Run(int maxRepetitions, Func<(Action[] Threads, Action Check)> prepare)
     {
         var random = new Random(1);
-        var (racers, check) = prepare();
-        using var barrier = new Barrier(racers.Length + 1);
-        var spins = new int[racers.Length];
+        var (actions, check) = prepare();
+        using var barrier = new Barrier(actions.Length + 1);
+        var spinCounts = new int[actions.Length];
         Exception? failure = null;
         var isDone = false;
-        var threads = Enumerable.Range(0, racers.Length).Select(i => new Thread(() =>
+        var threads = Enumerable.Range(0, actions.Length).Select(i => new Thread(() =>
         {
             while (true)
             {
@@ -36,8 +36,8 @@ internal static class Race
 
                 try
                 {
-                    Thread.SpinWait(spins[i]);
-                    racers[i]();
+                    Thread.SpinWait(spinCounts[i]);
+                    actions[i]();
                 }
 #pragma warning disable CA1031 // The test's own thread reports the failure.
                 catch (Exception e)
@@ -51,11 +51,11 @@ internal static class Race
         })).ToList();
         threads.ForEach(thread => thread.Start());
         var startedAt = Stopwatch.GetTimestamp();
-        for (var repetition = 0; repetition < times && (repetition < MinRepetitions || Stopwatch.GetElapsedTime(startedAt) < TimeLimit); repetition++)
+        for (var repetition = 0; repetition < maxRepetitions && (repetition < MinRepetitions || Stopwatch.GetElapsedTime(startedAt) < TimeLimit); repetition++)
         {
-            for (var i = 0; i < spins.Length; i++)
+            for (var i = 0; i < spinCounts.Length; i++)
             {
-                spins[i] = random.Next(MaxSpins);
+                spinCounts[i] = random.Next(MaxSpins);
             }
 
             barrier.SignalAndWait();
@@ -71,7 +71,7 @@ internal static class Race
                 failure ??= e;
             }
 
-            (racers, check) = prepare();
+            (actions, check) = prepare();
         }
 
         Volatile.Write(ref isDone, true);

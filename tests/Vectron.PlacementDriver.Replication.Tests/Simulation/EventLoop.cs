@@ -12,44 +12,44 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     private const ulong FnvBasis = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
 
-    private readonly PriorityQueue<SimulatedEvent, (long Time, int Tie)> events = new();
-    private readonly ManualResetEventSlim ended = new();
-    private bool preempting;
+    private readonly PriorityQueue<SimulatedEvent, (long Time, int TieBreaker)> events = new();
+    private readonly ManualResetEventSlim loopEnded = new();
+    private bool isPreempting;
 
     /// <summary>The only source of randomness.</summary>
     public Random Random { get; } = new(seed);
 
-    /// <summary>Ticks of 100 ns since the start.</summary>
-    public long Now { get; private set; }
+    /// <summary>The virtual time since the start of the simulation, in ticks of 100 ns.</summary>
+    public long NowTicks { get; private set; }
 
     /// <summary>The number of events so far.</summary>
-    public long Count { get; private set; }
+    public long EventCount { get; private set; }
 
     /// <summary>A hash of all events so far, in order.</summary>
-    public ulong Trace { get; private set; } = FnvBasis;
+    public ulong TraceHash { get; private set; } = FnvBasis;
 
     /// <summary>Receives a line of text for every event; may be null.</summary>
-    public Action<string>? Narrator { get; init; }
+    public Action<string>? TraceWriter { get; init; }
 
     /// <summary>The first failure. It ends the loop.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>Returns true with the given probability.</summary>
-    public bool Chance(double probability) => Random.NextDouble() < probability;
+    public bool NextBool(double probability) => Random.NextDouble() < probability;
 
     /// <summary>Returns a random duration between two bounds, which are in milliseconds.</summary>
-    public TimeSpan Between(double from, double to) => TimeSpan.FromMilliseconds(from + (Random.NextDouble() * (to - from)));
+    public TimeSpan NextDuration(double minMs, double maxMs) => TimeSpan.FromMilliseconds(minMs + (Random.NextDouble() * (maxMs - minMs)));
 
     /// <summary>Schedules an event. Events with the same time run in a seeded random order.</summary>
-    public SimulatedEvent Schedule(TimeSpan delay, SimulatedProcess? owner, string what, long detail, Action action)
+    public SimulatedEvent Schedule(TimeSpan delay, SimulatedProcess? owner, string name, long detail, Action action)
     {
-        var scheduled = new SimulatedEvent(owner, what, detail, action);
-        events.Enqueue(scheduled, (Now + Math.Max(0, delay.Ticks), Random.Next()));
+        var scheduled = new SimulatedEvent(owner, name, detail, action);
+        events.Enqueue(scheduled, (NowTicks + Math.Max(0, delay.Ticks), Random.Next()));
         return scheduled;
     }
 
     /// <summary>Waits in virtual time, independently of any simulated process.</summary>
-    public Task Delay(TimeSpan delay)
+    public Task DelayAsync(TimeSpan delay)
     {
         var elapsed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = Schedule(delay, null, "wait", 0, elapsed.SetResult);
@@ -59,13 +59,13 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     /// <summary>Runs until no events are left or something fails. Do not call it from a pool thread.</summary>
     public void Run()
     {
-        Debug.Assert(!Thread.CurrentThread.IsThreadPoolThread, "the pool's only thread is needed");
+        Debug.Assert(!Thread.CurrentThread.IsThreadPoolThread, "Run must not block the thread pool's only thread");
         _ = ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-        ended.Wait();
+        loopEnded.Wait();
     }
 
     /// <summary>Lets a task run in the background, and fails the simulation if it throws.</summary>
-    public void Watch(Task task) => _ = WatchAsync(task);
+    public void RunInBackground(Task task) => _ = FailOnExceptionAsync(task);
 
     /// <summary>Ends the loop by discarding all pending events.</summary>
     public void Stop() => events.Clear();
@@ -74,19 +74,20 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     public void Fail(Exception failure) => Failure ??= failure;
 
     /// <summary>
-    /// Simulates a thread switch: with a small probability, this process's next event runs right now.
+    /// Simulates a thread switch. If the next event belongs to the given process and is due within a millisecond, it
+    /// runs immediately with a small probability.
     /// </summary>
-    public void Preempt(SimulatedProcess process)
+    public void MaybePreempt(SimulatedProcess process)
     {
-        if (preempting || !Chance(0.02) || !events.TryPeek(out var next, out var priority)
-            || next.Owner != process || priority.Time > Now + TimeSpan.TicksPerMillisecond)
+        if (isPreempting || !NextBool(0.02) || !events.TryPeek(out var next, out var priority)
+            || next.Owner != process || priority.Time > NowTicks + TimeSpan.TicksPerMillisecond)
         {
             return;
         }
 
-        preempting = true;
+        isPreempting = true;
         RunEvent(events.Dequeue(), priority.Time);
-        preempting = false;
+        isPreempting = false;
     }
 
     void IThreadPoolWorkItem.Execute()
@@ -95,7 +96,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         {
             if (Failure is not null || !events.TryDequeue(out var next, out var priority))
             {
-                ended.Set();
+                loopEnded.Set();
                 return;
             }
 
@@ -106,7 +107,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         _ = ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
-    private async Task WatchAsync(Task task)
+    private async Task FailOnExceptionAsync(Task task)
     {
         try
         {
@@ -127,10 +128,10 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
             return;
         }
 
-        Now = Math.Max(Now, time);
-        if (next.Owner?.PausedUntil > Now)
+        NowTicks = Math.Max(NowTicks, time);
+        if (next.Owner?.PausedUntilTicks > NowTicks)
         {
-            events.Enqueue(next, (next.Owner.PausedUntil, Random.Next()));
+            events.Enqueue(next, (next.Owner.PausedUntilTicks, Random.Next()));
             return;
         }
 
@@ -149,17 +150,17 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
 
     private void RecordInTrace(SimulatedEvent next)
     {
-        Count++;
-        AddToHash((ulong)Now);
+        EventCount++;
+        AddToHash((ulong)NowTicks);
         AddToHash((ulong)next.Detail);
         AddToHash(next.Owner?.NodeId ?? 0);
-        foreach (var character in next.What)
+        foreach (var character in next.Name)
         {
             AddToHash(character);
         }
 
-        Narrator?.Invoke($"{Now / 10_000.0,10:F3} ms  node {next.Owner?.NodeId}  {next.What} {next.Detail}");
+        TraceWriter?.Invoke($"{NowTicks / 10_000.0,10:F3} ms  node {next.Owner?.NodeId}  {next.Name} {next.Detail}");
     }
 
-    private void AddToHash(ulong value) => Trace = unchecked((Trace ^ value) * FnvPrime);
+    private void AddToHash(ulong value) => TraceHash = unchecked((TraceHash ^ value) * FnvPrime);
 }

@@ -19,7 +19,7 @@ internal static class Program
 
         if (Environment.ProcessorCount != 1)
         {
-            using var child = Process.Start(SimulationProcess.StartInfo(arguments));
+            using var child = Process.Start(SimulationProcess.CreateStartInfo(arguments));
             child!.WaitForExit();
             return child.ExitCode;
         }
@@ -32,40 +32,40 @@ internal static class Program
         }
 
         var numbers = arguments[1..].Select(text => int.Parse(text, CultureInfo.InvariantCulture)).ToArray();
-        return arguments[0] == "trace" ? Trace(numbers[0], numbers[1]) : Simulate(numbers[0], numbers[1], numbers[2]);
+        return arguments[0] == "trace" ? TraceSeed(numbers[0], numbers[1]) : SimulateSeeds(numbers[0], numbers[1], numbers[2]);
     }
 
-    private static int Trace(int nodes, int seed)
+    private static int TraceSeed(int nodeCount, int seed)
     {
-        var result = SimulationRun.Play(seed, nodes, Console.WriteLine);
+        var result = SimulationRun.Run(seed, nodeCount, Console.WriteLine);
         Console.WriteLine(result);
         return result.Violation is null ? 0 : 1;
     }
 
-    private static int Simulate(int nodes, int first, int last)
+    private static int SimulateSeeds(int nodeCount, int firstSeed, int lastSeed)
     {
-        var (violations, events, writes, unknown, refused, reads, traces) = (0, 0L, 0L, 0L, 0L, 0L, 0UL);
-        var clock = Stopwatch.StartNew();
-        for (var seed = first; seed <= last; seed++)
+        var (violations, events, writes, unknown, refused, reads, combinedTraceHash) = (0, 0L, 0L, 0L, 0L, 0L, 0UL);
+        var stopwatch = Stopwatch.StartNew();
+        for (var seed = firstSeed; seed <= lastSeed; seed++)
         {
-            var result = SimulationRun.Play(seed, nodes);
+            var result = SimulationRun.Run(seed, nodeCount);
             if (result.Violation is not null)
             {
                 violations++;
                 Console.WriteLine(result);
             }
 
-            events += result.Events;
-            writes += result.Audit.Writes;
-            unknown += result.Audit.Unknowns;
-            refused += result.Audit.Refusals;
-            reads += result.Audit.Reads;
-            traces = unchecked((traces * 31) + result.Trace);
+            events += result.EventCount;
+            writes += result.Audit.AcknowledgedWriteCount;
+            unknown += result.Audit.UnknownOutcomeCount;
+            refused += result.Audit.RefusedWriteCount;
+            reads += result.Audit.ReadCount;
+            combinedTraceHash = unchecked((combinedTraceHash * 31) + result.TraceHash);
         }
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{nodes} nodes, seeds {first}-{last}: {violations} violations, trace {traces:x16}, {events} events, {writes} writes acknowledged, {unknown} unknown, {refused} refused, {reads} reads, {clock.Elapsed.TotalSeconds:F1} s"));
+            $"{nodeCount} nodes, seeds {firstSeed}-{lastSeed}: {violations} violations, trace {combinedTraceHash:x16}, {events} events, {writes} writes acknowledged, {unknown} unknown, {refused} refused, {reads} reads, {stopwatch.Elapsed.TotalSeconds:F1} s"));
         return violations == 0 ? 0 : 1;
     }
 }

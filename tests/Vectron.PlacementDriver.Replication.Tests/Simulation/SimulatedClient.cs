@@ -10,23 +10,23 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// some of the workers that it registered, and retries each removal with the same idempotency key. A retry must return
 /// the first attempt's outcome.
 /// </summary>
-internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, SimulationAudit audit, int number)
+internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, SimulationAudit audit, int clientId)
 {
-    private static readonly string Digest = new('0', 64);
+    private static readonly string RequestDigest = new('0', 64);
 
-    private int written;
+    private int workerCount;
 
     /// <summary>Set this to stop the client after its current requests.</summary>
-    public bool IsDone { get; set; }
+    public bool ShouldStop { get; set; }
 
     public async Task RunAsync()
     {
-        var pause = loop.Between(5, 200).TotalMilliseconds;
-        while (!IsDone)
+        var meanPauseMs = loop.NextDuration(5, 200).TotalMilliseconds;
+        while (!ShouldStop)
         {
-            await loop.Delay(loop.Between(0, 2 * pause));
-            var burst = loop.Chance(0.1) ? loop.Random.Next(2, 30) : 1;
-            await Task.WhenAll(Enumerable.Range(0, burst).Select(_ => loop.Chance(0.4) ? ReadAsync() : WriteAsync()));
+            await loop.DelayAsync(loop.NextDuration(0, 2 * meanPauseMs));
+            var burstSize = loop.NextBool(0.1) ? loop.Random.Next(2, 30) : 1;
+            await Task.WhenAll(Enumerable.Range(0, burstSize).Select(_ => loop.NextBool(0.4) ? ReadAsync() : WriteAsync()));
         }
     }
 
@@ -35,12 +35,12 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
     {
         for (var attempt = 0; attempt < 6; attempt++)
         {
-            if (await ProposeAsync(NewWorker(), key: null) is not null)
+            if (await ProposeAsync(CreateRegisterCommand(), key: null) is not null)
             {
                 return true;
             }
 
-            await loop.Delay(TimeSpan.FromMilliseconds(500));
+            await loop.DelayAsync(TimeSpan.FromMilliseconds(500));
         }
 
         return false;
@@ -48,12 +48,12 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
 
     private async Task WriteAsync()
     {
-        if (await ProposeAsync(NewWorker(), key: null) is not { } registered || !loop.Chance(0.3))
+        if (await ProposeAsync(CreateRegisterCommand(), key: null) is not { } registered || !loop.NextBool(0.3))
         {
             return;
         }
 
-        var key = new IdempotencyKey($"remove-{registered.Outcome.Id}", Digest);
+        var key = new IdempotencyKey($"remove-{registered.Outcome.Id}", RequestDigest);
         for (var attempt = 0; attempt < 10; attempt++)
         {
             if (await ProposeAsync(new RemoveWorker(registered.Outcome.Id), key) is { } removed)
@@ -62,56 +62,56 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
                 return;
             }
 
-            await loop.Delay(loop.Between(0, 500));
+            await loop.DelayAsync(loop.NextDuration(0, 500));
         }
     }
 
-    private RegisterWorker NewWorker()
+    private RegisterWorker CreateRegisterCommand()
     {
-        var name = $"worker-{number}-{++written}";
+        var name = $"worker-{clientId}-{++workerCount}";
         return new RegisterWorker($"{name}:1", $"{name}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
     }
 
     // Returns null if the write was refused or its outcome is unknown.
     private async Task<AppliedProposal?> ProposeAsync(Command command, IdempotencyKey? key)
     {
-        if (cluster.Any() is not { } node)
+        if (cluster.PickRandomNode() is not { } node)
         {
             return null;
         }
 
-        var (id, floor) = (audit.NewId(), audit.Floor);
+        var (id, highestSeenIndex) = (audit.NewId(), audit.HighestSeenIndex);
         using var cancellation = new CancellationTokenSource();
-        var limit = loop.Schedule(loop.Chance(0.1) ? loop.Between(1, 300) : TimeSpan.FromSeconds(20), null, "gives up", number, cancellation.Cancel);
+        var timeoutEvent = loop.Schedule(loop.NextBool(0.1) ? loop.NextDuration(1, 300) : TimeSpan.FromSeconds(20), null, "client timeout", clientId, cancellation.Cancel);
         try
         {
             using var pending = node.Queue.Enqueue(new Domain.Proposal(id, command, key), cancellation.Token);
-            _ = await Task.WhenAny(pending.Completion, node.Process.Death);
+            _ = await Task.WhenAny(pending.Completion, node.Process.Exited);
             if (!node.Process.IsAlive)
             {
-                audit.Unknown();
+                audit.RecordUnknownOutcome();
                 return null;
             }
 
             var applied = await pending.Completion;
-            audit.Acknowledged(id, applied, floor, node);
+            audit.RecordAcknowledgedWrite(id, applied, highestSeenIndex, node);
             return applied;
         }
         catch (ReplicationException failure) when (failure.Kind is ReplicationFailure.OutcomeUnknown)
         {
-            audit.Unknown();
+            audit.RecordUnknownOutcome();
         }
         catch (ReplicationException)
         {
-            audit.Refused(id);
+            audit.RecordRefusedWrite(id);
         }
         catch (OperationCanceledException)
         {
-            audit.Unknown();
+            audit.RecordUnknownOutcome();
         }
         finally
         {
-            limit.Cancel();
+            timeoutEvent.Cancel();
         }
 
         return null;
@@ -119,24 +119,24 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
 
     private async Task ReadAsync()
     {
-        if (cluster.Any() is not { } node)
+        if (cluster.PickRandomNode() is not { } node)
         {
             return;
         }
 
-        var floor = audit.Floor;
+        var highestSeenIndex = audit.HighestSeenIndex;
         try
         {
-            var reading = node.ReadAsync(CancellationToken.None);
-            _ = await Task.WhenAny(reading, node.Process.Death);
+            var readTask = node.ReadAsync(CancellationToken.None);
+            _ = await Task.WhenAny(readTask, node.Process.Exited);
             if (node.Process.IsAlive)
             {
-                audit.Read((await reading).AppliedIndex, floor, node);
+                audit.RecordRead((await readTask).AppliedIndex, highestSeenIndex, node);
             }
         }
         catch (ReplicationException)
         {
-            audit.ReadRefused();
+            audit.RecordRefusedRead();
         }
     }
 }

@@ -5,7 +5,7 @@ internal sealed class SimulatedCluster
 {
     private readonly EventLoop loop;
     private readonly SimulationAudit audit;
-    private readonly ulong[] members;
+    private readonly ulong[] nodeIds;
     private readonly SortedDictionary<ulong, SimulatedDisk> disks = [];
     private readonly SortedDictionary<ulong, SimulatedNode> nodes = [];
 
@@ -13,12 +13,12 @@ internal sealed class SimulatedCluster
     {
         this.loop = loop;
         this.audit = audit;
-        members = [.. Enumerable.Range(1, size).Select(node => (ulong)node)];
+        nodeIds = [.. Enumerable.Range(1, size).Select(node => (ulong)node)];
         Network = new SimulatedNetwork(loop, node => nodes.GetValueOrDefault(node));
-        foreach (var member in members)
+        foreach (var nodeId in nodeIds)
         {
-            disks.Add(member, new SimulatedDisk(loop));
-            Start(member);
+            disks.Add(nodeId, new SimulatedDisk(loop));
+            Start(nodeId);
         }
     }
 
@@ -28,45 +28,45 @@ internal sealed class SimulatedCluster
     public IReadOnlyCollection<SimulatedNode> Nodes => nodes.Values;
 
     /// <summary>Returns a random node, or null if that node is down.</summary>
-    public SimulatedNode? Any() => nodes.GetValueOrDefault(AnyMember());
+    public SimulatedNode? PickRandomNode() => nodes.GetValueOrDefault(PickRandomNodeId());
 
-    public ulong AnyMember() => members[loop.Random.Next(members.Length)];
+    public ulong PickRandomNodeId() => nodeIds[loop.Random.Next(nodeIds.Length)];
 
     /// <summary>Returns the leader, or a random node if there is none.</summary>
-    public ulong LeaderOrAny() => nodes.Values.FirstOrDefault(node => node.Raft.IsLeading)?.Process.NodeId ?? AnyMember();
+    public ulong PickLeaderOrRandomNodeId() => nodes.Values.FirstOrDefault(node => node.Raft.IsLeading)?.Process.NodeId ?? PickRandomNodeId();
 
-    public SimulatedDisk DiskOf(ulong node) => disks[node];
+    public SimulatedDisk GetDisk(ulong nodeId) => disks[nodeId];
 
-    public SimulatedNode? Find(ulong node) => nodes.GetValueOrDefault(node);
+    public SimulatedNode? FindNode(ulong nodeId) => nodes.GetValueOrDefault(nodeId);
 
-    public void Start(ulong member)
+    public void Start(ulong nodeId)
     {
-        if (!nodes.ContainsKey(member))
+        if (!nodes.ContainsKey(nodeId))
         {
-            var node = new SimulatedNode(loop, Network, disks[member], member, members);
-            node.Applied += audit.Applied;
-            nodes.Add(member, node);
+            var node = new SimulatedNode(loop, Network, disks[nodeId], nodeId, nodeIds);
+            node.Applied += audit.RecordAppliedEntry;
+            nodes.Add(nodeId, node);
             node.Start();
         }
     }
 
-    /// <summary>Stops a node gracefully. The answers that it sends while stopping are still delivered.</summary>
-    public async Task StopAsync(ulong member, TimeSpan timeout)
+    /// <summary>Stops a node gracefully. The responses that it sends while stopping are still delivered.</summary>
+    public async Task StopAsync(ulong nodeId, TimeSpan timeout)
     {
-        if (nodes.TryGetValue(member, out var node))
+        if (nodes.TryGetValue(nodeId, out var node))
         {
-            _ = await Task.WhenAny(node.StopAsync(timeout), node.Process.Death);
-            await loop.Delay(TimeSpan.FromMilliseconds(1));
-            if (nodes.GetValueOrDefault(member) == node)
+            _ = await Task.WhenAny(node.StopAsync(timeout), node.Process.Exited);
+            await loop.DelayAsync(TimeSpan.FromMilliseconds(1));
+            if (nodes.GetValueOrDefault(nodeId) == node)
             {
-                Kill(member);
+                Kill(nodeId);
             }
         }
     }
 
-    public void Kill(ulong member)
+    public void Kill(ulong nodeId)
     {
-        if (nodes.Remove(member, out var node))
+        if (nodes.Remove(nodeId, out var node))
         {
             node.Kill();
         }
@@ -76,21 +76,21 @@ internal sealed class SimulatedCluster
     public void Heal()
     {
         Network.Heal();
-        foreach (var member in members)
+        foreach (var nodeId in nodeIds)
         {
-            Start(member);
-            disks[member].StalledUntil = 0;
-            nodes[member].Process.PausedUntil = 0;
+            Start(nodeId);
+            disks[nodeId].StalledUntilTicks = 0;
+            nodes[nodeId].Process.PausedUntilTicks = 0;
         }
     }
 
-    /// <summary>Cuts a node off, in the directions given.</summary>
-    public void Cut(ulong member, bool incoming, bool outgoing)
+    /// <summary>Blocks a node's incoming traffic, its outgoing traffic, or both.</summary>
+    public void Partition(ulong nodeId, bool incoming, bool outgoing)
     {
-        foreach (var other in members.Where(other => other != member))
+        foreach (var other in nodeIds.Where(other => other != nodeId))
         {
-            Network.SetCut(other, member, incoming);
-            Network.SetCut(member, other, outgoing);
+            Network.SetCut(other, nodeId, incoming);
+            Network.SetCut(nodeId, other, outgoing);
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class SimulatedElections
     private readonly SimulatedProcess process;
     private readonly SimulatedRaft raft;
     private readonly SimulatedPeers peers;
-    private SimulatedEvent? timeout;
+    private SimulatedEvent? electionTimer;
 
     public SimulatedElections(EventLoop loop, SimulatedProcess process, SimulatedRaft raft, SimulatedPeers peers)
     {
@@ -25,17 +25,17 @@ internal sealed class SimulatedElections
     }
 
     /// <summary>Resets the election timer.</summary>
-    public void HeardFromLeader() => ResetTimer();
+    public void OnLeaderContact() => ResetTimer();
 
     /// <summary>Handles a vote request.</summary>
-    public (long Term, bool Granted) Vote(ulong candidate, long term, long lastIndex, long lastTerm)
+    public (long Term, bool Granted) HandleVoteRequest(ulong candidate, long term, long lastIndex, long lastTerm)
     {
         if (term > raft.Term)
         {
             raft.StepDown(term);
         }
 
-        var granted = term == raft.Term && raft.Disk.VotedFor is var voted && (voted == 0 || voted == candidate) && IsUpToDate(lastIndex, lastTerm);
+        var granted = term == raft.Term && raft.Disk.VotedFor is var votedFor && (votedFor == 0 || votedFor == candidate) && IsUpToDate(lastIndex, lastTerm);
         if (granted)
         {
             raft.Disk.VotedFor = candidate;
@@ -47,14 +47,14 @@ internal sealed class SimulatedElections
 
     private bool IsUpToDate(long lastIndex, long lastTerm)
     {
-        var ownLastTerm = raft.TermAt((int)raft.LastIndex);
+        var ownLastTerm = raft.GetTermAt((int)raft.LastIndex);
         return lastTerm > ownLastTerm || (lastTerm == ownLastTerm && lastIndex >= raft.LastIndex);
     }
 
     private void ResetTimer()
     {
-        timeout?.Cancel();
-        timeout = loop.Schedule(loop.Between(MinTimeoutMs, MaxTimeoutMs), process, "election", raft.Term, () => loop.Watch(RunElectionAsync()));
+        electionTimer?.Cancel();
+        electionTimer = loop.Schedule(loop.NextDuration(MinTimeoutMs, MaxTimeoutMs), process, "election", raft.Term, () => loop.RunInBackground(RunElectionAsync()));
     }
 
     private async Task RunElectionAsync()
@@ -68,23 +68,23 @@ internal sealed class SimulatedElections
         raft.StepDown(raft.Term);
         var term = ++raft.Disk.Term;
         raft.Disk.VotedFor = process.NodeId;
-        var (lastIndex, lastTerm) = (raft.LastIndex, raft.TermAt((int)raft.LastIndex));
-        if (await WinsMajorityAsync(node => node.Raft.Elections.Vote(process.NodeId, term, lastIndex, lastTerm))
+        var (lastIndex, lastTerm) = (raft.LastIndex, raft.GetTermAt((int)raft.LastIndex));
+        if (await TryWinMajorityAsync(node => node.Raft.Elections.HandleVoteRequest(process.NodeId, term, lastIndex, lastTerm))
             && raft.Term == term && !raft.IsLeading && raft.LeaderId == 0)
         {
-            raft.Lead();
+            raft.BecomeLeader();
         }
     }
 
-    private async Task<bool> WinsMajorityAsync(Func<SimulatedNode, (long Term, bool Granted)> ask)
+    private async Task<bool> TryWinMajorityAsync(Func<SimulatedNode, (long Term, bool Granted)> requestVote)
     {
-        var pendingVotes = peers.Senders.Keys.Select(node => AskAsync(node, ask)).ToList();
-        var (members, votes) = (pendingVotes.Count + 1, 1);
+        var pendingVotes = peers.Senders.Keys.Select(node => RequestVoteAsync(node, requestVote)).ToList();
+        var (memberCount, votes) = (pendingVotes.Count + 1, 1);
         while (pendingVotes.Count > 0)
         {
-            var answered = await Task.WhenAny(pendingVotes);
-            _ = pendingVotes.Remove(answered);
-            var (term, granted) = await answered;
+            var completedVote = await Task.WhenAny(pendingVotes);
+            _ = pendingVotes.Remove(completedVote);
+            var (term, granted) = await completedVote;
             if (term > raft.Term)
             {
                 raft.StepDown(term);
@@ -92,7 +92,7 @@ internal sealed class SimulatedElections
             }
 
             votes += granted ? 1 : 0;
-            if (votes * 2 > members)
+            if (votes * 2 > memberCount)
             {
                 return true;
             }
@@ -101,11 +101,11 @@ internal sealed class SimulatedElections
         return false;
     }
 
-    private async Task<(long Term, bool Granted)> AskAsync(ulong node, Func<SimulatedNode, (long Term, bool Granted)> ask)
+    private async Task<(long Term, bool Granted)> RequestVoteAsync(ulong node, Func<SimulatedNode, (long Term, bool Granted)> requestVote)
     {
         try
         {
-            return await peers.Network.CallAsync(process, node, "vote", VoteDeadline, (other, _) => Task.FromResult(ask(other)), CancellationToken.None);
+            return await peers.Network.CallAsync(process, node, "vote", VoteDeadline, (other, _) => Task.FromResult(requestVote(other)), CancellationToken.None);
         }
         catch (RpcException)
         {

@@ -4,8 +4,8 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// The leader's loop for one term: it flushes, sends to every peer that has no request in flight, and commits the
-/// entries that a majority has stored. The leader steps down if a majority stays silent for too long.
+/// The leader's loop for one term: it flushes the log, sends entries to every peer that has no request in flight, and
+/// commits the entries that a majority has stored. The leader steps down if a majority does not respond in time.
 /// </summary>
 internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, SimulatedRaft raft, SimulatedPeers peers)
 {
@@ -15,23 +15,23 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
     private readonly long term = raft.Term;
     private readonly int firstIndex = raft.Disk.Log.Count + 1;
     private readonly Dictionary<ulong, Follower> followers = peers.Senders.Keys.ToDictionary(
-        node => node, _ => new Follower { Next = raft.Disk.Log.Count + 1, Answered = loop.Now });
+        nodeId => nodeId, _ => new Follower { NextIndex = raft.Disk.Log.Count + 1, LastResponseTicks = loop.NowTicks });
 
-    private TaskCompletionSource wake = NewWakeSignal();
-    private bool stopped;
+    private TaskCompletionSource wakeSignal = NewWakeSignal();
+    private bool isStopped;
 
     /// <summary>Whether an entry of this leader's term is committed.</summary>
-    public bool HasCommitted => raft.CommitIndex >= firstIndex && raft.LeadershipTerm == term;
+    public bool HasCommittedInTerm => raft.CommitIndex >= firstIndex && raft.LeadershipTerm == term;
 
-    public void Start() => loop.Watch(RunAsync());
+    public void Start() => loop.RunInBackground(RunAsync());
 
     /// <summary>Signals that there is something to send.</summary>
-    public void Wake() => wake.TrySetResult();
+    public void Wake() => wakeSignal.TrySetResult();
 
     /// <summary>Stops the loop. Returns false if it was already stopped.</summary>
-    public bool Stop() => !Interlocked.Exchange(ref stopped, true);
+    public bool TryStop() => !Interlocked.Exchange(ref isStopped, true);
 
-    private bool IsActive => !stopped && raft.Term == term && process.IsAlive;
+    private bool IsActive => !isStopped && raft.Term == term && process.IsAlive;
 
     private static TaskCompletionSource NewWakeSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -47,41 +47,41 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
             }
 
             AdvanceCommitIndex();
-            foreach (var (node, follower) in followers)
+            foreach (var (nodeId, follower) in followers)
             {
                 if (!follower.HasRequestInFlight)
                 {
-                    loop.Watch(SendAsync(node, follower));
+                    loop.RunInBackground(SendAsync(nodeId, follower));
                 }
             }
 
-            if (followers.Values.Count(follower => loop.Now - follower.Answered > StepDownTimeout.Ticks) * 2 > followers.Count)
+            if (followers.Values.Count(follower => loop.NowTicks - follower.LastResponseTicks > StepDownTimeout.Ticks) * 2 > followers.Count)
             {
                 raft.StepDown(raft.Term);
                 return;
             }
 
-            var woken = wake;
-            var heartbeatTimer = loop.Schedule(HeartbeatInterval, process, "heartbeat", term, () => woken.TrySetResult());
-            await woken.Task;
+            var currentSignal = wakeSignal;
+            var heartbeatTimer = loop.Schedule(HeartbeatInterval, process, "heartbeat", term, () => currentSignal.TrySetResult());
+            await currentSignal.Task;
             heartbeatTimer.Cancel();
-            wake = NewWakeSignal();
+            wakeSignal = NewWakeSignal();
         }
     }
 
-    private async Task SendAsync(ulong node, Follower follower)
+    private async Task SendAsync(ulong nodeId, Follower follower)
     {
         follower.HasRequestInFlight = true;
         try
         {
-            var prev = follower.Next - 1;
-            BinaryLogEntry[] entries = [.. raft.Disk.Log.Skip(prev).Select(each => new BinaryLogEntry { Content = each.Data.Memory, Term = each.Term })];
-            var result = await peers.Senders[node].SendAsync<BinaryLogEntry, BinaryLogEntry[]>(
-                term, entries, prev, raft.TermAt(prev), raft.CommitIndex, CancellationToken.None);
-            follower.Answered = loop.Now;
+            var prevIndex = follower.NextIndex - 1;
+            BinaryLogEntry[] entries = [.. raft.Disk.Log.Skip(prevIndex).Select(entry => new BinaryLogEntry { Content = entry.Data.Memory, Term = entry.Term })];
+            var result = await peers.Senders[nodeId].SendAsync<BinaryLogEntry, BinaryLogEntry[]>(
+                term, entries, prevIndex, raft.GetTermAt(prevIndex), raft.CommitIndex, CancellationToken.None);
+            follower.LastResponseTicks = loop.NowTicks;
             if (IsActive)
             {
-                HandleResult(follower, prev + entries.Length, result);
+                HandleResult(follower, prevIndex + entries.Length, result);
             }
         }
         catch (RpcException)
@@ -102,15 +102,15 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
         }
         else if (result.Value.Result is HeartbeatResult.Rejected)
         {
-            follower.Next = (int)Math.Max(1, Math.Min(follower.Next - 1, result.Value.LastIndex + 1));
+            follower.NextIndex = (int)Math.Max(1, Math.Min(follower.NextIndex - 1, result.Value.LastIndex + 1));
             Wake();
         }
         else
         {
-            follower.Match = Math.Max(follower.Match, lastSentIndex);
-            follower.Next = follower.Match + 1;
+            follower.MatchIndex = Math.Max(follower.MatchIndex, lastSentIndex);
+            follower.NextIndex = follower.MatchIndex + 1;
             AdvanceCommitIndex();
-            if (follower.Next <= raft.Disk.Log.Count)
+            if (follower.NextIndex <= raft.Disk.Log.Count)
             {
                 Wake();
             }
@@ -119,23 +119,23 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
 
     private void AdvanceCommitIndex()
     {
-        int[] onDisk = [raft.Disk.Flushed, .. followers.Values.Select(follower => follower.Match)];
-        Array.Sort(onDisk);
-        var majority = onDisk[(onDisk.Length - 1) / 2];
-        if (majority > raft.CommitIndex && raft.TermAt(majority) == term)
+        int[] storedIndexes = [raft.Disk.FlushedIndex, .. followers.Values.Select(follower => follower.MatchIndex)];
+        Array.Sort(storedIndexes);
+        var majorityIndex = storedIndexes[(storedIndexes.Length - 1) / 2];
+        if (majorityIndex > raft.CommitIndex && raft.GetTermAt(majorityIndex) == term)
         {
-            raft.Commit(majority);
+            raft.Commit(majorityIndex);
             Wake();
         }
     }
 
     private sealed class Follower
     {
-        public int Next { get; set; }
+        public int NextIndex { get; set; }
 
-        public int Match { get; set; }
+        public int MatchIndex { get; set; }
 
-        public long Answered { get; set; }
+        public long LastResponseTicks { get; set; }
 
         public bool HasRequestInFlight { get; set; }
     }

@@ -12,99 +12,99 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
 {
     private readonly EventLoop loop = loop;
     private readonly Func<ulong, SimulatedNode?> findNode = findNode;
-    private readonly HashSet<(ulong From, ulong To)> cut = [];
-    private readonly TimeSpan maxLatency = loop.Between(1, 20);
+    private readonly HashSet<(ulong From, ulong To)> cutLinks = [];
+    private readonly TimeSpan maxLatency = loop.NextDuration(1, 20);
     private readonly double slowCallProbability = loop.Random.NextDouble() * 0.03;
 
     /// <summary>Cuts or restores one direction of a link.</summary>
-    public void SetCut(ulong from, ulong to, bool isCut) => _ = isCut ? cut.Add((from, to)) : cut.Remove((from, to));
+    public void SetCut(ulong from, ulong to, bool isCut) => _ = isCut ? cutLinks.Add((from, to)) : cutLinks.Remove((from, to));
 
     /// <summary>Restores all links.</summary>
-    public void Heal() => cut.Clear();
+    public void Heal() => cutLinks.Clear();
 
-    /// <summary>Makes a call.</summary>
+    /// <summary>Sends a request to a node, runs the handler there, and returns the handler's response.</summary>
     public Task<T> CallAsync<T>(
-        SimulatedProcess from, ulong to, string what, TimeSpan deadline,
-        Func<SimulatedNode, CancellationToken, Task<T>> serve, CancellationToken cancellationToken)
+        SimulatedProcess from, ulong to, string callName, TimeSpan deadline,
+        Func<SimulatedNode, CancellationToken, Task<T>> handler, CancellationToken cancellationToken)
     {
-        var call = new Call<T>(this, from, to, what, serve);
-        call.Begin(deadline, cancellationToken);
-        return call.Answer;
+        var call = new Call<T>(this, from, to, callName, handler);
+        call.Start(deadline, cancellationToken);
+        return call.Response;
     }
 
-    private TimeSpan Latency() => loop.Chance(slowCallProbability) ? loop.Between(200, 1_500) : loop.Between(0.1, maxLatency.TotalMilliseconds);
+    private TimeSpan NextLatency() => loop.NextBool(slowCallProbability) ? loop.NextDuration(200, 1_500) : loop.NextDuration(0.1, maxLatency.TotalMilliseconds);
 
-    private static RpcException Failure(StatusCode code, string detail, Exception? cause = null) =>
+    private static RpcException CreateRpcException(StatusCode code, string detail, Exception? cause = null) =>
         new(new Status(code, detail, cause));
 
 #pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
     private sealed class Call<T>(
-        SimulatedNetwork network, SimulatedProcess from, ulong to, string what, Func<SimulatedNode, CancellationToken, Task<T>> serve)
+        SimulatedNetwork network, SimulatedProcess from, ulong to, string callName, Func<SimulatedNode, CancellationToken, Task<T>> handler)
     {
-        private readonly TaskCompletionSource<T> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private readonly CancellationTokenSource serving = new();
+        private readonly TaskCompletionSource<T> response = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly CancellationTokenSource serverCancellation = new();
         private readonly EventLoop loop = network.loop;
         private CancellationTokenRegistration registration;
-        private SimulatedEvent? deadline;
+        private SimulatedEvent? deadlineEvent;
 
-        public Task<T> Answer => answer.Task;
+        public Task<T> Response => response.Task;
 
-        public void Begin(TimeSpan limit, CancellationToken cancellationToken)
+        public void Start(TimeSpan timeout, CancellationToken cancellationToken)
         {
-            deadline = loop.Schedule(limit, from, "deadline", (long)to, () => GiveUp(StatusCode.DeadlineExceeded));
-            registration = cancellationToken.UnsafeRegister(_ => GiveUp(StatusCode.Cancelled), null);
-            _ = loop.Schedule(network.Latency(), null, what, Route, Arrive);
+            deadlineEvent = loop.Schedule(timeout, from, "deadline", (long)to, () => Abort(StatusCode.DeadlineExceeded));
+            registration = cancellationToken.UnsafeRegister(_ => Abort(StatusCode.Cancelled), null);
+            _ = loop.Schedule(network.NextLatency(), null, callName, LinkId, DeliverRequest);
         }
 
-        private long Route => (long)((from.NodeId * 10) + to);
+        private long LinkId => (long)((from.NodeId * 10) + to);
 
-        private void Arrive()
+        private void DeliverRequest()
         {
-            if (network.cut.Contains((from.NodeId, to)))
+            if (network.cutLinks.Contains((from.NodeId, to)))
             {
                 return; // The request is lost.
             }
 
             if (network.findNode(to) is not { } node)
             {
-                SendError(Failure(StatusCode.Unavailable, "refused", new SocketException((int)SocketError.ConnectionRefused)));
+                SendError(CreateRpcException(StatusCode.Unavailable, "refused", new SocketException((int)SocketError.ConnectionRefused)));
                 return;
             }
 
-            _ = loop.Schedule(TimeSpan.Zero, node.Process, "serve", Route, () => loop.Watch(ServeAsync(node)));
+            _ = loop.Schedule(TimeSpan.Zero, node.Process, "serve", LinkId, () => loop.RunInBackground(ServeAsync(node)));
         }
 
         private async Task ServeAsync(SimulatedNode node)
         {
-            var served = RunAsync(node);
-            _ = await Task.WhenAny(served, node.Process.Death);
+            var handlerTask = InvokeHandlerAsync(node);
+            _ = await Task.WhenAny(handlerTask, node.Process.Exited);
             if (!node.Process.IsAlive)
             {
-                SendError(Failure(StatusCode.Unavailable, "reset"));
+                SendError(CreateRpcException(StatusCode.Unavailable, "reset"));
                 return;
             }
 
             try
             {
-                var value = await served;
-                _ = loop.Schedule(network.Latency(), from, "answered", Route, () => Deliver(() => answer.TrySetResult(value)));
+                var value = await handlerTask;
+                _ = loop.Schedule(network.NextLatency(), from, "response", LinkId, () => DeliverResponse(() => response.TrySetResult(value)));
             }
             catch (RpcException failure)
             {
-                SendError(Failure(failure.StatusCode, failure.Status.Detail));
+                SendError(CreateRpcException(failure.StatusCode, failure.Status.Detail));
             }
             catch (OperationCanceledException)
             {
-                SendError(Failure(StatusCode.Cancelled, "cancelled"));
+                SendError(CreateRpcException(StatusCode.Cancelled, "cancelled"));
             }
         }
 
         // gRPC errors and cancellations go back to the caller. Any other exception is a bug and fails the simulation.
-        private async Task<T> RunAsync(SimulatedNode node)
+        private async Task<T> InvokeHandlerAsync(SimulatedNode node)
         {
             try
             {
-                return await serve(node, serving.Token);
+                return await handler(node, serverCancellation.Token);
             }
             catch (Exception failure) when (failure is not (RpcException or OperationCanceledException))
             {
@@ -114,24 +114,24 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
         }
 
         private void SendError(RpcException failure) =>
-            _ = loop.Schedule(network.Latency(), from, "failed", Route, () => Deliver(() => answer.TrySetException(failure)));
+            _ = loop.Schedule(network.NextLatency(), from, "failed", LinkId, () => DeliverResponse(() => response.TrySetException(failure)));
 
-        private void Deliver(Action complete)
+        private void DeliverResponse(Action complete)
         {
-            if (!network.cut.Contains((to, from.NodeId)))
+            if (!network.cutLinks.Contains((to, from.NodeId)))
             {
-                deadline?.Cancel();
+                deadlineEvent?.Cancel();
                 _ = registration.Unregister();
                 complete();
             }
         }
 
-        private void GiveUp(StatusCode code)
+        private void Abort(StatusCode code)
         {
-            deadline?.Cancel();
-            if (answer.TrySetException(Failure(code, "given up")))
+            deadlineEvent?.Cancel();
+            if (response.TrySetException(CreateRpcException(code, "aborted by the caller")))
             {
-                _ = loop.Schedule(network.Latency(), null, "give up", Route, serving.Cancel);
+                _ = loop.Schedule(network.NextLatency(), null, "abort", LinkId, serverCancellation.Cancel);
             }
         }
     }

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// A node from its start to its death. Everything above Raft is production code, assembled as in
+/// One run of a node, until it is killed. Every layer above Raft is production code, assembled as in
 /// <see cref="ReplicationHost"/>. Other events may run between two reads of the Raft state, to simulate other threads.
 /// </summary>
 #pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
@@ -20,7 +20,7 @@ internal sealed class SimulatedNode : IConsensus
     private readonly EntryWriter writer;
     private readonly LeadershipProof proof;
     private readonly SimulatedPeers peers;
-    private readonly LeaderMonitor leaders = new();
+    private readonly LeaderMonitor leaderMonitor = new();
     private readonly ProposalBatcher batcher;
     private readonly ReadBarrier barrier;
     private readonly CancellationTokenSource lifetime = new();
@@ -29,22 +29,22 @@ internal sealed class SimulatedNode : IConsensus
     {
         this.loop = loop;
         Process = new SimulatedProcess(nodeId);
-        Time = new SimulatedTime(loop, Process);
+        Time = new SimulatedTimeProvider(loop, Process);
         peers = new SimulatedPeers(network, Process, members, () => disk.Term);
         Raft = new SimulatedRaft(loop, Process, disk, peers);
         writer = new EntryWriter(Raft);
         proof = new LeadershipProof(Raft, nodeId, Time);
         Gate = new AppendGate(Raft, NullLogger.Instance);
         var clock = new ClusterClock(Time, () => Placement.Current.ClockUnixMs);
-        var commit = new LeaderCommit(
-            this, clock, () => Placement.Current.FeatureLevel, new SteadyHeartbeats(this, () => Placement.Current, clock, new HeartbeatBuffer(), Time));
-        Proposals = new PeerProposals(commit);
-        ReadIndex = new ReadIndex(this);
+        var committer = new BatchCommitter(
+            this, clock, () => Placement.Current.FeatureLevel, new SteadyHeartbeatHandler(this, () => Placement.Current, clock, new HeartbeatBuffer(), Time));
+        Proposals = new ForwardedProposalHandler(committer);
+        ReadIndex = new ReadIndexHandler(this);
         Queue = new ProposalQueue(QueueCapacity, Time);
-        var route = new ProposalRoute(this, commit, new ProposalForwarder(this, leaders, () => Placement.Current.FeatureLevel), () => "no leader");
-        batcher = new ProposalBatcher(Queue, route, leaders, Time, NullLogger.Instance);
-        barrier = new ReadBarrier(this, Placement, leaders, () => "no leader", Time);
-        Raft.LeadershipChanged += () => leaders.Signal();
+        var router = new ProposalRouter(this, committer, new ProposalForwarder(this, leaderMonitor, () => Placement.Current.FeatureLevel), () => "no leader");
+        batcher = new ProposalBatcher(Queue, router, leaderMonitor, Time, NullLogger.Instance);
+        barrier = new ReadBarrier(this, Placement, leaderMonitor, () => "no leader", Time);
+        Raft.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged();
         Raft.Applying += Apply;
     }
 
@@ -53,7 +53,7 @@ internal sealed class SimulatedNode : IConsensus
 
     public SimulatedProcess Process { get; }
 
-    public SimulatedTime Time { get; }
+    public SimulatedTimeProvider Time { get; }
 
     public SimulatedRaft Raft { get; }
 
@@ -63,17 +63,17 @@ internal sealed class SimulatedNode : IConsensus
 
     public AppendGate Gate { get; }
 
-    public PeerProposals Proposals { get; }
+    public ForwardedProposalHandler Proposals { get; }
 
-    public ReadIndex ReadIndex { get; }
+    public ReadIndexHandler ReadIndex { get; }
 
-    public bool IsLeader => !RaftAfterPreemption().LeadershipToken.IsCancellationRequested;
+    public bool IsLeader => !GetRaftAfterPreemption().LeadershipToken.IsCancellationRequested;
 
-    public long LeadershipTerm => RaftAfterPreemption().LeadershipTerm;
+    public long LeadershipTerm => GetRaftAfterPreemption().LeadershipTerm;
 
-    public long Term => RaftAfterPreemption().Term;
+    public long Term => GetRaftAfterPreemption().Term;
 
-    public IPeerCalls? LeaderCalls => RaftAfterPreemption().LeaderId is var node && node == Process.NodeId ? null : peers.Calls.GetValueOrDefault(node);
+    public IPeerCalls? LeaderClient => GetRaftAfterPreemption().LeaderId is var node && node == Process.NodeId ? null : peers.Clients.GetValueOrDefault(node);
 
     public CancellationToken Lifetime => lifetime.Token;
 
@@ -90,11 +90,11 @@ internal sealed class SimulatedNode : IConsensus
         await batcher.StopAsync(timeoutSource.Token);
     }
 
-    /// <summary>Kills the process. Its pending answers are lost.</summary>
+    /// <summary>Kills the process. Its pending responses are lost.</summary>
     public void Kill()
     {
-        Process.Die();
-        Raft.Disk.Lose();
+        Process.Kill();
+        Raft.Disk.DiscardUnflushedEntries();
         lifetime.Cancel();
         _ = batcher.DisposeAsync().AsTask();
     }
@@ -103,22 +103,22 @@ internal sealed class SimulatedNode : IConsensus
 
     public Task<ReplicationOutcome> ReplicateAsync(ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken)
     {
-        _ = RaftAfterPreemption();
+        _ = GetRaftAfterPreemption();
         return writer.ReplicateAsync(payload, term, context, cancellationToken);
     }
 
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken)
     {
-        _ = RaftAfterPreemption();
+        _ = GetRaftAfterPreemption();
         return proof.GetReadIndexAsync(witness, cancellationToken);
     }
 
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) =>
         new(Raft.WaitForApplyAsync((int)index, cancellationToken, asLeader: false));
 
-    private SimulatedRaft RaftAfterPreemption()
+    private SimulatedRaft GetRaftAfterPreemption()
     {
-        loop.Preempt(Process);
+        loop.MaybePreempt(Process);
         return Raft;
     }
 

@@ -9,40 +9,40 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// <summary>A node's connections to its peers, and its list of voting members.</summary>
 internal sealed class SimulatedPeers
 {
-    private readonly SimulatedElector[] electors;
+    private readonly SimulatedVotingMember[] votingMembers;
     private long sequence;
 
-    public SimulatedPeers(SimulatedNetwork network, SimulatedProcess process, IReadOnlyList<ulong> members, Func<long> term)
+    public SimulatedPeers(SimulatedNetwork network, SimulatedProcess process, IReadOnlyList<ulong> members, Func<long> getLocalTerm)
     {
         Network = network;
-        foreach (var node in members.Where(node => node != process.NodeId))
+        foreach (var nodeId in members.Where(nodeId => nodeId != process.NodeId))
         {
-            var calls = new SimulatedCalls(network, process, node);
-            Calls.Add(node, calls);
-            var identity = new PeerIdentity(node, Guid.Empty, PeerAddress.Parse($"node-{node}:1"));
-            Senders.Add(node, new AppendSender(identity, calls, new TracedEntries(), () => ++sequence));
+            var client = new SimulatedPeerClient(network, process, nodeId);
+            Clients.Add(nodeId, client);
+            var identity = new PeerIdentity(nodeId, Guid.Empty, PeerAddress.Parse($"node-{nodeId}:1"));
+            Senders.Add(nodeId, new AppendSender(identity, client, new TracedEntries(), () => ++sequence));
         }
 
-        electors = [.. members.Select(node => new SimulatedElector(node, Calls.GetValueOrDefault(node), term))];
+        votingMembers = [.. members.Select(nodeId => new SimulatedVotingMember(nodeId, Clients.GetValueOrDefault(nodeId), getLocalTerm))];
     }
 
     public SimulatedNetwork Network { get; }
 
-    public SortedDictionary<ulong, SimulatedCalls> Calls { get; } = [];
+    public SortedDictionary<ulong, SimulatedPeerClient> Clients { get; } = [];
 
     public SortedDictionary<ulong, AppendSender> Senders { get; } = [];
 
-    public IReadOnlyCollection<IElector> Electors => electors;
+    public IReadOnlyCollection<IVotingMember> VotingMembers => votingMembers;
 
     /// <summary>Sets up the replication pipeline to the peers, as <see cref="PeerMember"/> does.</summary>
-    public void Connect(IRaftEngine engine, Pipeline pipeline, TimeProvider time)
+    public void Connect(IRaftEngine engine, ReplicationPipeline pipeline, TimeProvider time)
     {
-        foreach (var elector in electors.Where(elector => elector.IsRemote))
+        foreach (var member in votingMembers.Where(member => member.IsRemote))
         {
-            var appends = Senders[elector.NodeId];
-            elector.Replicator = new FollowerReplicator(appends, engine, time, NullLogger.Instance);
-            appends.Answered += pipeline.Advance;
-            appends.Answered += elector.Replicator.Wake;
+            var sender = Senders[member.NodeId];
+            member.Replicator = new FollowerReplicator(sender, engine, time, NullLogger.Instance);
+            sender.RequestCompleted += pipeline.AdvanceCommitIndex;
+            sender.RequestCompleted += member.Replicator.Wake;
         }
     }
 }

@@ -10,9 +10,10 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// <summary>
 /// A model of DotNext's Raft on top of <see cref="INodeLog"/>, in virtual time. It reproduces the behaviour that our
 /// guards protect against. (1) An append truncates everything after it. (2) The log's term can advance before
-/// leadership ends, and entries are still accepted until then. (3) A proposer's context stays at its index, even if
-/// another entry replaces it. (4) A wait for an index ends when it is applied, or some time after leadership is lost.
-/// Like our own log, the model flushes before it acknowledges, and refuses an entry with an older term than the last.
+/// leadership ends, and entries are still accepted until then. (3) An entry's context object stays at its index, even
+/// if another entry overwrites that index. (4) A wait for an index ends when it is applied, or some time after
+/// leadership is lost. Like the production log, the model flushes before it acknowledges, and refuses an entry whose
+/// term is older than the last entry's term.
 /// </summary>
 #pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, SimulatedDisk disk, SimulatedPeers peers) : IRaftEngine
@@ -20,13 +21,13 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     private static readonly CancellationToken CancelledToken = new(canceled: true);
 
     private readonly Dictionary<int, object?> contexts = [];
-    private Pipeline pipeline = null!;
-    private readonly List<(int Index, TaskCompletionSource Done)> waiting = [];
+    private ReplicationPipeline pipeline = null!;
+    private readonly List<(int Index, TaskCompletionSource Done)> applyWaiters = [];
     private CancellationTokenSource? leadership;
     private SimulatedElections elections = null!;
     private SimulatedLeader? leader;
-    private int commit = disk.Commit;
-    private bool applying;
+    private int commitIndex = disk.CommitIndex;
+    private bool isApplyScheduled;
 
     /// <summary>Raised when the leader changes or is lost.</summary>
     public event Action? LeadershipChanged;
@@ -34,7 +35,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     /// <summary>Raised to apply a committed entry.</summary>
     public event Action<AppliedEntry>? Applying;
 
-    public CancellationToken LeadershipToken => leader is { HasCommitted: true } ? leadership!.Token : CancelledToken;
+    public CancellationToken LeadershipToken => leader is { HasCommittedInTerm: true } ? leadership!.Token : CancelledToken;
 
     public long LeadershipTerm { get; private set; }
 
@@ -42,18 +43,18 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public long LastIndex => disk.Log.Count;
 
-    public long CommitIndex => commit;
+    public long CommitIndex => commitIndex;
 
-    public IReadOnlyCollection<IElector> Electors => peers.Electors;
+    public IReadOnlyCollection<IVotingMember> VotingMembers => peers.VotingMembers;
 
     public CancellationToken Lifetime => CancellationToken.None;
 
     // Simulate another thread running between two reads.
-    long IRaftEngine.LastIndex => AfterPreemption(LastIndex);
+    long IRaftEngine.LastIndex => ReturnAfterPreemption(LastIndex);
 
-    long IRaftEngine.Term => AfterPreemption(Term);
+    long IRaftEngine.Term => ReturnAfterPreemption(Term);
 
-    /// <summary>The last entry that the state contains.</summary>
+    /// <summary>The index of the last applied entry.</summary>
     public int AppliedIndex { get; private set; }
 
     /// <summary>The known leader's id; 0 if there is none.</summary>
@@ -66,7 +67,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     /// <summary>Starts elections and replication.</summary>
     public void Start(TimeProvider time)
     {
-        pipeline = new Pipeline(this);
+        pipeline = new ReplicationPipeline(this);
         peers.Connect(this, pipeline, time);
         elections = new SimulatedElections(loop, process, this, peers);
         ScheduleApply();
@@ -74,7 +75,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public SimulatedElections Elections => elections;
 
-    public long TermAt(int index) => index == 0 ? 0 : disk.Log[index - 1].Term;
+    public long GetTermAt(int index) => index == 0 ? 0 : disk.Log[index - 1].Term;
 
     public async ValueTask ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
     {
@@ -84,17 +85,17 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
             throw new NotLeaderException();
         }
 
-        if (entry.Term < TermAt(disk.Log.Count))
+        if (entry.Term < GetTermAt(disk.Log.Count))
         {
-            throw new StaleTermException(entry.Term, TermAt(disk.Log.Count));
+            throw new StaleTermException(entry.Term, GetTermAt(disk.Log.Count));
         }
 
         var index = disk.Log.Count + 1;
         contexts[index] = entry.Context;
         disk.Write(index, [new SimulatedEntry(entry.Term, ByteString.CopyFrom(entry.Content.Span))]);
-        if (pipeline.ReachesMajority(entry.Term))
+        if (pipeline.CanReachMajority(entry.Term))
         {
-            pipeline.Wake();
+            pipeline.WakeReplicators();
         }
         else
         {
@@ -104,22 +105,22 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         await WaitForApplyAsync(index, cancellationToken);
     }
 
-    public async ValueTask<bool> ReadEntriesAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken)
+    public async ValueTask<bool> ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         await HangIfDeadAsync();
         var read = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _ = loop.Schedule(loop.Between(0, 0.2), process, "read", first, read.SetResult);
+        _ = loop.Schedule(loop.NextDuration(0, 0.2), process, "read", firstIndex, read.SetResult);
         await read.Task;
-        request.Entries.Add(disk.Log.Take((int)last).Skip((int)first - 1).Select(entry => new LogEntry { Term = entry.Term, Data = entry.Data }));
+        request.Entries.Add(disk.Log.Take((int)lastIndex).Skip((int)firstIndex - 1).Select(entry => new LogEntry { Term = entry.Term, Data = entry.Data }));
         return true;
     }
 
     public async ValueTask CommitAsync(long index, CancellationToken cancellationToken)
     {
         await HangIfDeadAsync();
-        if (disk.Flushed < index)
+        if (disk.FlushedIndex < index)
         {
-            await disk.FlushAsync(process, commit);
+            await disk.FlushAsync(process, commitIndex);
         }
 
         Commit((int)index);
@@ -136,12 +137,12 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         }
 
         var done = new TaskCompletionSource(asLeader, TaskCreationOptions.RunContinuationsAsynchronously);
-        waiting.Add((index, done));
+        applyWaiters.Add((index, done));
         return done.Task.WaitAsync(cancellationToken);
     }
 
-    public ValueTask<long[]> ReadTermsAsync(long first, long last, CancellationToken cancellationToken) =>
-        new([.. Enumerable.Range((int)first, (int)(last - first + 1)).Select(TermAt)]);
+    public ValueTask<long[]> ReadTermsAsync(long firstIndex, long lastIndex, CancellationToken cancellationToken) =>
+        new([.. Enumerable.Range((int)firstIndex, (int)(lastIndex - firstIndex + 1)).Select(GetTermAt)]);
 
     public async ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(
         PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
@@ -149,25 +150,25 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         await HangIfDeadAsync();
         if (request.Term < disk.Term)
         {
-            return Answer(HeartbeatResult.Rejected);
+            return CreateResult(HeartbeatResult.Rejected);
         }
 
-        Follow(caller.From, request.Term);
-        var prev = (int)overlap.PrevIndex;
-        if (prev > disk.Log.Count || TermAt(prev) != overlap.PrevTerm)
+        BecomeFollower(caller.FromNodeId, request.Term);
+        var prevIndex = (int)overlap.PrevIndex;
+        if (prevIndex > disk.Log.Count || GetTermAt(prevIndex) != overlap.PrevTerm)
         {
-            return Answer(HeartbeatResult.Rejected);
+            return CreateResult(HeartbeatResult.Rejected);
         }
 
-        var entries = request.Entries.Skip(overlap.Skipped + Math.Max(0, commit - prev)).ToList();
+        var entries = request.Entries.Skip(overlap.SkippedCount + Math.Max(0, commitIndex - prevIndex)).ToList();
         if (entries.Count > 0)
         {
-            disk.Write(Math.Max(prev, commit) + 1, entries.Select(entry => new SimulatedEntry(entry.Term, entry.Data)));
+            disk.Write(Math.Max(prevIndex, commitIndex) + 1, entries.Select(entry => new SimulatedEntry(entry.Term, entry.Data)));
         }
 
         Commit((int)Math.Min(request.CommitIndex, request.PrevIndex + request.Entries.Count));
-        await disk.FlushAsync(process, commit);
-        return Answer(HeartbeatResult.ReplicatedWithLeaderTerm);
+        await disk.FlushAsync(process, commitIndex);
+        return CreateResult(HeartbeatResult.ReplicatedWithLeaderTerm);
     }
 
     public ValueTask<Result<HeartbeatResult>> ReceiveSnapshotAsync(
@@ -181,9 +182,9 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
             (disk.Term, disk.VotedFor) = (term, 0);
         }
 
-        if (leader is { } oldLeader && oldLeader.Stop())
+        if (leader is { } oldLeader && oldLeader.TryStop())
         {
-            _ = loop.Schedule(loop.Between(0, 5), process, "leadership ends", disk.Term, () => EndLeadership(oldLeader));
+            _ = loop.Schedule(loop.NextDuration(0, 5), process, "leadership ends", disk.Term, () => EndLeadership(oldLeader));
         }
         else if (leader is null && LeaderId != 0)
         {
@@ -192,7 +193,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     }
 
     /// <summary>Makes this node the leader in the current term.</summary>
-    public void Lead()
+    public void BecomeLeader()
     {
         leadership = new CancellationTokenSource();
         leader = new SimulatedLeader(loop, process, this, peers);
@@ -204,29 +205,29 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public void Commit(int index)
     {
-        if (index > commit)
+        if (index > commitIndex)
         {
-            commit = index;
+            commitIndex = index;
             ScheduleApply();
         }
     }
 
-    private long AfterPreemption(long seen)
+    private long ReturnAfterPreemption(long value)
     {
-        loop.Preempt(process);
-        return seen;
+        loop.MaybePreempt(process);
+        return value;
     }
 
     // Blocks a dead process forever, so that it cannot touch the disk that the restarted process now uses.
     private Task HangIfDeadAsync() => process.IsAlive ? Task.CompletedTask : new TaskCompletionSource().Task;
 
-    private Result<ReplicationStatus> Answer(HeartbeatResult result) => new()
+    private Result<ReplicationStatus> CreateResult(HeartbeatResult result) => new()
     {
         Term = disk.Term,
         Value = new ReplicationStatus { Result = result, LastIndex = disk.Log.Count },
     };
 
-    private void Follow(ulong node, long term)
+    private void BecomeFollower(ulong leaderId, long term)
     {
         if (term > disk.Term)
         {
@@ -235,12 +236,12 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
         if (leader is { } oldLeader)
         {
-            _ = oldLeader.Stop();
+            _ = oldLeader.TryStop();
             EndLeadership(oldLeader);
         }
 
-        elections.HeardFromLeader();
-        SetLeader(node);
+        elections.OnLeaderContact();
+        SetLeader(leaderId);
     }
 
     private void EndLeadership(SimulatedLeader oldLeader)
@@ -253,47 +254,47 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         leader = null;
         leadership!.Cancel();
         SetLeader(0);
-        foreach (var (index, done) in waiting.Where(each => each.Done.Task.AsyncState is true).ToList())
+        foreach (var (index, done) in applyWaiters.Where(waiter => waiter.Done.Task.AsyncState is true).ToList())
         {
-            _ = loop.Schedule(loop.Between(0, 60), process, "lost sight", index, () =>
+            _ = loop.Schedule(loop.NextDuration(0, 60), process, "fail apply wait", index, () =>
                 _ = done.TrySetException(new NotLeaderException(new OperationCanceledException())));
         }
     }
 
-    private void SetLeader(ulong node)
+    private void SetLeader(ulong leaderId)
     {
-        if (LeaderId != node)
+        if (LeaderId != leaderId)
         {
-            LeaderId = node;
+            LeaderId = leaderId;
             LeadershipChanged?.Invoke();
         }
     }
 
     private void ScheduleApply()
     {
-        if (!applying && AppliedIndex < commit)
+        if (!isApplyScheduled && AppliedIndex < commitIndex)
         {
-            applying = true;
-            _ = loop.Schedule(loop.Between(0, 2), process, "apply", commit, Apply);
+            isApplyScheduled = true;
+            _ = loop.Schedule(loop.NextDuration(0, 2), process, "apply", commitIndex, Apply);
         }
     }
 
     private void Apply()
     {
-        applying = false;
-        while (AppliedIndex < commit && AppliedIndex < disk.Log.Count)
+        isApplyScheduled = false;
+        while (AppliedIndex < commitIndex && AppliedIndex < disk.Log.Count)
         {
             var entry = disk.Log[AppliedIndex++];
             _ = contexts.Remove(AppliedIndex, out var context);
             Applying?.Invoke(new AppliedEntry(AppliedIndex, entry.Term, new(entry.Data.Memory), context));
         }
 
-        foreach (var (_, done) in waiting.Where(each => each.Index <= AppliedIndex))
+        foreach (var (_, done) in applyWaiters.Where(waiter => waiter.Index <= AppliedIndex))
         {
             _ = done.TrySetResult();
         }
 
-        _ = waiting.RemoveAll(each => each.Index <= AppliedIndex);
+        _ = applyWaiters.RemoveAll(waiter => waiter.Index <= AppliedIndex);
         ScheduleApply();
     }
 }

@@ -8,28 +8,28 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Checks the clients' answers against the committed log. Every state corresponds to a log index, so an answer is
-/// linearizable if its index is at least as high as the index of every answer that was returned before the request
-/// started.
+/// Checks the responses that clients receive against the committed log. Every state corresponds to a log index. A
+/// response is therefore linearizable if its index is at least as high as the index of every response that was
+/// returned before its request started.
 /// </summary>
 internal sealed class SimulationAudit(EventLoop loop)
 {
     private readonly SortedDictionary<long, (long Term, ByteString Data)> committed = [];
-    private readonly List<(Guid Id, AppliedProposal Applied)> acknowledged = [];
+    private readonly List<(Guid Id, AppliedProposal RecordAppliedEntry)> acknowledged = [];
     private readonly HashSet<Guid> refused = [];
 
     /// <summary>The highest log index that any client has seen.</summary>
-    public long Floor { get; private set; }
+    public long HighestSeenIndex { get; private set; }
 
-    public int Writes => acknowledged.Count;
+    public int AcknowledgedWriteCount => acknowledged.Count;
 
-    public int Refusals => refused.Count;
+    public int RefusedWriteCount => refused.Count;
 
-    public int Unknowns { get; private set; }
+    public int UnknownOutcomeCount { get; private set; }
 
-    public int Reads { get; private set; }
+    public int ReadCount { get; private set; }
 
-    public int RefusedReads { get; private set; }
+    public int RefusedReadCount { get; private set; }
 
     public Guid NewId()
     {
@@ -39,38 +39,38 @@ internal sealed class SimulationAudit(EventLoop loop)
     }
 
     /// <summary>Checks that all nodes apply the same entry at each index.</summary>
-    public void Applied(SimulatedNode node, AppliedEntry entry)
+    public void RecordAppliedEntry(SimulatedNode node, AppliedEntry entry)
     {
         var data = ByteString.CopyFrom(entry.Payload.FirstSpan);
-        if (!committed.TryGetValue(entry.Index, out var known))
+        if (!committed.TryGetValue(entry.Index, out var firstApplied))
         {
             committed.Add(entry.Index, (entry.Term, data));
         }
         else
         {
-            Require(known.Term == entry.Term && known.Data.Equals(data), $"node {node.Process.NodeId} applied a different entry at {entry.Index} than the other nodes");
+            Require(firstApplied.Term == entry.Term && firstApplied.Data.Equals(data), $"node {node.Process.NodeId} applied a different entry at index {entry.Index} than the other nodes");
         }
     }
 
-    public void Acknowledged(Guid id, AppliedProposal applied, long highestSeenIndex, SimulatedNode node)
+    public void RecordAcknowledgedWrite(Guid id, AppliedProposal applied, long highestSeenIndex, SimulatedNode node)
     {
         acknowledged.Add((id, applied));
-        Require(applied.Index > highestSeenIndex, $"a write at {applied.Index} was acknowledged after a client had seen index {highestSeenIndex}");
-        Require(node.Placement.Current.AppliedIndex >= applied.Index, $"a write at {applied.Index} was acknowledged before node {node.Process.NodeId} applied it");
-        Floor = Math.Max(Floor, applied.Index);
+        Require(applied.Index > highestSeenIndex, $"a write at index {applied.Index} was acknowledged after a client had seen index {highestSeenIndex}");
+        Require(node.Placement.Current.AppliedIndex >= applied.Index, $"a write at index {applied.Index} was acknowledged before node {node.Process.NodeId} applied it");
+        HighestSeenIndex = Math.Max(HighestSeenIndex, applied.Index);
     }
 
-    public void Refused(Guid id) => refused.Add(id);
+    public void RecordRefusedWrite(Guid id) => refused.Add(id);
 
-    public void Unknown() => Unknowns++;
+    public void RecordUnknownOutcome() => UnknownOutcomeCount++;
 
-    public void ReadRefused() => RefusedReads++;
+    public void RecordRefusedRead() => RefusedReadCount++;
 
-    public void Read(long index, long highestSeenIndex, SimulatedNode node)
+    public void RecordRead(long index, long highestSeenIndex, SimulatedNode node)
     {
-        Reads++;
+        ReadCount++;
         Require(index >= highestSeenIndex, $"node {node.Process.NodeId} answered a read at index {index} after a client had seen index {highestSeenIndex}");
-        Floor = Math.Max(Floor, index);
+        HighestSeenIndex = Math.Max(HighestSeenIndex, index);
     }
 
     public void Require(bool condition, string violation)
@@ -86,15 +86,15 @@ internal sealed class SimulationAudit(EventLoop loop)
         nodes.All(node => node.Raft.AppliedIndex == committed.Keys.LastOrDefault());
 
     /// <summary>
-    /// Checks every answer and every node's state against the log. Call it after the cluster has recovered.
+    /// Checks every response and every node's state against the log. Call it after the cluster has recovered.
     /// </summary>
-    public void Conclude(IReadOnlyCollection<SimulatedNode> nodes)
+    public void VerifyFinalState(IReadOnlyCollection<SimulatedNode> nodes)
     {
         var outcomes = Replay(out var state);
         foreach (var (id, applied) in acknowledged)
         {
-            Require(outcomes.TryGetValue(id, out var logged), $"the acknowledged write {id} at {applied.Index} is lost");
-            Require(logged.Index == applied.Index && logged.Outcome == applied.Outcome, $"the write {id} was answered with {applied}, the log says {logged}");
+            Require(outcomes.TryGetValue(id, out var logged), $"the acknowledged write {id} at index {applied.Index} is lost");
+            Require(logged.Index == applied.Index && logged.Outcome == applied.Outcome, $"the write {id} returned {applied}, but replaying the log gives {logged}");
         }
 
         foreach (var id in refused)
@@ -105,7 +105,7 @@ internal sealed class SimulationAudit(EventLoop loop)
         foreach (var node in nodes)
         {
             Require(node.Raft.AppliedIndex == committed.Keys.LastOrDefault(), $"node {node.Process.NodeId} did not catch up: it applied {node.Raft.AppliedIndex} of {committed.Keys.LastOrDefault()}");
-            Require(Hash(node.Placement.Current) == Hash(state), $"the state of node {node.Process.NodeId} differs from the log's");
+            Require(ComputeHash(node.Placement.Current) == ComputeHash(state), $"the state of node {node.Process.NodeId} differs from the state that replaying the log gives");
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed class SimulationAudit(EventLoop loop)
     {
         var machine = new PlacementStateMachine();
         var outcomes = new Dictionary<Guid, AppliedProposal>();
-        foreach (var (index, (_, data)) in committed.Where(each => each.Value.Data.Length > 0))
+        foreach (var (index, (_, data)) in committed.Where(pair => pair.Value.Data.Length > 0))
         {
             var batch = CommandBatchCodec.Read(new(data.Memory));
             var results = machine.Apply(batch, index);
@@ -127,7 +127,7 @@ internal sealed class SimulationAudit(EventLoop loop)
         return outcomes;
     }
 
-    private static string Hash(PlacementSnapshot state)
+    private static string ComputeHash(PlacementSnapshot state)
     {
         using var bytes = new MemoryStream();
         SnapshotCodec.Write(state, bytes);

@@ -6,20 +6,20 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 internal static class SimulationProcess
 {
     /// <summary>Builds the command that runs this assembly with a processor count of 1.</summary>
-    public static ProcessStartInfo StartInfo(string[] arguments)
+    public static ProcessStartInfo CreateStartInfo(string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet", ["exec", typeof(SimulationProcess).Assembly.Location, .. arguments]);
-        start.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
-        start.Environment["DOTNET_TieredPGO"] = "0";
-        return start;
+        var startInfo = new ProcessStartInfo("dotnet", ["exec", typeof(SimulationProcess).Assembly.Location, .. arguments]);
+        startInfo.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
+        startInfo.Environment["DOTNET_TieredPGO"] = "0";
+        return startInfo;
     }
 
     /// <summary>Runs a range of seeds and returns the exit code and the output lines.</summary>
-    public static async Task<(int ExitCode, string[] Lines)> PlayAsync(int nodes, int first, int last)
+    public static async Task<(int ExitCode, string[] Lines)> RunSeedsAsync(int nodeCount, int firstSeed, int lastSeed)
     {
-        var start = StartInfo(["simulate", $"{nodes}", $"{first}", $"{last}"]);
-        start.RedirectStandardOutput = true;
-        using var process = Process.Start(start)!;
+        var startInfo = CreateStartInfo(["simulate", $"{nodeCount}", $"{firstSeed}", $"{lastSeed}"]);
+        startInfo.RedirectStandardOutput = true;
+        using var process = Process.Start(startInfo)!;
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         return (process.ExitCode, output.Split('\n', StringSplitOptions.RemoveEmptyEntries));

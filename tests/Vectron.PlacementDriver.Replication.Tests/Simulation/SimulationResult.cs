@@ -8,13 +8,13 @@ internal sealed class SimulationResult(int seed, EventLoop loop, SimulationAudit
     /// <summary>The violated invariant; null if the run passed.</summary>
     public string? Violation => loop.Failure is InvalidOperationException violation ? violation.Message : loop.Failure?.ToString();
 
-    public ulong Trace => loop.Trace;
+    public ulong TraceHash => loop.TraceHash;
 
-    public long Events => loop.Count;
+    public long EventCount => loop.EventCount;
 
     public SimulationAudit Audit => audit;
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"seed {seed}: trace {loop.Trace:x16}, {loop.Count} events in {loop.Now / 1e7:F1} s, {audit.Writes} writes acknowledged, {audit.Unknowns} unknown, {audit.Refusals} refused, {audit.Reads} reads, {audit.RefusedReads} refused{(Violation is { } violation ? $"\nVIOLATION: {violation}" : "")}");
+        $"seed {seed}: trace {loop.TraceHash:x16}, {loop.EventCount} events in {loop.NowTicks / 1e7:F1} s, {audit.AcknowledgedWriteCount} writes acknowledged, {audit.UnknownOutcomeCount} unknown, {audit.RefusedWriteCount} refused, {audit.ReadCount} reads, {audit.RefusedReadCount} refused{(Violation is { } violation ? $"\nVIOLATION: {violation}" : "")}");
 }

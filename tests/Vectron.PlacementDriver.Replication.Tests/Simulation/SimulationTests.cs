@@ -4,38 +4,38 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 public sealed class SimulationTests
 {
-    private const int ShortRunSeeds = 100;
+    private const int ShortRunSeedCount = 100;
 
     // For longer runs, these variables set the number of seeds and the first seed.
-    private static readonly int Seeds = ReadIntVariable("VECTRON_SIMULATIONS", 1_000);
-    private static readonly int First = ReadIntVariable("VECTRON_SEED", 1);
+    private static readonly int SeedCount = ReadIntVariable("VECTRON_SIMULATIONS", 1_000);
+    private static readonly int FirstSeed = ReadIntVariable("VECTRON_SEED", 1);
 
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead(int nodes) => PlayAsync(nodes, Math.Min(ShortRunSeeds, Seeds));
+    public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead(int nodeCount) => AssertNoViolationsAsync(nodeCount, Math.Min(ShortRunSeedCount, SeedCount));
 
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
     [Trait("Category", "Long")]
-    public Task Cluster_WithMoreSeeds_LosesNoWriteAndServesNoStaleRead(int nodes) => PlayAsync(nodes, Seeds);
+    public Task Cluster_WithMoreSeeds_LosesNoWriteAndServesNoStaleRead(int nodeCount) => AssertNoViolationsAsync(nodeCount, SeedCount);
 
     [Fact]
     public async Task Seed_RunTwice_GivesTheSameTrace()
     {
-        var results = await Task.WhenAll(SimulationProcess.PlayAsync(3, 1, 20), SimulationProcess.PlayAsync(3, 1, 20));
+        var results = await Task.WhenAll(SimulationProcess.RunSeedsAsync(3, 1, 20), SimulationProcess.RunSeedsAsync(3, 1, 20));
 
-        Trace(results[0].Lines).Should().NotBeEmpty().And.Be(Trace(results[1].Lines));
+        ParseTraceHash(results[0].Lines).Should().NotBeEmpty().And.Be(ParseTraceHash(results[1].Lines));
     }
 
-    private static async Task PlayAsync(int nodes, int seeds)
+    private static async Task AssertNoViolationsAsync(int nodeCount, int seedCount)
     {
         // Each process uses one processor, so split the seeds between two processes.
-        var half = seeds / 2;
+        var half = seedCount / 2;
         var results = await Task.WhenAll(
-            SimulationProcess.PlayAsync(nodes, First, First + half - 1),
-            SimulationProcess.PlayAsync(nodes, First + half, First + seeds - 1));
+            SimulationProcess.RunSeedsAsync(nodeCount, FirstSeed, FirstSeed + half - 1),
+            SimulationProcess.RunSeedsAsync(nodeCount, FirstSeed + half, FirstSeed + seedCount - 1));
 
         foreach (var (exitCode, lines) in results)
         {
@@ -44,7 +44,7 @@ public sealed class SimulationTests
         }
     }
 
-    private static string Trace(string[] lines) => lines[^1].Split(", ").Single(part => part.StartsWith("trace ", StringComparison.Ordinal));
+    private static string ParseTraceHash(string[] lines) => lines[^1].Split(", ").Single(part => part.StartsWith("trace ", StringComparison.Ordinal));
 
     private static int ReadIntVariable(string variable, int defaultValue) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;

@@ -14,7 +14,7 @@ public sealed class DataDirectoryTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public void Open_WhileTheDirectoryIsLocked_NamesTheDirectoryAndProcess()
+    public void Open_WhileTheDirectoryIsLocked_ThrowsNamingTheDirectoryAndProcess()
     {
         using var first = DataDirectory.Open(folder.Path, 7, 1);
 
@@ -24,7 +24,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [SkippableFact]
-    public void Open_WhenTheLockCannotBeWritten_DoesNotReportItAsHeld()
+    public void Open_WhenTheLockFileCannotBeWritten_DoesNotReportTheDirectoryAsInUse()
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "needs a dangling symbolic link");
         _ = OpenAndClose(7, 1);
@@ -38,11 +38,11 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_WithAFileInPlaceOfAFolder_NamesTheFile()
+    public void Open_WithAFileInPlaceOfAFolder_ThrowsNamingTheFile()
     {
         var path = Path.Combine(folder.Path, "node-1", "snapshots");
         _ = Directory.CreateDirectory(Path.Combine(folder.Path, "node-1"));
-        File.WriteAllText(path, "no folder");
+        File.WriteAllText(path, "not a folder");
 
         var act = () => DataDirectory.Open(folder.Path, 7, 1);
 
@@ -50,7 +50,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_Again_KeepsTheIncarnation()
+    public void Open_ASecondTime_KeepsTheIncarnationId()
     {
         var incarnation = OpenAndClose(7, 1);
 
@@ -58,7 +58,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_OfAnotherNodesDirectory_NamesBothNodes()
+    public void Open_OfAnotherNodesDirectory_ThrowsNamingBothNodes()
     {
         _ = OpenAndClose(7, 1);
         Directory.Move(Path.Combine(folder.Path, "node-1"), Path.Combine(folder.Path, "node-2"));
@@ -69,7 +69,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_OfAnotherClustersDirectory_NamesBothClusters()
+    public void Open_OfAnotherClustersDirectory_ThrowsNamingBothClusters()
     {
         _ = OpenAndClose(7, 1);
 
@@ -79,39 +79,39 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_NextToAnotherNodesDirectory_NamesThatNode()
+    public void Open_NextToAnotherNodesUnusedDirectory_ReportsThatDirectory()
     {
         _ = OpenAndClose(7, 1);
 
-        using var mistaken = DataDirectory.Open(folder.Path, 7, 2);
+        using var newDirectory = DataDirectory.Open(folder.Path, 7, 2);
 
-        mistaken.Neighbours.Should().Be("node-1");
+        newDirectory.UnusedSiblingNames.Should().Be("node-1");
     }
 
     [Fact]
-    public void Open_BesideRunningNodesOrWithExistingData_ReportsNoNeighbours()
+    public void Open_NextToARunningNodeOrWithExistingData_ReportsNoUnusedSiblings()
     {
         using var first = DataDirectory.Open(folder.Path, 7, 1);
         using (var second = DataDirectory.Open(folder.Path, 7, 2))
         {
-            second.Neighbours.Should().BeEmpty("node 1 runs here, so both share -data-dir on purpose");
+            second.UnusedSiblingNames.Should().BeEmpty("node 1 is running, so the two nodes share -data-dir on purpose");
         }
 
         first.Dispose();
-        using var again = DataDirectory.Open(folder.Path, 7, 2);
-        again.Neighbours.Should().BeEmpty("the node already has its own data");
+        using var reopened = DataDirectory.Open(folder.Path, 7, 2);
+        reopened.UnusedSiblingNames.Should().BeEmpty("the node already has its own data");
     }
 
     [Fact]
-    public void LearnClusterUid_WithADifferentUid_IsRefusedEvenAfterReopening()
+    public void BindToCluster_WithADifferentUid_IsRefusedEvenAfterReopening()
     {
         using (var directory = DataDirectory.Open(folder.Path, 7, 1))
         {
-            directory.LearnClusterUid("one");
+            directory.BindToCluster("one");
         }
 
         using var reopened = DataDirectory.Open(folder.Path, 7, 1);
-        var act = () => reopened.LearnClusterUid("two");
+        var act = () => reopened.BindToCluster("two");
 
         act.Should().Throw<DataDirectoryException>().Which.Message.Should().ContainAll("one", "two");
     }
@@ -119,7 +119,7 @@ public sealed class DataDirectoryTests : IDisposable
     [SkippableTheory]
     [InlineData("/proc/vectron")]
     [InlineData("/sys/vectron")]
-    public void Open_WhereNothingCanBeWritten_NamesTheDirectory(string root)
+    public void Open_OnAReadOnlyFileSystem_ThrowsNamingTheDirectory(string root)
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "needs a read-only file system that is always there");
 
@@ -129,21 +129,21 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Open_FromAnotherProcess_IsRefusedWhileThisOneHoldsIt()
+    public async Task LockFile_WhileTheDirectoryIsOpen_CannotBeLockedByAnotherProcess()
     {
-        using var held = DataDirectory.Open(folder.Path, 7, 1);
-        var start = new ProcessStartInfo("flock", ["--nonblock", Path.Combine(held.Path, "lock"), "true"]);
+        using var openDirectory = DataDirectory.Open(folder.Path, 7, 1);
+        var startInfo = new ProcessStartInfo("flock", ["--nonblock", Path.Combine(openDirectory.Path, "lock"), "true"]);
         Skip.IfNot(File.Exists("/usr/bin/flock"), "needs the flock command, to lock from another process");
 
-        using var other = Process.Start(start)!;
-        await other.WaitForExitAsync();
+        using var otherProcess = Process.Start(startInfo)!;
+        await otherProcess.WaitForExitAsync();
 
-        other.ExitCode.Should().NotBe(0);
+        otherProcess.ExitCode.Should().NotBe(0);
     }
 
-    private Guid OpenAndClose(ulong cluster, ulong node)
+    private Guid OpenAndClose(ulong clusterNumber, ulong nodeId)
     {
-        using var directory = DataDirectory.Open(folder.Path, cluster, node);
+        using var directory = DataDirectory.Open(folder.Path, clusterNumber, nodeId);
         return directory.Identity.Incarnation;
     }
 }

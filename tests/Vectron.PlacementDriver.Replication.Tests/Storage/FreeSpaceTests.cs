@@ -6,46 +6,46 @@ namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 public sealed class FreeSpaceTests
 {
     [Fact]
-    public void Require_LessThanTheReserve_SaysWhichDiskIsFull()
+    public void ThrowIfDiskFull_WithLessThanTheReservedSpace_ThrowsNamingTheDisk()
     {
-        var space = new FreeSpace(Path.GetTempPath(), () => FreeSpace.Reserve - 1);
+        var guard = new FreeSpaceGuard(Path.GetTempPath(), () => FreeSpaceGuard.ReservedBytes - 1);
 
-        var require = space.Require;
+        var checkSpace = guard.ThrowIfDiskFull;
 
-        require.Should().Throw<IOException>().WithMessage($"the disk of {Path.GetTempPath()} is full: *");
+        checkSpace.Should().Throw<IOException>().WithMessage($"the disk of {Path.GetTempPath()} is full: *");
     }
 
     [Fact]
-    public void Require_ExactlyTheReserve_DoesNotThrow()
+    public void ThrowIfDiskFull_WithExactlyTheReservedSpace_DoesNotThrow()
     {
-        var space = new FreeSpace(Path.GetTempPath(), () => FreeSpace.Reserve);
+        var guard = new FreeSpaceGuard(Path.GetTempPath(), () => FreeSpaceGuard.ReservedBytes);
 
-        var require = space.Require;
+        var checkSpace = guard.ThrowIfDiskFull;
 
-        require.Should().NotThrow();
+        checkSpace.Should().NotThrow();
     }
 
     [Fact]
-    public void Require_WithPlentyOfSpace_ChecksAgainOnlyAfterTheInterval()
+    public void ThrowIfDiskFull_WithPlentyOfSpace_ChecksAgainOnlyAfterTheInterval()
     {
-        var (time, free) = (new FakeTimeProvider(), FreeSpace.AmpleFreeBytes);
-        var require = new FreeSpace(Path.GetTempPath(), () => free, time).Require;
-        require();
-        free = 0;
+        var (time, freeBytes) = (new FakeTimeProvider(), FreeSpaceGuard.AmpleFreeBytes);
+        var checkSpace = new FreeSpaceGuard(Path.GetTempPath(), () => freeBytes, time).ThrowIfDiskFull;
+        checkSpace();
+        freeBytes = 0;
 
-        require.Should().NotThrow();
-        time.Advance(FreeSpace.RecheckInterval);
-        require.Should().Throw<IOException>();
+        checkSpace.Should().NotThrow();
+        time.Advance(FreeSpaceGuard.RecheckInterval);
+        checkSpace.Should().Throw<IOException>();
     }
 
     [Fact]
-    public void Require_WithLittleSpace_ChecksEveryTime()
+    public void ThrowIfDiskFull_WithLittleSpace_ChecksEveryTime()
     {
-        var free = FreeSpace.AmpleFreeBytes - 1;
-        var require = new FreeSpace(Path.GetTempPath(), () => free, new FakeTimeProvider()).Require;
-        require();
-        free = 0;
+        var freeBytes = FreeSpaceGuard.AmpleFreeBytes - 1;
+        var checkSpace = new FreeSpaceGuard(Path.GetTempPath(), () => freeBytes, new FakeTimeProvider()).ThrowIfDiskFull;
+        checkSpace();
+        freeBytes = 0;
 
-        require.Should().Throw<IOException>();
+        checkSpace.Should().Throw<IOException>();
     }
 }

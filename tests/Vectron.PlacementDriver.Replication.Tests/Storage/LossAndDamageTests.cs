@@ -14,10 +14,10 @@ public sealed class LossAndDamageTests
     [InlineData("wal/checkpoint")]
     [InlineData("wal/state")]
     [InlineData("log.seal")]
-    public async Task Start_WithAFileMissing_NamesTheFile(string file)
+    public async Task Start_WithAMissingFile_ThrowsNamingTheFile(string file)
     {
         await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
         File.Delete(Path.Combine(node.Folder, file));
@@ -29,7 +29,7 @@ public sealed class LossAndDamageTests
     [InlineData("identity.json")]
     [InlineData("marker.json")]
     [InlineData("members.json")]
-    public async Task Start_WithAFileDamaged_NamesTheFile(string file)
+    public async Task Start_WithADamagedFile_ThrowsNamingTheFile(string file)
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.Nodes[0];
@@ -49,10 +49,10 @@ public sealed class LossAndDamageTests
     [Theory]
     [InlineData("wal/checkpoint")]
     [InlineData("wal/state")]
-    public async Task Start_WithATruncatedLogFile_NamesTheFile(string file)
+    public async Task Start_WithATruncatedLogFile_ThrowsNamingTheFile(string file)
     {
         await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
         var path = Path.Combine(node.Folder, file);
@@ -64,7 +64,7 @@ public sealed class LossAndDamageTests
     [Theory]
     [InlineData("wal/checkpoint")]
     [InlineData("wal/state")]
-    public async Task Start_AfterACrashWhileCreatingTheLog_RecreatesIt(string file)
+    public async Task Start_AfterACrashWhileCreatingTheLog_RecreatesTheLog(string file)
     {
         await using var cluster = new TestCluster(1, WithLegacyLog);
         var node = cluster.Nodes[0];
@@ -74,17 +74,17 @@ public sealed class LossAndDamageTests
         await node.StartAsync();
         await cluster.WaitForLeaderAsync();
 
-        await cluster.PutAsync(1);
+        await cluster.PutKeysAsync(1);
         node.State.Values.Should().HaveCount(1);
     }
 
     [Fact]
-    public async Task Start_WithAFileInPlaceOfTheLog_NamesTheFile()
+    public async Task Start_WithAFileInPlaceOfTheLogFolder_ThrowsNamingTheFile()
     {
         await using var cluster = new TestCluster(1, WithLegacyLog);
         var node = cluster.Nodes[0];
         _ = Directory.CreateDirectory(node.Folder);
-        File.WriteAllText(Path.Combine(node.Folder, "wal"), "no folder");
+        File.WriteAllText(Path.Combine(node.Folder, "wal"), "not a folder");
 
         var act = () => RaftNode.Open(node.Options, node.State, node.Log, node.Time);
 
@@ -92,27 +92,27 @@ public sealed class LossAndDamageTests
     }
 
     [Fact]
-    public async Task Start_WithADamagedLogEntry_RefusesAndAppliesNothing()
+    public async Task Start_WithADamagedLogEntry_ThrowsAndAppliesNothing()
     {
         await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
-        var page = Directory.EnumerateFiles(Path.Combine(node.Folder, "wal", "data")).Single();
+        var pagePath = Directory.EnumerateFiles(Path.Combine(node.Folder, "wal", "data")).Single();
         var text = "key1=1"u8;
-        FlipBit(page, File.ReadAllBytes(page).AsSpan().IndexOf(text));
+        FlipBit(pagePath, File.ReadAllBytes(pagePath).AsSpan().IndexOf(text));
 
         (await GetStartErrorAsync(node)).Should().Contain("the log is damaged");
         node.State.Values.Should().BeEmpty();
     }
 
     [Fact]
-    public async Task Start_WithADamagedSnapshot_NamesTheFile()
+    public async Task Start_WithADamagedSnapshot_ThrowsNamingTheFile()
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 5 });
-        await cluster.PutAsync(20);
+        await cluster.PutKeysAsync(20);
         var node = cluster.Nodes[0];
-        await Until.True(() => node.Raft.SnapshotIndex > 0);
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
         await node.StopAsync();
         var path = Directory.EnumerateFiles(Path.Combine(node.Folder, "snapshots")).Order(StringComparer.Ordinal).Last();
         foreach (var position in new[] { 0, 30, 90, (int)new FileInfo(path).Length - 1 })
@@ -124,10 +124,10 @@ public sealed class LossAndDamageTests
     }
 
     [Fact]
-    public async Task Start_AfterARefusal_WorksOnceTheFileIsRestored()
+    public async Task Start_AfterAMissingFileIsRestored_Succeeds()
     {
         await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutAsync(3);
+        await cluster.PutKeysAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
         var path = Path.Combine(node.Folder, "wal", "state");

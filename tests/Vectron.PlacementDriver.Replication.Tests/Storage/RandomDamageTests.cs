@@ -25,33 +25,33 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     [InlineData(FeatureLevels.SegmentLog)]
     public async Task Start_AfterRandomDamage_RestoresTheStateOrNamesTheDamagedFile(int featureLevel)
     {
-        var (count, seed) = (ReadIntVariable("VECTRON_DAMAGES", DefaultRunCount), ReadIntVariable("VECTRON_SEED", 1));
+        var (runCount, seed) = (ReadIntVariable("VECTRON_DAMAGES", DefaultRunCount), ReadIntVariable("VECTRON_SEED", 1));
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 40, Timings = FastTimings, MaxFeatureLevel = featureLevel });
         var node = cluster.Nodes[0];
-        await cluster.PutAsync(100);
-        await Until.True(() => node.Raft.SnapshotIndex > 0);
-        await cluster.PutAsync(20, "tail");
-        var acknowledged = node.State.Hash;
+        await cluster.PutKeysAsync(100);
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
+        await cluster.PutKeysAsync(20, "tail");
+        var acknowledgedStateHash = node.State.Hash;
         await node.StopAsync();
-        using var intact = new TestFolder();
-        Copy(node.Folder, intact.Path);
+        using var intactCopy = new TestFolder();
+        CopyDirectory(node.Folder, intactCopy.Path);
 
         var (refused, started) = (0, 0);
-        for (var i = 0; i < count; i++)
+        for (var i = 0; i < runCount; i++)
         {
             Directory.Delete(node.Folder, recursive: true);
-            Copy(intact.Path, node.Folder);
+            CopyDirectory(intactCopy.Path, node.Folder);
             var damage = DamageRandomFile(node.Folder, new Random(seed + i));
             try
             {
                 await node.StartAsync();
-                await Until.True(() => node.Raft.IsLeader && node.Raft.AppliedIndex == node.Raft.LastIndex);
-                node.State.Hash.Should().Be(acknowledged, $"seed {seed + i}: {damage}");
+                await TestWait.UntilAsync(() => node.Raft.IsLeader && node.Raft.AppliedIndex == node.Raft.LastIndex);
+                node.State.Hash.Should().Be(acknowledgedStateHash, $"seed {seed + i}: {damage}");
                 started++;
             }
-            catch (DataDirectoryException refusal)
+            catch (DataDirectoryException error)
             {
-                refusal.Message.Should().Contain(ExpectedPathInError(damage), $"seed {seed + i}: {damage}")
+                error.Message.Should().Contain(GetExpectedPathInError(damage), $"seed {seed + i}: {damage}")
                     .And.MatchRegex("readmit the node|run the newer program", $"the error must say how to recover (seed {seed + i}: {damage})");
                 refused++;
             }
@@ -61,50 +61,50 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
             }
         }
 
-        output.WriteLine($"{count} runs from seed {seed}: {refused} refused to start, {started} started with the acknowledged state");
+        output.WriteLine($"{runCount} runs from seed {seed}: {refused} refused to start, {started} started with the acknowledged state");
         (refused > 0 && started > 0).Should().BeTrue("the damage must cause both outcomes for the test to be meaningful");
     }
 
     // A damaged entry is detected by its hash, so the error names the log's folder instead of a page file.
-    private static string ExpectedPathInError(Change damage) =>
+    private static string GetExpectedPathInError(FileDamage damage) =>
         Path.GetFileName(Path.GetDirectoryName(damage.Path)) is "metadata" or "data"
             ? Path.GetDirectoryName(Path.GetDirectoryName(damage.Path))!
-            : Path.GetFileName(damage.Path) == LogFilesCheckpoint ? Path.GetDirectoryName(damage.Path)! : damage.Path;
+            : Path.GetFileName(damage.Path) == CheckpointFileName ? Path.GetDirectoryName(damage.Path)! : damage.Path;
 
-    private const string LogFilesCheckpoint = Replication.LegacyLog.LogFiles.Checkpoint;
+    private const string CheckpointFileName = Replication.LegacyLog.LogFiles.CheckpointFileName;
 
-    private static Change DamageRandomFile(string folder, Random random)
+    private static FileDamage DamageRandomFile(string folder, Random random)
     {
         var files = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
             .Where(path => new FileInfo(path).Length > 0).Order(StringComparer.Ordinal).ToArray();
         var path = files[random.Next(files.Length)];
         var bytes = File.ReadAllBytes(path);
 
-        // Pages are mostly empty, so aim half of the damage at the written part.
-        var end = random.Next(2) == 0 ? bytes.Length : Math.Max(1, bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1);
-        var place = random.Next(end);
+        // Log page files are mostly zeros, so half of the runs damage only the part that contains data.
+        var rangeEnd = random.Next(2) == 0 ? bytes.Length : Math.Max(1, bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1);
+        var position = random.Next(rangeEnd);
         switch (random.Next(4))
         {
             case 0:
-                File.WriteAllBytes(path, bytes[..place]);
-                return new Change(path, $"cut off at {place} of {bytes.Length}");
+                File.WriteAllBytes(path, bytes[..position]);
+                return new FileDamage(path, $"truncated to {position} of {bytes.Length} bytes");
             case 1:
-                var length = Math.Min(random.Next(1, 512), bytes.Length - place);
-                bytes.AsSpan(place, length).Clear();
+                var length = Math.Min(random.Next(1, 512), bytes.Length - position);
+                bytes.AsSpan(position, length).Clear();
                 File.WriteAllBytes(path, bytes);
-                return new Change(path, $"{length} bytes from {place} zeroed");
+                return new FileDamage(path, $"{length} bytes zeroed at offset {position}");
             default:
                 var bit = random.Next(8);
-                bytes[place] ^= (byte)(1 << bit);
+                bytes[position] ^= (byte)(1 << bit);
                 File.WriteAllBytes(path, bytes);
-                return new Change(path, $"bit {bit} of byte {place} flipped");
+                return new FileDamage(path, $"bit {bit} of byte {position} flipped");
         }
     }
 
     private static int ReadIntVariable(string variable, int defaultValue) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;
 
-    private static void Copy(string from, string to)
+    private static void CopyDirectory(string from, string to)
     {
         foreach (var path in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
         {
@@ -114,8 +114,8 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         }
     }
 
-    private sealed record Change(string Path, string What)
+    private sealed record FileDamage(string Path, string Description)
     {
-        public override string ToString() => $"{Path}: {What}";
+        public override string ToString() => $"{Path}: {Description}";
     }
 }

@@ -10,19 +10,19 @@ public sealed class SnapshotTests
     public async Task Restart_AfterSnapshotAndCompaction_GivesTheSameState()
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 200 });
-        await cluster.PutAsync(1000);
+        await cluster.PutKeysAsync(1000);
         var node = cluster.Nodes[0];
         await cluster.PutUntilAsync(() => node.Raft.SnapshotIndex >= 800);
-        await cluster.PutAsync(10, "tail");
+        await cluster.PutKeysAsync(10, "tail");
         var hash = node.State.Hash;
-        await Until.True(() => !File.Exists(Path.Combine(node.Folder, "wal", "metadata", "0")));
+        await TestWait.UntilAsync(() => !File.Exists(Path.Combine(node.Folder, "wal", "metadata", "0")));
 
         await node.RestartAsync();
         await cluster.WaitForLeaderAsync();
 
-        node.State.Restores.Should().Be(1);
+        node.State.RestoreCount.Should().Be(1);
         node.State.Hash.Should().Be(hash);
-        node.State.Applied.Should().OnlyContain(entry => entry.Index > 800);
+        node.State.AppliedEntries.Should().OnlyContain(entry => entry.Index > 800);
     }
 
     [Fact]
@@ -31,16 +31,16 @@ public sealed class SnapshotTests
         var stall = new Stall();
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 5 });
         var node = cluster.Nodes[0];
-        node.State.BeforeWrite = stall.Wait;
+        node.State.BeforeSnapshotWrite = stall.WaitAsync;
         await node.StartAsync();
         await cluster.WaitForLeaderAsync();
-        await cluster.PutAsync(10);
+        await cluster.PutKeysAsync(10);
         await stall.Entered;
 
-        await cluster.PutAsync(50, "meanwhile");
+        await cluster.PutKeysAsync(50, "meanwhile");
         node.Raft.SnapshotIndex.Should().Be(0);
         stall.Release();
-        await Until.True(() => node.Raft.SnapshotIndex > 0);
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
 
         node.State.Values.Should().HaveCount(60);
     }
@@ -50,21 +50,21 @@ public sealed class SnapshotTests
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 5 });
         var node = cluster.Nodes[0];
-        var time = new SkippingTime();
+        var time = new SkippingTimeProvider();
         node.Time = time;
-        node.State.BeforeWrite = () => throw new IOException("no space left on device");
+        node.State.BeforeSnapshotWrite = () => throw new IOException("no space left on device");
         await node.StartAsync();
         await cluster.WaitForLeaderAsync();
-        await cluster.PutAsync(10);
-        await Until.True(() => node.Raft.StateMachine.SnapshotProblem.Contains("no space left on device", StringComparison.Ordinal));
-        Directory.EnumerateFiles(node.Folder, "*", SearchOption.AllDirectories).Should().NotContain(path => path.EndsWith(DurableFile.UnfinishedSuffix));
+        await cluster.PutKeysAsync(10);
+        await TestWait.UntilAsync(() => node.Raft.StateMachine.SnapshotProblem.Contains("no space left on device", StringComparison.Ordinal));
+        Directory.EnumerateFiles(node.Folder, "*", SearchOption.AllDirectories).Should().NotContain(path => path.EndsWith(DurableFile.TempSuffix));
         node.Raft.IsLeader.Should().BeTrue("no other node could become leader");
 
-        node.State.BeforeWrite = null;
+        node.State.BeforeSnapshotWrite = null;
         time.Skip(TimeSpan.FromSeconds(5));
 
         await cluster.PutUntilAsync(() => node.Raft.SnapshotIndex > 0);
-        await Until.True(() => node.Raft.StateMachine.SnapshotProblem.Length == 0);
+        await TestWait.UntilAsync(() => node.Raft.StateMachine.SnapshotProblem.Length == 0);
     }
 
     [Fact]
@@ -72,14 +72,14 @@ public sealed class SnapshotTests
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
         var faulty = cluster.Leader;
-        faulty.State.BeforeWrite = () => throw new IOException("no space left on device");
+        faulty.State.BeforeSnapshotWrite = () => throw new IOException("no space left on device");
 
         for (var i = 0; i < 40 && faulty.Raft.IsLeader; i++)
         {
             _ = await faulty.PutAsync("key", $"{i}");
         }
 
-        await Until.True(() => !faulty.Raft.IsLeader && cluster.Nodes.Any(node => node.Raft.IsLeader));
+        await TestWait.UntilAsync(() => !faulty.Raft.IsLeader && cluster.Nodes.Any(node => node.Raft.IsLeader));
         faulty.Raft.StateMachine.SnapshotProblem.Should().Contain("no space left on device");
     }
 
@@ -88,37 +88,37 @@ public sealed class SnapshotTests
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 10_000 });
         var node = cluster.Nodes[0];
-        var time = new SkippingTime();
+        var time = new SkippingTimeProvider();
         node.Time = time;
         node.State.OnApplied = _ => time.Skip(TimeSpan.FromSeconds(1));
         await node.StartAsync();
         await cluster.WaitForLeaderAsync();
 
-        await cluster.PutAsync(6);
+        await cluster.PutKeysAsync(6);
 
-        await Until.True(() => node.Raft.SnapshotIndex > 0);
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
     }
 
     [Fact]
-    public async Task Put_InALargeIdleCluster_TriggersASnapshotSooner()
+    public async Task Put_WithALargeStateAfterALongIdleTime_TriggersASnapshotSooner()
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 10_000 });
         var node = cluster.Nodes[0];
-        var time = new SkippingTime();
+        var time = new SkippingTimeProvider();
         node.Time = time;
         await node.StartAsync();
         await cluster.WaitForLeaderAsync();
-        await cluster.PutAsync(20, new string('k', 1 << 20));
-        await Until.True(() => node.Raft.SnapshotIndex > 0);
-        var first = node.Raft.SnapshotIndex;
+        await cluster.PutKeysAsync(20, new string('k', 1 << 20));
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
+        var firstSnapshotIndex = node.Raft.SnapshotIndex;
         node.State.OnApplied = _ => time.Skip(TimeSpan.FromMilliseconds(200));
-        await cluster.PutAsync(5);
-        node.Raft.SnapshotIndex.Should().Be(first, "one second of replay time does not justify a snapshot yet");
+        await cluster.PutKeysAsync(5);
+        node.Raft.SnapshotIndex.Should().Be(firstSnapshotIndex, "one second of replay time does not justify a snapshot yet");
 
         time.Skip(TimeSpan.FromMinutes(10));
-        await cluster.PutAsync(1, "later");
+        await cluster.PutKeysAsync(1, "later");
 
-        await Until.True(() => node.Raft.SnapshotIndex > first);
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > firstSnapshotIndex);
     }
 
     [Fact]
@@ -133,22 +133,22 @@ public sealed class SnapshotTests
             (await node.PutAsync("key", value)).Should().NotBeNull();
         }
 
-        await Until.True(() => node.Raft.SnapshotIndex > 0);
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
     }
 
     [Fact]
-    public async Task LateFollower_AfterCompaction_ReachesTheSameState()
+    public async Task LaggingFollower_AfterCompaction_CatchesUpFromASnapshot()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 50 });
         var lagging = cluster.Followers.First();
         await lagging.StopAsync();
-        await cluster.PutAsync(300);
+        await cluster.PutKeysAsync(300);
         await cluster.PutUntilAsync(() => cluster.Leader.Raft.SnapshotIndex >= 250);
 
         await lagging.StartAsync();
         await cluster.WaitUntilInSyncAsync();
 
-        lagging.State.Restores.Should().BePositive();
+        lagging.State.RestoreCount.Should().BePositive();
         cluster.Nodes.Select(node => node.State.Hash).Distinct().Should().ContainSingle();
         await lagging.RestartAsync();
         await cluster.WaitUntilInSyncAsync();
@@ -159,14 +159,14 @@ public sealed class SnapshotTests
     public async Task Restart_WithMemberListsInTheLog_DoesNotApplyThemToTheState()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.PutAsync(5);
+        await cluster.PutKeysAsync(5);
         var node = cluster.Followers.First();
         await cluster.WaitUntilInSyncAsync();
 
         await node.RestartAsync();
         await cluster.WaitUntilInSyncAsync();
 
-        node.State.Applied.Should().HaveCount(5);
+        node.State.AppliedEntries.Should().HaveCount(5);
         node.Raft.Engine.Members.Should().HaveCount(3);
     }
 }

@@ -2,79 +2,79 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Transport;
-using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
+using static Vectron.PlacementDriver.Replication.Tests.Nodes.StandaloneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>Tests appends that are sent without waiting for earlier answers.</summary>
+/// <summary>Tests appends that are sent without waiting for earlier responses.</summary>
 public sealed class AppendStreamTests
 {
     [Fact]
     public async Task Appends_SentWhileTheFirstIsFlushed_AreAnsweredInOrder()
     {
         var stall = new Stall();
-        await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stall.Wait());
-        using var stream = Open(follower);
+        await using var follower = await StandaloneFollower.StartAsync(node => node.BeforeFlush = _ => stall.WaitAsync());
+        using var stream = OpenStream(follower);
 
-        var first = stream.SendAsync(follower.Request(1, 0, 0, 0, Entry(1, "a=1")));
+        var first = stream.SendAsync(follower.CreateAppendRequest(1, 0, 0, 0, CreateEntry(1, "a=1")));
         await stall.Entered;
         Task<AppendEntriesResponse>[] others =
         [
-            stream.SendAsync(follower.Request(1, 1, 1, 0, Entry(1, "b=2"))),
-            stream.SendAsync(follower.Request(1, 2, 1, 0)),
-            stream.SendAsync(follower.Request(1, 2, 1, 1, Entry(1, "c=3"), Entry(1, "d=4"))),
+            stream.SendAsync(follower.CreateAppendRequest(1, 1, 1, 0, CreateEntry(1, "b=2"))),
+            stream.SendAsync(follower.CreateAppendRequest(1, 2, 1, 0)),
+            stream.SendAsync(follower.CreateAppendRequest(1, 2, 1, 1, CreateEntry(1, "c=3"), CreateEntry(1, "d=4"))),
         ];
         first.IsCompleted.Should().BeFalse();
-        others.Should().NotContain(answer => answer.IsCompleted);
+        others.Should().NotContain(response => response.IsCompleted);
         stall.Release();
 
         (await first).Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
-        (await Task.WhenAll(others)).Should().OnlyContain(answer => answer.Outcome == AppendOutcome.ReplicatedWithLeaderTerm);
+        (await Task.WhenAll(others)).Should().OnlyContain(response => response.Outcome == AppendOutcome.ReplicatedWithLeaderTerm);
         follower.Node.Raft.LastIndex.Should().Be(4);
     }
 
     [Fact]
-    public async Task Appends_ThatAreWaiting_AreMergedButAnsweredIndividually()
+    public async Task Appends_ThatAreQueued_AreMergedButAnsweredIndividually()
     {
-        AppendEntriesRequest[] waiting =
+        AppendEntriesRequest[] queuedRequests =
         [
             Request(0, 1, "a", "b"), Request(2, 2), Request(2, 3, "c"), Request(9, 4, "after a gap"), Request(10, 5, "d"),
         ];
         var received = new List<string>();
-        var answers = new Answers();
+        var responses = new RecordingResponseWriter();
 
-        await AppendIntake.RunAsync(new Waiting(waiting), answers, request =>
+        await AppendStreamReceiver.RunAsync(new BufferedRequestReader(queuedRequests), responses, request =>
         {
             received.Add($"{request.PrevIndex}: {string.Join(' ', request.Entries.Select(entry => entry.Data.ToStringUtf8()))}, {request.Sequence}");
             return Task.FromResult(new AppendEntriesResponse { LastIndex = request.Sequence });
         }, CancellationToken.None);
 
         received.Should().Equal("0: a b c, 3", "9: after a gap d, 5");
-        answers.Written.Should().Equal(3, 3, 3, 5, 5);
+        responses.WrittenLastIndexes.Should().Equal(3, 3, 3, 5, 5);
     }
 
     [Fact]
     public async Task Append_ThatIsRefused_LeavesNoPendingRead()
     {
-        var requests = new Endless(Request(0, 1, "a"));
+        var requests = new BlockingRequestReader(Request(0, 1, "a"));
 
-        var stream = () => AppendIntake.RunAsync(
-            requests, new Answers(), _ => throw new RpcException(new Status(StatusCode.FailedPrecondition, "not admitted")), CancellationToken.None);
+        var receive = () => AppendStreamReceiver.RunAsync(
+            requests, new RecordingResponseWriter(), _ => throw new RpcException(new Status(StatusCode.FailedPrecondition, "not admitted")), CancellationToken.None);
 
-        await stream.Should().ThrowAsync<RpcException>();
-        requests.Reading.IsCompleted.Should().BeTrue("the next call on the same HTTP/2 stream reads from the same pipe");
+        await receive.Should().ThrowAsync<RpcException>();
+        requests.PendingRead.IsCompleted.Should().BeTrue("a pending read would conflict with the next call, which reuses the HTTP/2 stream's pipe");
     }
 
     [Fact]
-    public async Task Appends_BeyondTheRequestSizeLimit_ShareOneStream()
+    public async Task Appends_WhoseTotalSizeExceedsTheRequestLimit_SucceedOnOneStream()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        using var stream = Open(follower);
+        await using var follower = await StandaloneFollower.StartAsync();
+        using var stream = OpenStream(follower);
         var text = "a=" + new string('x', 1 << 20);
 
         for (var i = 0; i < 40; i++)
         {
-            _ = await stream.SendAsync(follower.Request(1, i, i == 0 ? 0 : 1, 0, Entry(1, text)));
+            _ = await stream.SendAsync(follower.CreateAppendRequest(1, i, i == 0 ? 0 : 1, 0, CreateEntry(1, text)));
         }
 
         follower.Node.Raft.LastIndex.Should().Be(40);
@@ -84,30 +84,30 @@ public sealed class AppendStreamTests
     public async Task Append_ThatTheFollowerRefuses_FailsAllPendingAppends()
     {
         var stall = new Stall();
-        await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stall.Wait());
-        using var stream = Open(follower);
-        _ = stream.SendAsync(follower.Request(1, 0, 0, 0, Entry(1, "a=1")));
+        await using var follower = await StandaloneFollower.StartAsync(node => node.BeforeFlush = _ => stall.WaitAsync());
+        using var stream = OpenStream(follower);
+        _ = stream.SendAsync(follower.CreateAppendRequest(1, 0, 0, 0, CreateEntry(1, "a=1")));
         await stall.Entered;
 
-        var invalidAppend = stream.SendAsync(follower.Request(term: 0, 1, 1, 0));
-        var nextAppend = stream.SendAsync(follower.Request(1, 1, 1, 0, Entry(1, "b=2")));
+        var invalidAppend = stream.SendAsync(follower.CreateAppendRequest(term: 0, 1, 1, 0));
+        var nextAppend = stream.SendAsync(follower.CreateAppendRequest(1, 1, 1, 0, CreateEntry(1, "b=2")));
         stall.Release();
 
         (await FluentActions.Awaiting(() => invalidAppend).Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("term is 0");
         await FluentActions.Awaiting(() => nextAppend).Should().ThrowAsync<RpcException>();
         stream.HasFailed.Should().BeTrue();
-        await FluentActions.Awaiting(() => stream.SendAsync(follower.Request(1, 1, 1, 0))).Should().ThrowAsync<RpcException>();
+        await FluentActions.Awaiting(() => stream.SendAsync(follower.CreateAppendRequest(1, 1, 1, 0))).Should().ThrowAsync<RpcException>();
         follower.Node.Raft.LastIndex.Should().Be(1);
     }
 
     [Fact]
-    public async Task Append_ThatIsNotAnsweredInTime_FailsWithTheStream()
+    public async Task Append_ThatIsNotAnsweredInTime_FailsWithDeadlineExceeded()
     {
         var stall = new Stall();
-        await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stall.Wait());
+        await using var follower = await StandaloneFollower.StartAsync(node => node.BeforeFlush = _ => stall.WaitAsync());
         var time = new SettableTimeProvider(DateTimeOffset.UnixEpoch);
-        using var stream = Open(follower, time);
-        var append = stream.SendAsync(follower.Request(1, 0, 0, 0, Entry(1, "a=1")));
+        using var stream = OpenStream(follower, time);
+        var append = stream.SendAsync(follower.CreateAppendRequest(1, 0, 0, 0, CreateEntry(1, "a=1")));
         await stall.Entered;
 
         time.Advance(TimeSpan.FromMilliseconds(999));
@@ -121,28 +121,28 @@ public sealed class AppendStreamTests
     [Fact]
     public async Task Stop_OfAFollowerWithAnOpenStream_EndsTheStream()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        using var stream = Open(follower);
-        _ = await stream.SendAsync(follower.Request(1, 0, 0, 0, Entry(1, "a=1")));
+        await using var follower = await StandaloneFollower.StartAsync();
+        using var stream = OpenStream(follower);
+        _ = await stream.SendAsync(follower.CreateAppendRequest(1, 0, 0, 0, CreateEntry(1, "a=1")));
 
         await follower.Node.Raft.StopAsync(CancellationToken.None);
 
-        await Until.True(() => stream.HasFailed);
-        (await FluentActions.Awaiting(() => stream.SendAsync(follower.Request(1, 1, 1, 0))).Should().ThrowAsync<RpcException>())
+        await TestWait.UntilAsync(() => stream.HasFailed);
+        (await FluentActions.Awaiting(() => stream.SendAsync(follower.CreateAppendRequest(1, 1, 1, 0))).Should().ThrowAsync<RpcException>())
             .Which.Status.Detail.Should().Contain("starting or stopping");
     }
 
     [Fact]
-    public async Task Append_AfterAnotherWasAnswered_GetsTheFullTimeout()
+    public async Task Append_QueuedBehindASlowAppend_GetsItsOwnFullTimeout()
     {
         Stall[] stalls = [new(), new()];
         var flushes = 0;
-        await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stalls[flushes++].Wait());
+        await using var follower = await StandaloneFollower.StartAsync(node => node.BeforeFlush = _ => stalls[flushes++].WaitAsync());
         var time = new SettableTimeProvider(DateTimeOffset.UnixEpoch);
-        using var stream = Open(follower, time);
-        var first = stream.SendAsync(follower.Request(1, 0, 0, 0, Entry(1, "a=1")));
+        using var stream = OpenStream(follower, time);
+        var first = stream.SendAsync(follower.CreateAppendRequest(1, 0, 0, 0, CreateEntry(1, "a=1")));
         await stalls[0].Entered;
-        var second = stream.SendAsync(follower.Request(1, 1, 1, 0, Entry(1, "b=2")));
+        var second = stream.SendAsync(follower.CreateAppendRequest(1, 1, 1, 0, CreateEntry(1, "b=2")));
 
         time.Advance(TimeSpan.FromMilliseconds(990));
         stalls[0].Release();
@@ -162,7 +162,7 @@ public sealed class AppendStreamTests
     [InlineData(1, 1, 1, 2, false)] // An overlap.
     [InlineData(1, 2, 0, 2, false)] // A different previous term.
     [InlineData(1, 2, 1, 1, false)] // An old sequence number.
-    public void TryJoin_OfTwoRequests_JoinsOnlyConsecutiveRequests(long term, long prevIndex, long prevTerm, long sequence, bool joins)
+    public void TryMerge_OfTwoRequests_MergesOnlyConsecutiveRequests(long term, long prevIndex, long prevTerm, long sequence, bool shouldMerge)
     {
         var request = new AppendEntriesRequest
         {
@@ -171,7 +171,7 @@ public sealed class AppendStreamTests
             PrevTerm = 0,
             CommitIndex = 5,
             Sequence = 1,
-            Entries = { Entry(1, "a"), Entry(1, "b") },
+            Entries = { CreateEntry(1, "a"), CreateEntry(1, "b") },
         };
         var next = new AppendEntriesRequest
         {
@@ -180,19 +180,19 @@ public sealed class AppendStreamTests
             PrevTerm = prevTerm,
             CommitIndex = 4,
             Sequence = sequence,
-            Entries = { Entry(1, "c") },
+            Entries = { CreateEntry(1, "c") },
         };
 
-        AppendIntake.TryMerge(request, next).Should().Be(joins);
+        AppendStreamReceiver.TryMerge(request, next).Should().Be(shouldMerge);
 
-        request.Entries.Should().HaveCount(joins ? 3 : 2);
+        request.Entries.Should().HaveCount(shouldMerge ? 3 : 2);
         request.CommitIndex.Should().Be(5);
-        request.Sequence.Should().Be(joins ? 2 : 1);
+        request.Sequence.Should().Be(shouldMerge ? 2 : 1);
     }
 
-    private static AppendStream Open(LoneFollower follower, TimeProvider? time = null) => new(
-        follower.Client.StreamEntries(PeerMetadata.Write(follower.Caller)),
-        time is null ? Until.Limit : TimeSpan.FromSeconds(1),
+    private static AppendStream OpenStream(StandaloneFollower follower, TimeProvider? time = null) => new(
+        follower.Client.StreamEntries(PeerMetadata.Write(follower.LeaderCaller)),
+        time is null ? TestWait.Timeout : TimeSpan.FromSeconds(1),
         time ?? TimeProvider.System);
 
     private static AppendEntriesRequest Request(long prevIndex, long sequence, params string[] entries) => new()
@@ -201,10 +201,10 @@ public sealed class AppendStreamTests
         PrevIndex = prevIndex,
         PrevTerm = prevIndex == 0 ? 0 : 1,
         Sequence = sequence,
-        Entries = { entries.Select(text => Entry(1, text)) },
+        Entries = { entries.Select(text => CreateEntry(1, text)) },
     };
 
-    private sealed class Waiting(AppendEntriesRequest[] requests) : IAsyncStreamReader<AppendEntriesRequest>
+    private sealed class BufferedRequestReader(AppendEntriesRequest[] requests) : IAsyncStreamReader<AppendEntriesRequest>
     {
         private int received;
 
@@ -214,9 +214,9 @@ public sealed class AppendStreamTests
     }
 
     /// <summary>Returns one request, then blocks until the read is cancelled.</summary>
-    private sealed class Endless(AppendEntriesRequest onlyRequest) : IAsyncStreamReader<AppendEntriesRequest>
+    private sealed class BlockingRequestReader(AppendEntriesRequest onlyRequest) : IAsyncStreamReader<AppendEntriesRequest>
     {
-        public Task<bool> Reading { get; private set; } = Task.FromResult(false);
+        public Task<bool> PendingRead { get; private set; } = Task.FromResult(false);
 
         public AppendEntriesRequest Current { get; private set; } = null!;
 
@@ -228,25 +228,25 @@ public sealed class AppendStreamTests
                 return Task.FromResult(true);
             }
 
-            return Reading = NeverAsync(cancellationToken);
+            return PendingRead = WaitUntilCancelledAsync(cancellationToken);
         }
 
-        private static async Task<bool> NeverAsync(CancellationToken cancellationToken)
+        private static async Task<bool> WaitUntilCancelledAsync(CancellationToken cancellationToken)
         {
             await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
             return false;
         }
     }
 
-    private sealed class Answers : IAsyncStreamWriter<AppendEntriesResponse>
+    private sealed class RecordingResponseWriter : IAsyncStreamWriter<AppendEntriesResponse>
     {
-        public List<long> Written { get; } = [];
+        public List<long> WrittenLastIndexes { get; } = [];
 
         public WriteOptions? WriteOptions { get; set; }
 
         public Task WriteAsync(AppendEntriesResponse message)
         {
-            Written.Add(message.LastIndex);
+            WrittenLastIndexes.Add(message.LastIndex);
             return Task.CompletedTask;
         }
     }

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
-using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
+using static Vectron.PlacementDriver.Replication.Tests.Nodes.StandaloneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
@@ -12,9 +12,9 @@ public sealed class AppendTests
     public async Task AppendEntries_WhileTheFlushStalls_IsNotAcknowledged()
     {
         var stall = new Stall();
-        await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stall.Wait());
+        await using var follower = await StandaloneFollower.StartAsync(node => node.BeforeFlush = _ => stall.WaitAsync());
 
-        var append = follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"));
+        var append = follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"));
         await stall.Entered;
         follower.Node.Raft.LastIndex.Should().Be(1, "the entry is in the log, though not on disk");
         append.IsCompleted.Should().BeFalse();
@@ -24,14 +24,14 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_RepeatedWhileTheFlushStalls_IsNotAcknowledgedEither()
+    public async Task AppendEntries_RepeatedWhileTheFlushStalls_IsNotAcknowledged()
     {
         Stall? stall = null;
-        await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stall?.Wait() ?? Task.CompletedTask);
-        _ = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"));
+        await using var follower = await StandaloneFollower.StartAsync(node => node.BeforeFlush = _ => stall?.WaitAsync() ?? Task.CompletedTask);
+        _ = await follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"));
 
         stall = new Stall();
-        var repeated = follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"));
+        var repeated = follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"));
         await stall.Entered;
         repeated.IsCompleted.Should().BeFalse();
         stall.Release();
@@ -42,38 +42,38 @@ public sealed class AppendTests
     [Fact]
     public async Task AppendEntries_DuplicateArrivingLate_KeepsNewerAcknowledgedEntries()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"));
-        _ = await follower.AppendAsync(1, 1, 1, 0, Entry(1, "b=2"), Entry(1, "c=3"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"));
+        _ = await follower.AppendAsync(1, 1, 1, 0, CreateEntry(1, "b=2"), CreateEntry(1, "c=3"));
 
-        var repeated = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"));
+        var repeated = await follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"));
 
         repeated.Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
         follower.Node.Raft.LastIndex.Should().Be(3);
     }
 
     [Fact]
-    public async Task AppendEntries_EndingBeforeAnotherLeadersEntries_DoesNotCommitThoseEntries()
+    public async Task AppendEntries_WithACommitIndexBeyondItsLastEntry_DoesNotCommitStaleEntries()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"), Entry(1, "b=2"), Entry(1, "c=never acknowledged"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"), CreateEntry(1, "c=never acknowledged"));
 
         // This is the first of several requests. The leader's third committed entry comes with the next one.
-        _ = await follower.AppendAsync(2, 0, 0, 3, Entry(1, "a=1"), Entry(1, "b=2"));
+        _ = await follower.AppendAsync(2, 0, 0, 3, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"));
         follower.Node.Raft.CommitIndex.Should().Be(2);
-        _ = await follower.AppendAsync(2, 2, 1, 3, Entry(2, "c=3"));
+        _ = await follower.AppendAsync(2, 2, 1, 3, CreateEntry(2, "c=3"));
 
-        await Until.True(() => follower.Node.Raft.AppliedIndex == 3);
+        await TestWait.UntilAsync(() => follower.Node.Raft.AppliedIndex == 3);
         follower.Node.State.Values.Should().Contain("c", "3");
     }
 
     [Fact]
-    public async Task AppendEntries_BelowTheCommitIndex_ChangesNothingAndIsConfirmed()
+    public async Task AppendEntries_BelowTheCommitIndex_ChangesNothingAndIsAcknowledged()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 3, Entry(1, "a=1"), Entry(1, "b=2"), Entry(1, "c=3"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 3, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"), CreateEntry(1, "c=3"));
 
-        var repeated = await follower.AppendAsync(1, 0, 0, 3, Entry(1, "a=1"), Entry(1, "b=2"));
+        var repeated = await follower.AppendAsync(1, 0, 0, 3, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"));
 
         repeated.Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
         follower.Node.Raft.LastIndex.Should().Be(3);
@@ -82,37 +82,37 @@ public sealed class AppendTests
     [Fact]
     public async Task AppendEntries_OverlappingTheLogTail_WritesOnlyNewEntries()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=2"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 1, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"));
 
-        var overlapping = await follower.AppendAsync(1, 0, 0, 3, Entry(1, "a=1"), Entry(1, "b=2"), Entry(1, "c=3"));
-        await Until.True(() => follower.Node.Raft.AppliedIndex == 3);
+        var overlapping = await follower.AppendAsync(1, 0, 0, 3, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"), CreateEntry(1, "c=3"));
+        await TestWait.UntilAsync(() => follower.Node.Raft.AppliedIndex == 3);
 
         overlapping.Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
-        follower.Node.State.Applied.Should().Equal((1, 1), (2, 1), (3, 1));
+        follower.Node.State.AppliedEntries.Should().Equal((1, 1), (2, 1), (3, 1));
     }
 
     [Fact]
     public async Task AppendEntries_ConflictingInANewerTerm_ReplacesTheUncommittedTail()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=old"), Entry(1, "c=old"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 1, CreateEntry(1, "a=1"), CreateEntry(1, "b=old"), CreateEntry(1, "c=old"));
 
-        _ = await follower.AppendAsync(2, 1, 1, 2, Entry(2, "b=new"));
-        await Until.True(() => follower.Node.Raft.AppliedIndex == 2);
+        _ = await follower.AppendAsync(2, 1, 1, 2, CreateEntry(2, "b=new"));
+        await TestWait.UntilAsync(() => follower.Node.Raft.AppliedIndex == 2);
 
         follower.Node.Raft.LastIndex.Should().Be(2);
         follower.Node.State.Values.Should().Contain("b", "new").And.NotContainKey("c");
     }
 
     [Fact]
-    public async Task AppendEntries_WithAnOlderSequence_IsAborted()
+    public async Task AppendEntries_WithAnOlderSequenceNumber_IsAborted()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        var late = follower.Request(1, 0, 0, 0, Entry(1, "a=1"));
-        _ = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"), Entry(1, "b=2"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        var staleRequest = follower.CreateAppendRequest(1, 0, 0, 0, CreateEntry(1, "a=1"));
+        _ = await follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"));
 
-        var act = () => follower.SendAsync(late);
+        var act = () => follower.SendAsync(staleRequest);
 
         (await act.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.Aborted);
         follower.Node.Raft.LastIndex.Should().Be(2);
@@ -121,44 +121,44 @@ public sealed class AppendTests
     [Fact]
     public async Task AppendEntries_OfAnOlderTerm_IsRejectedWithTheCurrentTerm()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(5, 0, 0, 0, Entry(5, "a=1"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(5, 0, 0, 0, CreateEntry(5, "a=1"));
 
-        var earlier = await follower.AppendAsync(4, 0, 0, 0, Entry(4, "b=2"));
+        var response = await follower.AppendAsync(4, 0, 0, 0, CreateEntry(4, "b=2"));
 
-        earlier.Should().BeEquivalentTo(new { Term = 5L, Outcome = AppendOutcome.Rejected });
+        response.Should().BeEquivalentTo(new { Term = 5L, Outcome = AppendOutcome.Rejected });
         follower.Node.Raft.LastIndex.Should().Be(1);
     }
 
     [Fact]
     public async Task AppendEntries_ConflictingWithACommittedEntry_IsRefusedAndChangesNothing()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 1, CreateEntry(1, "a=1"));
 
-        var act = () => follower.AppendAsync(2, 0, 0, 1, Entry(2, "a=other"));
+        var act = () => follower.AppendAsync(2, 0, 0, 1, CreateEntry(2, "a=other"));
 
         (await act.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.FailedPrecondition);
-        await Until.True(() => follower.Node.Raft.AppliedIndex == 1);
+        await TestWait.UntilAsync(() => follower.Node.Raft.AppliedIndex == 1);
         follower.Node.State.Values.Should().Contain("a", "1");
     }
 
     [Fact]
     public async Task AppendEntries_AfterAConflictingUncommittedEntry_MakesTheLeaderRetryFromTheCommitIndex()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=1"), Entry(1, "c=1"), Entry(1, "d=1"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 1, CreateEntry(1, "a=1"), CreateEntry(1, "b=1"), CreateEntry(1, "c=1"), CreateEntry(1, "d=1"));
 
-        var answer = await follower.AppendAsync(3, 4, 2, 1);
+        var response = await follower.AppendAsync(3, 4, 2, 1);
 
-        (answer.Outcome, answer.LastIndex).Should().Be((AppendOutcome.Rejected, 1));
+        (response.Outcome, response.LastIndex).Should().Be((AppendOutcome.Rejected, 1));
     }
 
     [Fact]
     public async Task AppendEntries_OnceAcknowledged_SurviveARestart()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=2"));
+        await using var follower = await StandaloneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 1, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"));
 
         await follower.Node.RestartAsync();
 

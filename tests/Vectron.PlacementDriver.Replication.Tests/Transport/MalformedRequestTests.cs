@@ -3,14 +3,14 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Transport;
-using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
+using static Vectron.PlacementDriver.Replication.Tests.Nodes.StandaloneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
 /// <summary>A malformed request changes nothing, and the error names the invalid field.</summary>
 public sealed class MalformedRequestTests
 {
-    public static TheoryData<string, Action<AppendEntriesRequest>> Appends => new()
+    public static TheoryData<string, Action<AppendEntriesRequest>> MalformedAppends => new()
     {
         { "term", request => request.Term = 0 },
         { "term", request => request.Term = -1 },
@@ -26,7 +26,7 @@ public sealed class MalformedRequestTests
         { "entries[0].data", request => request.Entries[0].IsConfiguration = true },
     };
 
-    public static TheoryData<string, Action<SnapshotHeader>> Headers => new()
+    public static TheoryData<string, Action<SnapshotHeader>> MalformedSnapshotHeaders => new()
     {
         { "term", header => header.Term = 0 },
         { "snapshot_index", header => header.SnapshotIndex = 0 },
@@ -45,10 +45,10 @@ public sealed class MalformedRequestTests
     [Fact]
     public async Task AppendEntries_Malformed_NamesTheFieldAndChangesNothing()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        foreach (var row in Appends)
+        await using var follower = await StandaloneFollower.StartAsync();
+        foreach (var row in MalformedAppends)
         {
-            var request = follower.Request(1, 0, 0, 0, Entry(1, "a=1"));
+            var request = follower.CreateAppendRequest(1, 0, 0, 0, CreateEntry(1, "a=1"));
             ((Action<AppendEntriesRequest>)row[1])(request);
 
             await AssertInvalidAsync(() => follower.SendAsync(request), (string)row[0]);
@@ -60,34 +60,34 @@ public sealed class MalformedRequestTests
     [Fact]
     public async Task InstallSnapshot_Malformed_NamesTheFieldAndChangesNothing()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        var snapshot = follower.Snapshot(5, 1, "a", "1");
-        foreach (var row in Headers)
+        await using var follower = await StandaloneFollower.StartAsync();
+        var snapshot = follower.CreateSnapshot(5, 1, "a", "1");
+        foreach (var row in MalformedSnapshotHeaders)
         {
-            var header = follower.Header(1, 5, 1, snapshot.Length);
+            var header = follower.CreateSnapshotHeader(1, 5, 1, snapshot.Length);
             ((Action<SnapshotHeader>)row[1])(header);
 
-            await AssertInvalidAsync(() => follower.InstallAsync(new InstallSnapshotRequest { Header = header }, Chunk(snapshot)), (string)row[0]);
+            await AssertInvalidAsync(() => follower.InstallSnapshotAsync(new InstallSnapshotRequest { Header = header }, CreateSnapshotChunk(snapshot)), (string)row[0]);
         }
 
         follower.Node.Raft.Should().BeEquivalentTo(new { LastIndex = 0L, Term = 0L, SnapshotIndex = 0L });
     }
 
     [Fact]
-    public async Task InstallSnapshot_WithAMalformedStream_SaysWhyAndChangesNothing()
+    public async Task InstallSnapshot_WithAMalformedStream_ReportsTheReasonAndChangesNothing()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        var snapshot = follower.Snapshot(5, 1, "a", "1");
-        var header = new InstallSnapshotRequest { Header = follower.Header(1, 5, 1, snapshot.Length) };
-        var damaged = snapshot.ToArray();
-        damaged[^1] ^= 1;
-        var large = new InstallSnapshotRequest { Header = follower.Header(1, 5, 1, PeerChannel.ChunkSize + 1) };
+        await using var follower = await StandaloneFollower.StartAsync();
+        var snapshot = follower.CreateSnapshot(5, 1, "a", "1");
+        var header = new InstallSnapshotRequest { Header = follower.CreateSnapshotHeader(1, 5, 1, snapshot.Length) };
+        var damagedSnapshot = snapshot.ToArray();
+        damagedSnapshot[^1] ^= 1;
+        var largeSnapshotHeader = new InstallSnapshotRequest { Header = follower.CreateSnapshotHeader(1, 5, 1, PeerChannel.ChunkSize + 1) };
 
-        await AssertInvalidAsync(() => follower.InstallAsync(), "must begin with its header");
-        await AssertInvalidAsync(() => follower.InstallAsync(Chunk(snapshot)), "must begin with its header");
-        await AssertInvalidAsync(() => follower.InstallAsync(header, header), "only chunks may follow");
-        await AssertInvalidAsync(() => follower.InstallAsync(header, Chunk(damaged)), "checksum");
-        await AssertInvalidAsync(() => follower.InstallAsync(large, Chunk(new byte[PeerChannel.ChunkSize + 1])), "longer than");
+        await AssertInvalidAsync(() => follower.InstallSnapshotAsync(), "must begin with its header");
+        await AssertInvalidAsync(() => follower.InstallSnapshotAsync(CreateSnapshotChunk(snapshot)), "must begin with its header");
+        await AssertInvalidAsync(() => follower.InstallSnapshotAsync(header, header), "only chunks may follow");
+        await AssertInvalidAsync(() => follower.InstallSnapshotAsync(header, CreateSnapshotChunk(damagedSnapshot)), "checksum");
+        await AssertInvalidAsync(() => follower.InstallSnapshotAsync(largeSnapshotHeader, CreateSnapshotChunk(new byte[PeerChannel.ChunkSize + 1])), "longer than");
         follower.Node.Raft.Should().BeEquivalentTo(new { LastIndex = 0L, Term = 0L, SnapshotIndex = 0L });
         Directory.EnumerateFiles(Path.Combine(follower.Node.Folder, "snapshots")).Should().BeEmpty();
     }
@@ -96,16 +96,16 @@ public sealed class MalformedRequestTests
     public async Task Vote_Malformed_NamesTheField()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var (to, from) = (cluster.Nodes[0], cluster.Nodes[1]);
-        var term = to.Raft.Term;
+        var (receiver, sender) = (cluster.Nodes[0], cluster.Nodes[1]);
+        var term = receiver.Raft.Term;
 
-        await AssertInvalidAsync(() => to.Connect().VoteAsync(new VoteRequest { Term = -1 }, to.From(from)).ResponseAsync, "term");
-        await AssertInvalidAsync(() => to.Connect().VoteAsync(new VoteRequest { Term = 1, LastIndex = -1 }, to.From(from)).ResponseAsync, "last_index");
-        await AssertInvalidAsync(() => to.Connect().PreVoteAsync(new VoteRequest { Term = 1, LastTerm = 2 }, to.From(from)).ResponseAsync, "last_term");
-        await AssertInvalidAsync(() => to.Connect().VoteAsync(new VoteRequest { ConfigurationVersion = -1 }, to.From(from)).ResponseAsync, "configuration_version");
-        var damaged = new VoteRequest { Term = 1, ConfigurationVersion = long.MaxValue >> 8, Configuration = ByteString.CopyFromUtf8("{") };
-        await AssertInvalidAsync(() => to.Connect().PreVoteAsync(damaged, to.From(from)).ResponseAsync, "configuration");
-        to.Raft.Term.Should().Be(term);
+        await AssertInvalidAsync(() => receiver.CreatePeerClient().VoteAsync(new VoteRequest { Term = -1 }, receiver.CreateHeadersFrom(sender)).ResponseAsync, "term");
+        await AssertInvalidAsync(() => receiver.CreatePeerClient().VoteAsync(new VoteRequest { Term = 1, LastIndex = -1 }, receiver.CreateHeadersFrom(sender)).ResponseAsync, "last_index");
+        await AssertInvalidAsync(() => receiver.CreatePeerClient().PreVoteAsync(new VoteRequest { Term = 1, LastTerm = 2 }, receiver.CreateHeadersFrom(sender)).ResponseAsync, "last_term");
+        await AssertInvalidAsync(() => receiver.CreatePeerClient().VoteAsync(new VoteRequest { ConfigurationVersion = -1 }, receiver.CreateHeadersFrom(sender)).ResponseAsync, "configuration_version");
+        var malformedRequest = new VoteRequest { Term = 1, ConfigurationVersion = long.MaxValue >> 8, Configuration = ByteString.CopyFromUtf8("{") };
+        await AssertInvalidAsync(() => receiver.CreatePeerClient().PreVoteAsync(malformedRequest, receiver.CreateHeadersFrom(sender)).ResponseAsync, "configuration");
+        receiver.Raft.Term.Should().Be(term);
     }
 
     [Theory]
@@ -115,10 +115,10 @@ public sealed class MalformedRequestTests
     [InlineData("vectron-from", "1/not-a-guid/0")]
     [InlineData("vectron-from", "-1/00000000000000000000000000000000/0")]
     [InlineData("vectron-to", "2/00000000000000000000000000000000/0")]
-    public async Task Call_WithUnreadableMetadata_IsInvalid(string key, string? value)
+    public async Task Call_WithMalformedMetadata_FailsWithInvalidArgument(string key, string? value)
     {
-        await using var follower = await LoneFollower.StartAsync();
-        var metadata = PeerMetadata.Write(follower.Caller);
+        await using var follower = await StandaloneFollower.StartAsync();
+        var metadata = PeerMetadata.Write(follower.LeaderCaller);
         metadata.Remove(metadata.Get(key)!);
         if (value is not null)
         {
@@ -128,10 +128,10 @@ public sealed class MalformedRequestTests
         await AssertInvalidAsync(() => follower.Client.AppendEntriesAsync(new AppendEntriesRequest(), metadata).ResponseAsync, "metadata");
     }
 
-    private static async Task AssertInvalidAsync<T>(Func<Task<T>> call, string name)
+    private static async Task AssertInvalidAsync<T>(Func<Task<T>> call, string expectedFragment)
     {
-        var status = (await call.Should().ThrowAsync<RpcException>(name)).Which.Status;
+        var status = (await call.Should().ThrowAsync<RpcException>(expectedFragment)).Which.Status;
         status.StatusCode.Should().Be(StatusCode.InvalidArgument, status.Detail);
-        status.Detail.Should().Contain(name);
+        status.Detail.Should().Contain(expectedFragment);
     }
 }

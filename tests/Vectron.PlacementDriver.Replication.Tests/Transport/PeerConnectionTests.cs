@@ -15,53 +15,53 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class PeerConnectionTests
 {
     [Fact]
-    public async Task Call_ToASilentPeer_IsEndedByTheKeepAlivePing()
+    public async Task Call_ToAnUnresponsivePeer_FailsWhenTheKeepAlivePingTimesOut()
     {
         await using var cluster = await TestCluster.StartAsync(1);
-        using var blackHole = new TcpListener(IPAddress.Loopback, 0);
-        blackHole.Start();
-        var port = ((IPEndPoint)blackHole.LocalEndpoint).Port;
-        var accepted = blackHole.AcceptTcpClientAsync();
+        using var unresponsiveListener = new TcpListener(IPAddress.Loopback, 0);
+        unresponsiveListener.Start();
+        var port = ((IPEndPoint)unresponsiveListener.LocalEndpoint).Port;
+        var acceptTask = unresponsiveListener.AcceptTcpClientAsync();
         var peer = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse($"127.0.0.1:{port}"));
         using var channel = new PeerChannel(peer, cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
 
-        var call = () => channel.ReadIndexAsync(term: 1, TimeSpan.FromDays(1), CancellationToken.None).WaitAsync(Until.Limit);
+        var call = () => channel.ReadIndexAsync(term: 1, TimeSpan.FromDays(1), CancellationToken.None).WaitAsync(TestWait.Timeout);
 
         (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().BeOneOf(StatusCode.Unavailable, StatusCode.Internal);
-        using var connection = await accepted;
+        using var connection = await acceptTask;
         connection.Available.Should().BePositive("the call had reached the peer");
     }
 
     [Fact]
-    public async Task Call_ToAClosedPort_IsKnownToBeUnsent()
+    public async Task Call_ToAClosedPort_IsClassifiedAsUnsent()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var port = FreePorts.Take();
         var peer = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse($"127.0.0.1:{port}"));
         using var channel = new PeerChannel(peer, cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
 
-        var call = () => channel.ReadIndexAsync(1, TimeSpan.FromSeconds(10), CancellationToken.None).WaitAsync(Until.Limit);
+        var call = () => channel.ReadIndexAsync(1, TimeSpan.FromSeconds(10), CancellationToken.None).WaitAsync(TestWait.Timeout);
 
         var failure = (await call.Should().ThrowAsync<RpcException>()).Which;
-        UnsentCall.Is(failure).Should().BeTrue($"{failure.Status} {failure.Status.DebugException?.GetType()}");
+        PeerCallFailure.IsUnsent(failure).Should().BeTrue($"{failure.Status} {failure.Status.DebugException?.GetType()}");
     }
 
     [Fact]
-    public async Task Call_WhoseConnectionTimesOut_IsKnownToBeUnsent()
+    public async Task Call_WhoseConnectionTimesOut_IsClassifiedAsUnsent()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         using var fullListener = new TcpListener(IPAddress.Loopback, 0);
         fullListener.Start(backlog: 0);
         var address = (IPEndPoint)fullListener.LocalEndpoint;
-        using var waiting = new TcpClient();
-        await waiting.ConnectAsync(address); // Fills the listener's backlog.
+        using var queuedClient = new TcpClient();
+        await queuedClient.ConnectAsync(address); // Fills the listener's backlog.
         var peer = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse($"127.0.0.1:{address.Port}"));
         using var channel = new PeerChannel(peer, cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
 
-        var call = () => channel.ReadIndexAsync(1, TimeSpan.FromDays(1), CancellationToken.None).WaitAsync(Until.Limit);
+        var call = () => channel.ReadIndexAsync(1, TimeSpan.FromDays(1), CancellationToken.None).WaitAsync(TestWait.Timeout);
 
         var failure = (await call.Should().ThrowAsync<RpcException>()).Which;
-        UnsentCall.Is(failure).Should().BeTrue($"{failure.Status} {failure.Status.DebugException?.GetType()}");
+        PeerCallFailure.IsUnsent(failure).Should().BeTrue($"{failure.Status} {failure.Status.DebugException?.GetType()}");
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class PeerConnectionTests
         await using var cluster = await TestCluster.StartAsync(1);
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var closing = Task.Run(async () =>
+        var closeLoop = Task.Run(async () =>
         {
             // Close each connection at once, like a proxy whose target is down.
             for (var i = 0; i < 5_000; i++)
@@ -84,9 +84,9 @@ public sealed class PeerConnectionTests
 
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(async () =>
         {
-            while (!closing.IsCompleted)
+            while (!closeLoop.IsCompleted)
             {
-                var call = () => channel.ReadIndexAsync(1, TimeSpan.FromDays(1), CancellationToken.None).WaitAsync(Until.Limit);
+                var call = () => channel.ReadIndexAsync(1, TimeSpan.FromDays(1), CancellationToken.None).WaitAsync(TestWait.Timeout);
                 (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().BeOneOf(StatusCode.Unavailable, StatusCode.Internal);
             }
         })));
@@ -96,62 +96,62 @@ public sealed class PeerConnectionTests
     public async Task Hello_CancelledByTheCaller_ThrowsOperationCanceled()
     {
         await using var cluster = await TestCluster.StartAsync(1);
-        using var blackHole = new TcpListener(IPAddress.Loopback, 0);
-        blackHole.Start();
-        var address = PeerAddress.Parse($"127.0.0.1:{((IPEndPoint)blackHole.LocalEndpoint).Port}");
-        var hello = new PeerHello(cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
+        using var unresponsiveListener = new TcpListener(IPAddress.Loopback, 0);
+        unresponsiveListener.Start();
+        var address = PeerAddress.Parse($"127.0.0.1:{((IPEndPoint)unresponsiveListener.LocalEndpoint).Port}");
+        var helloClient = new PeerHelloClient(cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
         using var cancellation = new CancellationTokenSource();
 
-        var helloCall = hello.AskAsync(2, address, isEmpty: false, cancellation.Token);
-        using var connection = await blackHole.AcceptTcpClientAsync();
+        var helloCall = helloClient.SendHelloAsync(2, address, isEmpty: false, cancellation.Token);
+        using var connection = await unresponsiveListener.AcceptTcpClientAsync();
         await cancellation.CancelAsync();
 
-        await FluentActions.Awaiting(() => helloCall.WaitAsync(Until.Limit)).Should().ThrowAsync<OperationCanceledException>();
+        await FluentActions.Awaiting(() => helloCall.WaitAsync(TestWait.Timeout)).Should().ThrowAsync<OperationCanceledException>();
     }
 
     [Fact]
     public async Task AppendEntries_WhenTheBufferChangesDuringTheCall_SendsTheOriginalBytes()
     {
-        await using var follower = await LoneFollower.StartAsync();
-        await using var leader = await TestCluster.StartAsync(1);
+        await using var follower = await StandaloneFollower.StartAsync();
+        await using var leaderCluster = await TestCluster.StartAsync(1);
         var identity = follower.Node.Raft.Local.Identity;
-        using var channel = new PeerChannel(identity, leader.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
+        using var channel = new PeerChannel(identity, leaderCluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
         var sender = new AppendSender(identity, channel, new TracedEntries(), () => 1);
         var bytes = Encoding.UTF8.GetBytes("key=value");
 
-        var sending = sender.SendAsync<BinaryLogEntry, BinaryLogEntry[]>(
+        var sendTask = sender.SendAsync<BinaryLogEntry, BinaryLogEntry[]>(
             1, [new BinaryLogEntry { Content = bytes, Term = 1 }], 0, 0, 1, CancellationToken.None);
-        bytes.AsSpan().Clear(); // Simulates the log releasing the page.
-        _ = await sending;
+        bytes.AsSpan().Clear(); // Simulates the log releasing the memory that holds the entry.
+        _ = await sendTask;
 
-        await Until.True(() => follower.Node.Raft.AppliedIndex == 1);
+        await TestWait.UntilAsync(() => follower.Node.Raft.AppliedIndex == 1);
         follower.Node.State.Values.Should().Contain("key", "value");
     }
 
     [Fact]
-    public async Task Commit_WithAHungFollower_DoesNotWaitForItInEachRound()
+    public async Task Commit_WithAHungFollower_DoesNotWaitForThatFollowerInEveryReplicationRound()
     {
-        const int commits = 50;
+        const int commitCount = 50;
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.WaitUntilInSyncAsync();
         var stall = new Stall();
-        var calls = 0;
-        cluster.Followers.First().Faults.Before = method =>
+        var appendCallCount = 0;
+        cluster.Followers.First().Faults.BeforeCall = method =>
         {
             if (method != "AppendEntries")
             {
                 return Task.CompletedTask;
             }
 
-            _ = Interlocked.Increment(ref calls);
-            return stall.Wait();
+            _ = Interlocked.Increment(ref appendCallCount);
+            return stall.WaitAsync();
         };
         await stall.Entered;
 
-        await cluster.PutAsync(commits);
+        await cluster.PutKeysAsync(commitCount);
 
-        // A round that waits for the hung follower ends at its deadline, and the next round calls that follower again.
-        calls.Should().BeLessThan(commits / 2);
+        // If every replication round waited for the hung follower, each commit would cause another call to it.
+        appendCallCount.Should().BeLessThan(commitCount / 2);
         stall.Release();
     }
 }

@@ -14,58 +14,58 @@ public sealed class InstalledSnapshotTests : IDisposable
 {
     private readonly TestFolder folder = new();
 
-    private string SnapshotPath => Path.Combine(folder.Path, "node-1", "snapshots");
+    private string SnapshotDirectory => Path.Combine(folder.Path, "node-1", "snapshots");
 
-    private string Obstacle => Path.Combine(SnapshotPath, SnapshotFile.NameOf(9, 2));
+    private string BlockingDirectoryPath => Path.Combine(SnapshotDirectory, SnapshotFile.GetFileName(9, 2));
 
     public void Dispose() => folder.Dispose();
 
-    // The state is restored before the file is renamed. A folder with the target name makes the rename fail, like a
-    // broken disk.
+    // The state is restored before the snapshot file is renamed. To simulate a disk failure, the test creates a
+    // directory with the target name, which makes the rename fail.
     [Fact]
     public async Task Install_ThatCannotSaveTheFile_AppliesNoEntryToTheNewState()
     {
-        await using var opened = await OpenedLog.OpenAsync(folder.Path);
-        await AppendAsync(opened, 1);
-        _ = Directory.CreateDirectory(Obstacle);
+        await using var openedLog = await LogFixture.OpenAsync(folder.Path);
+        await AppendAsync(openedLog, 1);
+        _ = Directory.CreateDirectory(BlockingDirectoryPath);
 
-        var install = async () => await InstallAsync(opened);
+        var install = async () => await InstallSnapshotAsync(openedLog);
         await install.Should().ThrowAsync<Exception>();
-        _ = await opened.Log.CommitAsync(1);
+        _ = await openedLog.Log.CommitAsync(1);
 
-        (await opened.Log.Failed.WaitAsync(Until.Limit)).Message.Should().Contain("snapshot");
-        opened.State.Applied.Should().BeEmpty();
-        opened.Log.LastAppliedIndex.Should().Be(0);
+        (await openedLog.Log.Failed.WaitAsync(TestWait.Timeout)).Message.Should().Contain("snapshot");
+        openedLog.State.AppliedEntries.Should().BeEmpty();
+        openedLog.Log.LastAppliedIndex.Should().Be(0);
     }
 
     [Fact]
     public async Task Install_RetriedAfterAFailure_ContinuesFromTheSnapshot()
     {
-        await using var opened = await OpenedLog.OpenAsync(folder.Path);
-        _ = Directory.CreateDirectory(Obstacle);
-        var install = async () => await InstallAsync(opened);
+        await using var openedLog = await LogFixture.OpenAsync(folder.Path);
+        _ = Directory.CreateDirectory(BlockingDirectoryPath);
+        var install = async () => await InstallSnapshotAsync(openedLog);
         await install.Should().ThrowAsync<Exception>();
-        Directory.GetFiles(SnapshotPath).Should().BeEmpty("leftovers would pile up while the leader retries");
-        Directory.Delete(Obstacle);
+        Directory.GetFiles(SnapshotDirectory).Should().BeEmpty("temporary files would otherwise accumulate while the leader retries");
+        Directory.Delete(BlockingDirectoryPath);
 
         await install();
-        await AppendAsync(opened, 10);
-        _ = await opened.Log.CommitAsync(10);
-        await opened.Log.WaitForApplyAsync(10);
+        await AppendAsync(openedLog, 10);
+        _ = await openedLog.Log.CommitAsync(10);
+        await openedLog.Log.WaitForApplyAsync(10);
 
-        opened.State.Values.Should().ContainKeys("a", "snapshot");
+        openedLog.State.Values.Should().ContainKeys("a", "snapshot");
     }
 
-    private static ValueTask AppendAsync(OpenedLog opened, long index) => opened.Log.AppendAsync(
+    private static ValueTask AppendAsync(LogFixture openedLog, long index) => openedLog.Log.AppendAsync(
         new LogEntryProducer<BinaryLogEntry>([new BinaryLogEntry { Term = 2, Content = "a=1"u8.ToArray() }]), index, skipCommitted: false);
 
-    private async Task InstallAsync(OpenedLog opened)
+    private async Task InstallSnapshotAsync(LogFixture openedLog)
     {
         var state = new KeyValueState();
         state.Apply(new(9, 2, new("snapshot=1"u8.ToArray()), null));
         var path = Path.Combine(folder.Path, "received");
-        SnapshotFile.Write(path, state.Capture(), 9, 2, new FreeSpace(folder.Path));
-        using var received = new ReceivedSnapshot(path, 2);
-        await opened.Log.AppendAsync(received, 9);
+        SnapshotFile.Write(path, state.Capture(), 9, 2, new FreeSpaceGuard(folder.Path));
+        using var receivedSnapshot = new ReceivedSnapshot(path, 2);
+        await openedLog.Log.AppendAsync(receivedSnapshot, 9);
     }
 }

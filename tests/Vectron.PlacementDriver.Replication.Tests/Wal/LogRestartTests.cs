@@ -16,39 +16,39 @@ public sealed class LogRestartTests : IDisposable
 
     private string LogPath => Path.Combine(folder.Path, "node-1", "log");
 
-    private string EndPath => Path.Combine(LogPath, "end");
+    private string EndMarkerPath => Path.Combine(LogPath, "end");
 
     public void Dispose() => folder.Dispose();
 
-    // After a failed write, the kernel keeps serving the data from its cache until the next boot. Only writing a new
-    // file makes sure that it reaches the disk.
+    // After a failed write, the kernel keeps serving the data from its cache until the next boot. Only copying the
+    // segment to a new file guarantees that the data reaches the disk.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Reopen_CopiesTheLastSegmentUnlessItsLastWriteIsConfirmed(bool isLastWriteConfirmed)
+    public async Task Reopen_CopiesTheLastSegmentUnlessTheEndMarkerCoversItsLastWrite(bool isLastWriteInEndMarker)
     {
-        byte[] before;
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        byte[] staleEndMarker;
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened, 1);
-            before = File.ReadAllBytes(EndPath);
+            staleEndMarker = File.ReadAllBytes(EndMarkerPath);
             await AppendAsync(opened, 2);
         }
 
-        File.WriteAllBytes(EndPath, isLastWriteConfirmed ? File.ReadAllBytes(EndPath) : before);
+        File.WriteAllBytes(EndMarkerPath, isLastWriteInEndMarker ? File.ReadAllBytes(EndMarkerPath) : staleEndMarker);
         var segment = Directory.GetFiles(LogPath, "*.log").Single();
-        using var old = new FileStream(segment, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        var length = old.Length;
+        using var originalSegment = new FileStream(segment, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        var originalLength = originalSegment.Length;
 
-        await using (var reopened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var reopened = await LogFixture.OpenAsync(folder.Path))
         {
             reopened.Log.LastEntryIndex.Should().Be(2);
             await AppendAsync(reopened, 3);
         }
 
-        (old.Length > length).Should().Be(isLastWriteConfirmed);
-        await using var third = await OpenedLog.OpenAsync(folder.Path);
-        (await third.ReadTermsAsync()).Should().Equal(1, 1, 1);
+        (originalSegment.Length > originalLength).Should().Be(isLastWriteInEndMarker);
+        await using var reopenedAgain = await LogFixture.OpenAsync(folder.Path);
+        (await reopenedAgain.ReadTermsAsync()).Should().Equal(1, 1, 1);
     }
 
     // After a snapshot has replaced all entries, the log may be one short file that holds the only record of the node's
@@ -56,17 +56,17 @@ public sealed class LogRestartTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Open_WithDamageInAFileThatHasOnlyTheVote_IsRefused(bool isEndKnown)
+    public async Task Open_WithADamagedSegmentThatContainsOnlyTheVote_IsRefused(bool hasEndMarker)
     {
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await opened.Log.UpdateTermAsync(4, resetLastVote: true);
             await opened.Log.UpdateVotedForAsync(PeerIdentity.ToMemberId(3, Guid.NewGuid()));
             await AppendAsync(opened, 1, 2 << 20);
-            opened.Machine.RequestSnapshot();
+            opened.StateMachine.RequestSnapshot();
             _ = await opened.Log.CommitAsync(1);
             await opened.Log.WaitForApplyAsync(1);
-            await opened.Machine.Snapshotting;
+            await opened.StateMachine.PendingSnapshot;
             await opened.Log.UpdateTermAsync(4, resetLastVote: false);
         }
 
@@ -75,14 +75,14 @@ public sealed class LogRestartTests : IDisposable
         bytes.Length.Should().BeLessThan(200);
         bytes[^1] ^= 4;
         File.WriteAllBytes(segment, bytes);
-        File.WriteAllBytes(EndPath, isEndKnown ? File.ReadAllBytes(EndPath) : []);
+        File.WriteAllBytes(EndMarkerPath, hasEndMarker ? File.ReadAllBytes(EndMarkerPath) : []);
 
-        var open = () => OpenedLog.OpenAsync(folder.Path);
+        var open = () => LogFixture.OpenAsync(folder.Path);
 
         (await open.Should().ThrowAsync<DataDirectoryException>()).Which.Message.Should().Contain(segment);
     }
 
-    private static ValueTask AppendAsync(OpenedLog opened, long index, int size = 3) => opened.Log.AppendAsync(
-        new LogEntryProducer<BinaryLogEntry>([new BinaryLogEntry { Term = 1, Content = Encoding.UTF8.GetBytes("a=1".PadRight(size)) }]),
+    private static ValueTask AppendAsync(LogFixture opened, long index, int payloadSize = 3) => opened.Log.AppendAsync(
+        new LogEntryProducer<BinaryLogEntry>([new BinaryLogEntry { Term = 1, Content = Encoding.UTF8.GetBytes("a=1".PadRight(payloadSize)) }]),
         index, skipCommitted: false);
 }

@@ -12,21 +12,22 @@ public sealed class LongLogTests
 
     // On every heartbeat, DotNext reads all entries that a follower lacks, even while the follower is down.
     [Fact]
-    public async Task Read_WithManyEntries_StopsAtTheRequestLimit()
+    public async Task Read_OfManyEntries_StopsAtTheLimitForOneRequest()
     {
-        await using var opened = await OpenedLog.OpenAsync();
+        await using var opened = await LogFixture.OpenAsync();
         await AppendAsync(opened, 1, "a=1"u8.ToArray(), EntryCount);
 
-        (await opened.Log.ReadAsync(new Counter(), 1, EntryCount)).Should().BeInRange(1000, EntryCount - 1);
-        (await opened.Log.ReadAsync(new Counter(), 5, 6)).Should().Be(2);
+        (await opened.Log.ReadAsync(new EntryCounter(), 1, EntryCount)).Should().BeInRange(1000, EntryCount - 1);
+        (await opened.Log.ReadAsync(new EntryCounter(), 5, 6)).Should().Be(2);
     }
 
-    // A start may read a million entries. The test renames the file after the first read, so reopening it would fail.
+    // A node may read a million entries at startup, so the log must not reopen the file for each entry. The test
+    // renames the file after the first read, so an attempt to reopen the file would fail.
     [Fact]
     public async Task Read_OfEntriesThatAreOnlyOnDisk_OpensTheirFileOnce()
     {
         using var folder = new TestFolder();
-        await using var opened = await OpenedLog.OpenAsync(folder.Path);
+        await using var opened = await LogFixture.OpenAsync(folder.Path);
         var payload = new byte[1 << 20];
         "a=1"u8.CopyTo(payload);
         for (var index = 1; index <= 20; index++)
@@ -34,19 +35,19 @@ public sealed class LongLogTests
             await AppendAsync(opened, index, payload, 1);
         }
 
-        opened.State.BeforeWrite = () => throw new IOException("no snapshot may replace the entries");
+        opened.State.BeforeSnapshotWrite = () => throw new IOException("snapshots are disabled so that the entries stay in the log");
         _ = await opened.Log.CommitAsync(20);
         await opened.Log.WaitForApplyAsync(20);
         await AppendAsync(opened, 21, payload, 1);
-        (await opened.Log.ReadAsync(new LastPayload(), 1, 1)).Should().Be(payload.Length);
+        (await opened.Log.ReadAsync(new LastPayloadLengthReader(), 1, 1)).Should().Be(payload.Length);
         var segment = Directory.GetFiles(Path.Combine(folder.Path, "node-1", "log"), "*.log").Min()!;
         File.Move(segment, segment + ".moved");
 
-        (await opened.Log.ReadAsync(new LastPayload(), 2, 2)).Should().Be(payload.Length);
+        (await opened.Log.ReadAsync(new LastPayloadLengthReader(), 2, 2)).Should().Be(payload.Length);
     }
 
     [Fact]
-    public async Task Follower_ThatMissedManyEntries_GetsThemAll()
+    public async Task Follower_ThatMissedManyEntries_CatchesUp()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var follower = cluster.Followers.First();
@@ -59,20 +60,20 @@ public sealed class LongLogTests
         await follower.StartAsync();
         await cluster.WaitUntilInSyncAsync();
 
-        follower.State.Applied.Should().HaveCountGreaterThanOrEqualTo(EntryCount);
+        follower.State.AppliedEntries.Should().HaveCountGreaterThanOrEqualTo(EntryCount);
     }
 
-    private static ValueTask AppendAsync(OpenedLog opened, long index, byte[] payload, int count) => opened.Log.AppendAsync(
+    private static ValueTask AppendAsync(LogFixture opened, long index, byte[] payload, int count) => opened.Log.AppendAsync(
         new LogEntryProducer<BinaryLogEntry>([.. Enumerable.Repeat(new BinaryLogEntry { Term = 1, Content = payload }, count)]), index, skipCommitted: false);
 
-    private sealed class LastPayload : ILogEntryConsumer<IRaftLogEntry, int>
+    private sealed class LastPayloadLengthReader : ILogEntryConsumer<IRaftLogEntry, int>
     {
         public ValueTask<int> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
             where TEntry : IRaftLogEntry
             where TList : IReadOnlyList<TEntry> => new(entries[^1].TryGetMemory(out var memory) ? memory.Length : 0);
     }
 
-    private sealed class Counter : ILogEntryConsumer<IRaftLogEntry, int>
+    private sealed class EntryCounter : ILogEntryConsumer<IRaftLogEntry, int>
     {
         public ValueTask<int> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
             where TEntry : IRaftLogEntry

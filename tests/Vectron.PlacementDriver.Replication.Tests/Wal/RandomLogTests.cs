@@ -11,24 +11,24 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
 /// <summary>
-/// Runs random appends, replacements, commits, votes and snapshots, with occasional kills and power failures. The log
+/// Runs random appends, overwrites, commits, votes and snapshots, with occasional crashes and power failures. The log
 /// must keep everything that it has acknowledged.
 /// </summary>
 public sealed class RandomLogTests : IAsyncDisposable
 {
     private readonly List<TestFolder> folders = [];
-    private readonly List<long> terms = [0];
+    private readonly List<long> termsByIndex = [0];
     private Random random = new(0);
-    private OpenedLog opened = null!;
-    private ClusterMemberId? vote;
+    private LogFixture openedLog = null!;
+    private ClusterMemberId? votedFor;
     private long term = 1;
-    private long committed;
+    private long commitIndex;
 
-    private long Last => terms.Count - 1;
+    private long LastIndex => termsByIndex.Count - 1;
 
     public async ValueTask DisposeAsync()
     {
-        await opened.DisposeAsync();
+        await openedLog.DisposeAsync();
         folders.ForEach(folder => folder.Dispose());
     }
 
@@ -36,11 +36,11 @@ public sealed class RandomLogTests : IAsyncDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Log_AfterRandomOperations_KeepsWhatItAcknowledged(int seed)
+    public async Task Log_AfterRandomOperations_KeepsAllAcknowledgedWrites(int seed)
     {
         random = new Random(seed);
         folders.Add(new TestFolder());
-        opened = await OpenedLog.OpenAsync(folders[^1].Path);
+        openedLog = await LogFixture.OpenAsync(folders[^1].Path);
         await UpdateTermAsync(1);
         for (var step = 0; step < 60; step++)
         {
@@ -48,12 +48,12 @@ public sealed class RandomLogTests : IAsyncDisposable
             {
                 0 => UpdateTermAsync(term + 1),
                 1 => VoteAsync(),
-                2 or 3 or 4 => AppendAsync(Last + 1),
-                5 => AppendAsync(random.NextInt64(committed + 1, Last + 2)),
+                2 or 3 or 4 => AppendAsync(LastIndex + 1),
+                5 => AppendAsync(random.NextInt64(commitIndex + 1, LastIndex + 2)),
                 6 => AppendAsLeaderAsync(),
-                7 or 8 => CommitAsync(random.NextInt64(committed, Last + 1)),
-                9 => SnapshotAsync(),
-                10 => InstallAsync(),
+                7 or 8 => CommitAsync(random.NextInt64(commitIndex, LastIndex + 1)),
+                9 => TakeSnapshotAsync(),
+                10 => InstallSnapshotAsync(),
                 _ => RestartAsync(),
             });
         }
@@ -61,101 +61,101 @@ public sealed class RandomLogTests : IAsyncDisposable
         await RestartAsync();
     }
 
-    private async Task UpdateTermAsync(long next)
+    private async Task UpdateTermAsync(long newTerm)
     {
-        await opened.Log.UpdateTermAsync(next, resetLastVote: true);
-        (term, vote) = (next, null);
+        await openedLog.Log.UpdateTermAsync(newTerm, resetLastVote: true);
+        (term, votedFor) = (newTerm, null);
     }
 
     private async Task VoteAsync()
     {
-        if (vote is null)
+        if (votedFor is null)
         {
-            vote = PeerIdentity.ToMemberId(2, Guid.NewGuid());
-            await opened.Log.UpdateVotedForAsync(vote.Value);
+            votedFor = PeerIdentity.ToMemberId(2, Guid.NewGuid());
+            await openedLog.Log.UpdateVotedForAsync(votedFor.Value);
         }
     }
 
-    private async Task AppendAsync(long start)
+    private async Task AppendAsync(long startIndex)
     {
-        if (start <= Last)
+        if (startIndex <= LastIndex)
         {
             await UpdateTermAsync(term + 1);
-            terms.RemoveRange((int)start, terms.Count - (int)start);
+            termsByIndex.RemoveRange((int)startIndex, termsByIndex.Count - (int)startIndex);
         }
 
-        var entries = Enumerable.Range(0, random.Next(1, 5)).Select(i => NewEntry(start + i)).ToArray();
-        await opened.Log.AppendAsync(new LogEntryProducer<BinaryLogEntry>(entries), start, skipCommitted: true);
-        terms.AddRange(entries.Select(entry => entry.Term));
+        var entries = Enumerable.Range(0, random.Next(1, 5)).Select(i => CreateEntry(startIndex + i)).ToArray();
+        await openedLog.Log.AppendAsync(new LogEntryProducer<BinaryLogEntry>(entries), startIndex, skipCommitted: true);
+        termsByIndex.AddRange(entries.Select(entry => entry.Term));
     }
 
     private async Task AppendAsLeaderAsync()
     {
-        (await opened.Log.AppendAsync(NewEntry(Last + 1))).Should().Be(Last + 1);
-        terms.Add(term);
-        await CommitAsync(Last);
+        (await openedLog.Log.AppendAsync(CreateEntry(LastIndex + 1))).Should().Be(LastIndex + 1);
+        termsByIndex.Add(term);
+        await CommitAsync(LastIndex);
     }
 
     private async Task CommitAsync(long index)
     {
-        _ = await opened.Log.CommitAsync(index);
-        committed = Math.Max(index, committed);
-        await opened.Log.WaitForApplyAsync(committed);
+        _ = await openedLog.Log.CommitAsync(index);
+        commitIndex = Math.Max(index, commitIndex);
+        await openedLog.Log.WaitForApplyAsync(commitIndex);
         AssertStateMatchesLog();
     }
 
-    private async Task SnapshotAsync()
+    private async Task TakeSnapshotAsync()
     {
-        opened.Machine.RequestSnapshot();
+        openedLog.StateMachine.RequestSnapshot();
         await AppendAsLeaderAsync();
-        await opened.Machine.Snapshotting;
+        await openedLog.StateMachine.PendingSnapshot;
     }
 
     // The snapshot either continues this log or comes from a leader with different entries.
-    private async Task InstallAsync()
+    private async Task InstallSnapshotAsync()
     {
-        var index = committed + random.Next(1, 8);
-        if (index > Last || random.Next(2) == 0)
+        var index = commitIndex + random.Next(1, 8);
+        if (index > LastIndex || random.Next(2) == 0)
         {
             await UpdateTermAsync(term + 1);
-            terms.RemoveRange((int)committed + 1, (int)(Last - committed));
-            terms.AddRange(Enumerable.Repeat(term, (int)(index - committed)));
+            termsByIndex.RemoveRange((int)commitIndex + 1, (int)(LastIndex - commitIndex));
+            termsByIndex.AddRange(Enumerable.Repeat(term, (int)(index - commitIndex)));
         }
 
         var state = new KeyValueState();
         for (var i = 1; i <= index; i++)
         {
-            state.Apply(new(i, terms[i], new(Encoding.UTF8.GetBytes($"{i}={terms[i]}")), null));
+            state.Apply(new(i, termsByIndex[i], new(Encoding.UTF8.GetBytes($"{i}={termsByIndex[i]}")), null));
         }
 
         var path = Path.Combine(folders[^1].Path, "received");
-        SnapshotFile.Write(path, state.Capture(), index, terms[(int)index], new FreeSpace(folders[^1].Path));
-        using var received = new ReceivedSnapshot(path, terms[(int)index]);
-        await opened.Log.AppendAsync(received, index);
-        committed = index;
+        SnapshotFile.Write(path, state.Capture(), index, termsByIndex[(int)index], new FreeSpaceGuard(folders[^1].Path));
+        using var receivedSnapshot = new ReceivedSnapshot(path, termsByIndex[(int)index]);
+        await openedLog.Log.AppendAsync(receivedSnapshot, index);
+        commitIndex = index;
         AssertStateMatchesLog();
     }
 
     private async Task RestartAsync()
     {
-        var from = folders[^1].Path;
+        var sourceFolder = folders[^1].Path;
         folders.Add(new TestFolder());
-        var isStopped = random.Next(3) == 0;
-        if (isStopped)
+        var isCleanShutdown = random.Next(3) == 0;
+        if (isCleanShutdown)
         {
-            await opened.DisposeAsync();
+            await openedLog.DisposeAsync();
         }
 
-        // Copying the files of an open log simulates a kill. Copy the newest first, because the oldest may be deleted
-        // meanwhile.
-        var files = Directory.GetFiles(from, "*", SearchOption.AllDirectories).OrderDescending(StringComparer.Ordinal);
+        // Copying the files of an open log simulates a killed process. Copy the newest file first, because the log may
+        // delete the oldest file in the meantime.
+        var files = Directory.GetFiles(sourceFolder, "*", SearchOption.AllDirectories).OrderDescending(StringComparer.Ordinal);
         foreach (var file in files.Where(file => !Path.GetFileName(file).StartsWith("lock")))
         {
-            var copy = Path.Combine(folders[^1].Path, Path.GetRelativePath(from, file));
-            _ = Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            var copyPath = Path.Combine(folders[^1].Path, Path.GetRelativePath(sourceFolder, file));
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(copyPath)!);
             try
             {
-                File.Copy(file, copy);
+                File.Copy(file, copyPath);
             }
             catch (FileNotFoundException)
             {
@@ -163,56 +163,56 @@ public sealed class RandomLogTests : IAsyncDisposable
             }
         }
 
-        if (!isStopped)
+        if (!isCleanShutdown)
         {
-            await opened.DisposeAsync();
+            await openedLog.DisposeAsync();
             SimulatePowerFailure(Path.Combine(folders[^1].Path, "node-1", "log"));
         }
 
-        opened = await OpenedLog.OpenAsync(folders[^1].Path);
-        opened.Log.LastEntryIndex.Should().Be(Last);
-        opened.Log.Term.Should().Be(term);
-        opened.Log.IsVotedFor(PeerIdentity.ToMemberId(3, Guid.NewGuid())).Should().Be(vote is null);
-        opened.Log.IsVotedFor(vote ?? default).Should().BeTrue();
-        opened.Log.LastCommittedEntryIndex.Should().BeLessThanOrEqualTo(committed);
-        var first = Math.Max(1, opened.Machine.Snapshot?.Index ?? 0);
-        (await opened.ReadTermsAsync()).Skip((int)first - 1).Should().Equal(terms.Skip((int)first));
+        openedLog = await LogFixture.OpenAsync(folders[^1].Path);
+        openedLog.Log.LastEntryIndex.Should().Be(LastIndex);
+        openedLog.Log.Term.Should().Be(term);
+        openedLog.Log.IsVotedFor(PeerIdentity.ToMemberId(3, Guid.NewGuid())).Should().Be(votedFor is null);
+        openedLog.Log.IsVotedFor(votedFor ?? default).Should().BeTrue();
+        openedLog.Log.LastCommittedEntryIndex.Should().BeLessThanOrEqualTo(commitIndex);
+        var firstIndex = Math.Max(1, openedLog.StateMachine.Snapshot?.Index ?? 0);
+        (await openedLog.ReadTermsAsync()).Skip((int)firstIndex - 1).Should().Equal(termsByIndex.Skip((int)firstIndex));
         AssertStateMatchesLog();
-        await CommitAsync(committed);
+        await CommitAsync(commitIndex);
     }
 
-    // After a power failure, the end file may be far behind, and the next write may be partly on disk.
-    private void SimulatePowerFailure(string log)
+    // After a power failure, the end marker file may be stale, and an unacknowledged write may be partly on disk.
+    private void SimulatePowerFailure(string logDirectory)
     {
         if (random.Next(2) == 0)
         {
-            File.WriteAllBytes(Path.Combine(log, "end"), []);
-            using var staleEnd = new Replication.Wal.LogEnd(Path.Combine(log, "end"));
-            staleEnd.Reach(position: 1, commitIndex: 0);
+            File.WriteAllBytes(Path.Combine(logDirectory, "end"), []);
+            using var staleEndMarker = new Replication.Wal.LogEndMarker(Path.Combine(logDirectory, "end"));
+            staleEndMarker.Advance(position: 1, commitIndex: 0);
         }
 
         if (random.Next(2) == 0)
         {
-            using var last = File.Open(Directory.GetFiles(log, "*.log").Max()!, FileMode.Append);
-            last.Write(new byte[random.Next(1, 10_000)]);
+            using var lastSegment = File.Open(Directory.GetFiles(logDirectory, "*.log").Max()!, FileMode.Append);
+            lastSegment.Write(new byte[random.Next(1, 10_000)]);
         }
         else if (random.Next(2) == 0)
         {
-            var file = Directory.GetFiles(log, "*.log").Max()!;
-            var end = long.Parse(Path.GetFileNameWithoutExtension(file)) + new FileInfo(file).Length;
-            File.WriteAllBytes(Path.Combine(log, $"{end:D20}.log"), new byte[random.Next(80)]);
+            var file = Directory.GetFiles(logDirectory, "*.log").Max()!;
+            var endPosition = long.Parse(Path.GetFileNameWithoutExtension(file)) + new FileInfo(file).Length;
+            File.WriteAllBytes(Path.Combine(logDirectory, $"{endPosition:D20}.log"), new byte[random.Next(80)]);
         }
     }
 
     private void AssertStateMatchesLog()
     {
-        var applied = opened.Log.LastAppliedIndex;
-        opened.State.Values.Where(pair => int.Parse(pair.Key) <= applied).Should().HaveCount((int)applied);
-        opened.State.Values.Should().NotContain(pair => pair.Value.TrimEnd() != $"{terms[int.Parse(pair.Key)]}");
+        var appliedIndex = openedLog.Log.LastAppliedIndex;
+        openedLog.State.Values.Where(pair => int.Parse(pair.Key) <= appliedIndex).Should().HaveCount((int)appliedIndex);
+        openedLog.State.Values.Should().NotContain(pair => pair.Value.TrimEnd() != $"{termsByIndex[int.Parse(pair.Key)]}");
     }
 
     // Some entries are large, so that the log has several segments.
-    private BinaryLogEntry NewEntry(long index) => new()
+    private BinaryLogEntry CreateEntry(long index) => new()
     {
         Term = term,
         Content = Encoding.UTF8.GetBytes($"{index}={term}".PadRight(random.Next(8) == 0 ? 1 << 20 : 1)),

@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 public sealed partial class SegmentLogTests
 {
     [Fact]
-    public async Task Open_WithDamageAnywhere_IsRefusedNamingTheFile()
+    public async Task Open_WithAnyByteDamaged_FailsAndNamesTheFile()
     {
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             for (var index = 1; index <= 5; index++)
             {
@@ -16,31 +16,31 @@ public sealed partial class SegmentLogTests
             }
         }
 
-        var bytes = File.ReadAllBytes(LastSegment);
+        var bytes = File.ReadAllBytes(LastSegmentPath);
         for (var position = 0; position < bytes.Length; position++)
         {
             bytes[position] ^= 4;
-            File.WriteAllBytes(LastSegment, bytes);
-            await AssertOpenFailsAsync(LastSegment);
+            File.WriteAllBytes(LastSegmentPath, bytes);
+            await AssertOpenFailsAsync(LastSegmentPath);
             bytes[position] ^= 4;
         }
 
-        File.WriteAllBytes(LastSegment, bytes[..^1]);
-        await AssertOpenFailsAsync(LastSegment);
+        File.WriteAllBytes(LastSegmentPath, bytes[..^1]);
+        await AssertOpenFailsAsync(LastSegmentPath);
     }
 
     [Fact]
-    public async Task Read_OfAnEntryThatWasDamagedOnDisk_FailsTheLog()
+    public async Task Read_OfAnEntryThatWasDamagedOnDisk_MarksTheLogAsFailed()
     {
         var payload = new byte[1 << 20];
         "a=1"u8.CopyTo(payload);
-        await using var opened = await OpenedLog.OpenAsync(folder.Path);
-        opened.State.BeforeWrite = () => throw new IOException("no snapshot may replace the entries");
+        await using var opened = await LogFixture.OpenAsync(folder.Path);
+        opened.State.BeforeSnapshotWrite = () => throw new IOException("snapshots are disabled so that the entries stay in the log");
         await AppendAsync(opened.Log, 1, [1, 1, 1, 1], payload);
         _ = await opened.Log.CommitAsync(4);
         await opened.Log.WaitForApplyAsync(4);
         await AppendAsync(opened.Log, 5, [1]);
-        await using (var file = new FileStream(LastSegment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+        await using (var file = new FileStream(LastSegmentPath, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
         {
             file.Position = payload.Length / 2;
             file.WriteByte(1);
@@ -49,24 +49,24 @@ public sealed partial class SegmentLogTests
         await FluentActions.Awaiting(() => opened.Log.ReadAsync(new PayloadReader(), 1, 1).AsTask()).Should().ThrowAsync<IOException>();
 
         opened.Log.Failed.IsCompleted.Should().BeTrue("a leader that cannot read its log must stop, or a lagging follower never catches up");
-        (await opened.Log.Failed).Message.Should().Be($"{LastSegment} was damaged while this node was running");
+        (await opened.Log.Failed).Message.Should().Be($"{LastSegmentPath} was damaged while this node was running");
     }
 
     [Fact]
-    public async Task Open_WithDamageBeforeAValidWrite_IsRefusedEvenIfTheEndIsUnknown()
+    public async Task Open_WithDamageBeforeAValidWrite_FailsEvenIfTheEndMarkerIsEmpty()
     {
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened.Log, 1, [1]);
             await AppendAsync(opened.Log, 2, [1]);
         }
 
         File.WriteAllBytes(Path.Combine(LogPath, "end"), []);
-        var bytes = File.ReadAllBytes(LastSegment);
+        var bytes = File.ReadAllBytes(LastSegmentPath);
         bytes[bytes.Length / 2] ^= 4;
-        File.WriteAllBytes(LastSegment, bytes);
+        File.WriteAllBytes(LastSegmentPath, bytes);
 
-        await AssertOpenFailsAsync(LastSegment);
+        await AssertOpenFailsAsync(LastSegmentPath);
     }
 
     [Theory]
@@ -75,29 +75,29 @@ public sealed partial class SegmentLogTests
     [InlineData("00000000000000000000 (1).log")]
     public async Task Open_WithAStrayFile_NamesTheFileAndSucceedsOnceItIsRemoved(string name)
     {
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened.Log, 1, [1]);
         }
 
-        var stray = Path.Combine(LogPath, name);
-        File.Copy(LastSegment, stray);
-        await AssertOpenFailsAsync($"{stray} is not a valid log file name: move it");
+        var strayPath = Path.Combine(LogPath, name);
+        File.Copy(LastSegmentPath, strayPath);
+        await AssertOpenFailsAsync($"{strayPath} is not a valid log file name: move it");
 
-        File.Delete(stray);
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        File.Delete(strayPath);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
         reopened.Log.LastEntryIndex.Should().Be(1);
     }
 
     [Fact]
-    public async Task Open_WithoutASegment_IsRefused()
+    public async Task Open_WithNoSegments_Fails()
     {
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened.Log, 1, [1]);
         }
 
-        File.Delete(LastSegment);
+        File.Delete(LastSegmentPath);
 
         await AssertOpenFailsAsync(LogPath);
     }
@@ -105,28 +105,28 @@ public sealed partial class SegmentLogTests
     [Theory]
     [InlineData(1)]
     [InlineData(int.MaxValue)]
-    public async Task Open_WithACutSegmentAndAnUnknownEnd_IsRefusedNamingBothFiles(int cutBytes)
+    public async Task Open_WithATruncatedSegmentAndAnEmptyEndMarker_FailsAndNamesBothFiles(int truncatedByteCount)
     {
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened.Log, 1, [1]);
             await AppendAsync(opened.Log, 2, [1]);
         }
 
         File.WriteAllBytes(Path.Combine(LogPath, "end"), []);
-        File.WriteAllBytes(LastSegment, [.. File.ReadAllBytes(LastSegment).SkipLast(cutBytes)]);
+        File.WriteAllBytes(LastSegmentPath, [.. File.ReadAllBytes(LastSegmentPath).SkipLast(truncatedByteCount)]);
 
-        await AssertOpenFailsAsync(LastSegment);
+        await AssertOpenFailsAsync(LastSegmentPath);
         await AssertOpenFailsAsync(Path.Combine(LogPath, "end"));
     }
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task Open_WithoutALaterSegment_NamesTheFileThatIsMissing(int lost)
+    public async Task Open_WithTheMiddleOrLastSegmentMissing_NamesTheMissingFile(int missingSegmentIndex)
     {
         await WriteThreeSegmentsAsync();
-        var path = Segments()[lost];
+        var path = GetSegmentPaths()[missingSegmentIndex];
 
         File.Delete(path);
 
@@ -134,11 +134,11 @@ public sealed partial class SegmentLogTests
     }
 
     [Fact]
-    public async Task Open_WithoutTheFirstSegment_SaysThatTheOldestFileIsLost()
+    public async Task Open_WithTheFirstSegmentMissing_ReportsThatTheOldestFileIsLost()
     {
         await WriteThreeSegmentsAsync();
 
-        File.Delete(Segments()[0]);
+        File.Delete(GetSegmentPaths()[0]);
 
         await AssertOpenFailsAsync("has lost its oldest file");
     }
@@ -147,50 +147,50 @@ public sealed partial class SegmentLogTests
     public async Task Append_WhenAnOldSegmentCannotBeDeleted_IsAcknowledged()
     {
         await WriteThreeSegmentsAsync();
-        var (oldest, second) = (Segments()[0], Segments()[1]);
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        var (oldest, second) = (GetSegmentPaths()[0], GetSegmentPaths()[1]);
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
-            await ApplyAsync(opened, 3);
+            await CommitAndWaitForSnapshotAsync(opened, 3);
             File.Delete(oldest);
             _ = Directory.CreateDirectory(oldest);
 
             await AppendAsync(opened.Log, 4, [1]);
 
-            opened.Machine.RequestSnapshot();
-            await ApplyAsync(opened, 4);
+            opened.StateMachine.RequestSnapshot();
+            await CommitAndWaitForSnapshotAsync(opened, 4);
             await AppendAsync(opened.Log, 5, [1]);
-            opened.Machine.Snapshot!.Index.Should().Be(4);
+            opened.StateMachine.Snapshot!.Index.Should().Be(4);
             opened.Log.Failed.IsCompleted.Should().BeFalse();
         }
 
-        File.Exists(second).Should().BeTrue("deleting the segment would leave a gap");
+        File.Exists(second).Should().BeTrue("deleting the second segment while the oldest remains would leave a gap");
     }
 
-    private static async Task ApplyAsync(OpenedLog opened, long index)
+    private static async Task CommitAndWaitForSnapshotAsync(LogFixture opened, long index)
     {
         _ = await opened.Log.CommitAsync(index, CancellationToken.None);
         await opened.Log.WaitForApplyAsync(index, CancellationToken.None);
-        await opened.Machine.Snapshotting;
+        await opened.StateMachine.PendingSnapshot;
     }
 
-    private string[] Segments() => [.. Directory.GetFiles(LogPath, "*.log").Order(StringComparer.Ordinal)];
+    private string[] GetSegmentPaths() => [.. Directory.GetFiles(LogPath, "*.log").Order(StringComparer.Ordinal)];
 
     // Each segment gets one entry.
     private async Task WriteThreeSegmentsAsync()
     {
-        await using var opened = await OpenedLog.OpenAsync(folder.Path);
+        await using var opened = await LogFixture.OpenAsync(folder.Path);
         for (var index = 1; index <= 3; index++)
         {
             var content = System.Text.Encoding.UTF8.GetBytes("key=".PadRight(index < 3 ? 16 << 20 : 5, 'x'));
             await opened.Log.AppendAsync(new DotNext.Net.Cluster.Consensus.Raft.BinaryLogEntry { Content = content, Term = 1 }, index, CancellationToken.None);
         }
 
-        Segments().Should().HaveCount(3);
+        GetSegmentPaths().Should().HaveCount(3);
     }
 
-    private async Task AssertOpenFailsAsync(string path)
+    private async Task AssertOpenFailsAsync(string expectedFragment)
     {
-        var open = () => OpenedLog.OpenAsync(folder.Path);
-        (await open.Should().ThrowAsync<DataDirectoryException>()).Which.Message.Should().Contain(path);
+        var open = () => LogFixture.OpenAsync(folder.Path);
+        (await open.Should().ThrowAsync<DataDirectoryException>()).Which.Message.Should().Contain(expectedFragment);
     }
 }

@@ -8,78 +8,78 @@ using Vectron.PlacementDriver.Replication.Tests.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
-/// <summary>The log keeps acknowledged entries however the process ends, and refuses to open damaged files.</summary>
+/// <summary>The log keeps acknowledged entries even after a crash, and refuses to open damaged files.</summary>
 public sealed partial class SegmentLogTests : IDisposable
 {
     private readonly TestFolder folder = new();
 
     private string LogPath => Path.Combine(folder.Path, "node-1", "log");
 
-    private string LastSegment => Directory.EnumerateFiles(LogPath, "*.log").Max()!;
+    private string LastSegmentPath => Directory.EnumerateFiles(LogPath, "*.log").Max()!;
 
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public async Task Open_Again_RestoresEntriesTermAndVote()
+    public async Task Reopen_RestoresEntriesTermAndVote()
     {
         var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await opened.Log.UpdateTermAsync(4, resetLastVote: true);
             await opened.Log.UpdateVotedForAsync(candidate);
             await AppendAsync(opened.Log, 1, [1, 1, 4]);
         }
 
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
 
         (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 4);
         reopened.Log.Term.Should().Be(4);
         reopened.Log.IsVotedFor(candidate).Should().BeTrue();
-        reopened.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has voted");
+        reopened.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has already voted for another candidate");
     }
 
     [Fact]
-    public async Task Append_OverOtherEntries_ReplacesAllThatFollow()
+    public async Task Append_AtAnExistingIndex_ReplacesThatEntryAndAllLaterEntries()
     {
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened.Log, 1, [1, 1, 1, 1, 1]);
             await AppendAsync(opened.Log, 2, [2, 2]);
             (await opened.ReadTermsAsync()).Should().Equal(1, 2, 2);
         }
 
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
         (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 2);
     }
 
     // After a power failure, any part of the last write may be on disk. Earlier, acknowledged writes must survive.
     [Fact]
-    public async Task Open_AfterThePowerFailedDuringAWrite_KeepsWhatWasAcknowledged()
+    public async Task Open_AfterAPowerFailureDuringAWrite_KeepsAcknowledgedEntries()
     {
-        byte[] before, after, end;
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        byte[] segmentBeforeWrite, segmentAfterWrite, endMarkerBeforeWrite;
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened.Log, 1, [1, 1, 1]);
-            before = File.ReadAllBytes(LastSegment);
-            end = File.ReadAllBytes(Path.Combine(LogPath, "end"));
+            segmentBeforeWrite = File.ReadAllBytes(LastSegmentPath);
+            endMarkerBeforeWrite = File.ReadAllBytes(Path.Combine(LogPath, "end"));
             await AppendAsync(opened.Log, 2, [2, 2, 2, 2]);
-            after = File.ReadAllBytes(LastSegment);
+            segmentAfterWrite = File.ReadAllBytes(LastSegmentPath);
         }
 
         var random = new Random(1);
         for (var i = 0; i < 40; i++)
         {
-            var torn = after[..random.Next(before.Length, after.Length)];
-            torn.AsSpan(random.Next(before.Length, torn.Length + 1)).Clear();
-            File.WriteAllBytes(LastSegment, torn);
-            File.WriteAllBytes(Path.Combine(LogPath, "end"), end);
-            await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+            var tornSegment = segmentAfterWrite[..random.Next(segmentBeforeWrite.Length, segmentAfterWrite.Length)];
+            tornSegment.AsSpan(random.Next(segmentBeforeWrite.Length, tornSegment.Length + 1)).Clear();
+            File.WriteAllBytes(LastSegmentPath, tornSegment);
+            File.WriteAllBytes(Path.Combine(LogPath, "end"), endMarkerBeforeWrite);
+            await using (var opened = await LogFixture.OpenAsync(folder.Path))
             {
                 (await opened.ReadTermsAsync()).Should().Equal(1, 1, 1);
                 await AppendAsync(opened.Log, 4, [3]);
             }
 
-            await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+            await using var reopened = await LogFixture.OpenAsync(folder.Path);
             (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 1, 3);
         }
     }
@@ -89,9 +89,9 @@ public sealed partial class SegmentLogTests : IDisposable
     {
         var payload = new byte[1 << 20];
         "a="u8.CopyTo(payload);
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
-            opened.State.BeforeWrite = () => throw new IOException("no snapshot may replace the entries");
+            opened.State.BeforeSnapshotWrite = () => throw new IOException("snapshots are disabled so that the entries stay in the log");
             for (var index = 1; index <= 40; index++)
             {
                 payload[2] = (byte)('0' + index);
@@ -105,8 +105,8 @@ public sealed partial class SegmentLogTests : IDisposable
             Directory.GetFiles(LogPath, "*.log").Length.Should().BeGreaterThan(1);
         }
 
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
-        reopened.State.Applied.Should().HaveCount(40);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
+        reopened.State.AppliedEntries.Should().HaveCount(40);
     }
 
     [Fact]
@@ -114,62 +114,62 @@ public sealed partial class SegmentLogTests : IDisposable
     {
         var payload = new byte[1 << 18];
         "a=1"u8.CopyTo(payload);
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             for (var index = 1; index <= 300; index++)
             {
                 await AppendAsync(opened.Log, index, [1], payload);
                 _ = await opened.Log.CommitAsync(index);
                 await opened.Log.WaitForApplyAsync(index);
-                await opened.Machine.Snapshotting;
+                await opened.StateMachine.PendingSnapshot;
             }
 
             new DirectoryInfo(LogPath).EnumerateFiles("*.log").Sum(file => file.Length).Should().BeLessThan(64 << 20);
         }
 
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
         reopened.Log.LastEntryIndex.Should().Be(300);
-        reopened.State.Applied.Should().HaveCountLessThan(300, "most entries are in the snapshot");
+        reopened.State.AppliedEntries.Should().HaveCountLessThan(300, "most entries are in the snapshot");
     }
 
-    // The leader counts itself before its write has finished. If followers learned of the commit before the write is on
-    // disk, a power failure could undo the commit.
+    // The leader counts itself toward the majority before its own write has finished. If followers learned of the
+    // commit before that write reached the disk, a power failure could undo the commit.
     [Fact]
-    public async Task Commit_OfALeadersEntry_WaitsUntilItIsOnDisk()
+    public async Task Commit_OnTheLeader_WaitsUntilTheEntryIsOnDisk()
     {
-        await using var opened = await OpenedLog.OpenAsync(folder.Path);
+        await using var opened = await LogFixture.OpenAsync(folder.Path);
         for (var i = 0; i < 100; i++)
         {
-            var before = new FileInfo(LastSegment).Length;
+            var lengthBefore = new FileInfo(LastSegmentPath).Length;
             var index = await opened.Log.AppendAsync(new BinaryLogEntry { Term = 1, Content = "a=1"u8.ToArray() });
 
             _ = await opened.Log.CommitAsync(index);
 
-            new FileInfo(LastSegment).Length.Should().BeGreaterThan(before);
+            new FileInfo(LastSegmentPath).Length.Should().BeGreaterThan(lengthBefore);
         }
     }
 
     [Fact]
-    public async Task Open_AfterEntriesOfADeletedSegmentWereReplaced_Works()
+    public async Task Open_AfterASegmentWithOverwrittenEntriesWasDeleted_Succeeds()
     {
         var payload = new byte[4 << 20];
         "a=1"u8.CopyTo(payload);
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        await using (var opened = await LogFixture.OpenAsync(folder.Path))
         {
             await AppendAsync(opened.Log, 1, [1, 1, 1, 1, 1], payload);
             await AppendAsync(opened.Log, 3, [2, 2, 2, 2, 2, 2]);
             Directory.GetFiles(LogPath, "*.log").Should().HaveCount(2);
             _ = await opened.Log.CommitAsync(5);
             await opened.Log.WaitForApplyAsync(5);
-            opened.Machine.RequestSnapshot();
+            opened.StateMachine.RequestSnapshot();
             _ = await opened.Log.CommitAsync(6);
             await opened.Log.WaitForApplyAsync(6);
-            await opened.Machine.Snapshotting;
+            await opened.StateMachine.PendingSnapshot;
             await AppendAsync(opened.Log, 9, [2]);
-            await Until.True(() => Directory.GetFiles(LogPath, "*.log").Length == 1);
+            await TestWait.UntilAsync(() => Directory.GetFiles(LogPath, "*.log").Length == 1);
         }
 
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
         reopened.Log.LastEntryIndex.Should().Be(9);
         reopened.State.Values.Should().ContainKey("a");
     }
@@ -178,33 +178,33 @@ public sealed partial class SegmentLogTests : IDisposable
     public async Task Open_WithALegacyLog_ConvertsItOnceTheFeatureLevelAllows()
     {
         var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
-        await using (var first = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
+        await using (var legacy = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First))
         {
-            await first.Log.UpdateTermAsync(2, resetLastVote: true);
-            await first.Log.UpdateVotedForAsync(candidate);
-            first.Log.Voted(2, candidate);
-            await AppendAsync(first.Log, 1, [1, 1, 2]);
-            _ = await first.Log.CommitAsync(2);
-            await first.Log.WaitForApplyAsync(2);
+            await legacy.Log.UpdateTermAsync(2, resetLastVote: true);
+            await legacy.Log.UpdateVotedForAsync(candidate);
+            legacy.Log.OnVoted(2, candidate);
+            await AppendAsync(legacy.Log, 1, [1, 1, 2]);
+            _ = await legacy.Log.CommitAsync(2);
+            await legacy.Log.WaitForApplyAsync(2);
         }
 
-        await using (var unconverted = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
+        await using (var unconverted = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First))
         {
             (await unconverted.ReadTermsAsync()).Should().Equal(1, 1, 2);
-            Directory.Exists(LogPath).Should().BeFalse("a node may go back to the first release");
+            Directory.Exists(LogPath).Should().BeFalse("the node may still be downgraded to the first release");
         }
 
-        await using (var converted = await OpenedLog.OpenAsync(folder.Path))
+        await using (var converted = await LogFixture.OpenAsync(folder.Path))
         {
             (await converted.ReadTermsAsync()).Should().Equal(1, 1, 2);
             converted.Log.LastAppliedIndex.Should().Be(2);
             converted.Log.Term.Should().Be(2);
-            converted.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has voted");
+            converted.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has already voted for another candidate");
             await AppendAsync(converted.Log, 4, [3]);
         }
 
         Directory.Exists(Path.Combine(folder.Path, "node-1", "wal")).Should().BeFalse();
-        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
         (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 2, 3);
     }
 

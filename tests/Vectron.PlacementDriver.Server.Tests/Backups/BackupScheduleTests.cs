@@ -23,20 +23,20 @@ public sealed class BackupScheduleTests : IDisposable
     private readonly string root = Directory.CreateTempSubdirectory("vectron-pd-backups-").FullName;
     private readonly ServiceProvider services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly FakeTimeProvider time = new(new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero));
-    private readonly RecordedLog<BackupSchedule> log = new();
+    private readonly RecordingLogger<BackupSchedule> log = new();
     private readonly OperatorNotices notices;
     private readonly InMemoryReplicationHost replication;
 
     public BackupScheduleTests()
     {
         notices = new OperatorNotices(time);
-        replication = NewCluster('a');
+        replication = CreateCluster('a');
         AddWorker(replication);
     }
 
-    private string Folder => Path.Combine(root, "backups");
+    private string BackupDirectory => Path.Combine(root, "backups");
 
-    private string[] Files => Directory.Exists(Folder) ? [.. Directory.GetFiles(Folder).Order(StringComparer.Ordinal)] : [];
+    private string[] BackupFiles => Directory.Exists(BackupDirectory) ? [.. Directory.GetFiles(BackupDirectory).Order(StringComparer.Ordinal)] : [];
 
     public void Dispose()
     {
@@ -45,9 +45,9 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_EachInterval_SavesTheStateAndKeepsTheNewest()
+    public async Task Run_OverSeveralIntervals_SavesOneBackupPerIntervalAndKeepsTheNewest()
     {
-        using var schedule = Schedule(replication);
+        using var schedule = CreateSchedule(replication);
         for (var halfHour = 0; halfHour < 9; halfHour++)
         {
             AddWorker(replication);
@@ -55,117 +55,117 @@ public sealed class BackupScheduleTests : IDisposable
             time.Advance(Hour / 2);
         }
 
-        Files.Select(file => Path.GetFileName(file)[..16]).Should().Equal("20260301T140000Z", "20260301T150000Z", "20260301T160000Z");
-        Files.Select(file => Read(file).Workers.Count).Should().Equal(6, 8, 10);
-        schedule.Age.Should().Be(Hour / 2);
+        BackupFiles.Select(file => Path.GetFileName(file)[..16]).Should().Equal("20260301T140000Z", "20260301T150000Z", "20260301T160000Z");
+        BackupFiles.Select(file => ReadBackup(file).Workers.Count).Should().Equal(6, 8, 10);
+        schedule.NewestBackupAge.Should().Be(Hour / 2);
         if (!OperatingSystem.IsWindows())
         {
-            File.GetUnixFileMode(Files[0]).Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            File.GetUnixFileMode(BackupFiles[0]).Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
     }
 
     [Fact]
-    public async Task Run_AfterARestart_KeepsScheduleAndAge()
+    public async Task Run_AfterARestart_PreservesTheScheduleAndTheBackupAge()
     {
-        await RunAsync(replication, times: 1);
+        await TakeBackupsAsync(replication, count: 1);
         time.Advance(Hour / 4);
 
-        using var restarted = Schedule(replication);
-        await restarted.RunOnceAsync(CancellationToken.None);
+        using var restartedSchedule = CreateSchedule(replication);
+        await restartedSchedule.RunOnceAsync(CancellationToken.None);
 
-        Files.Should().ContainSingle();
-        restarted.Age.Should().Be(Hour / 4);
+        BackupFiles.Should().ContainSingle();
+        restartedSchedule.NewestBackupAge.Should().Be(Hour / 4);
     }
 
     [Fact]
     public async Task Run_InASharedFolder_DeletesOnlyItsOwnBackups()
     {
         // The other cluster has the same cluster number, as if it had been restored from this cluster's backup.
-        var other = NewCluster('b');
-        AddWorker(other);
-        await RunAsync(other, times: 1);
-        var foreignBackup = Files.Single();
-        await RunAsync(replication, times: 1, flags: "-node-id 2 -initial-members 2:localhost:7001");
-        File.Copy(Files.Single(file => file != foreignBackup), Path.Combine(Folder, "before-the-upgrade.jsonl"));
+        var otherCluster = CreateCluster('b');
+        AddWorker(otherCluster);
+        await TakeBackupsAsync(otherCluster, count: 1);
+        var foreignBackup = BackupFiles.Single();
+        await TakeBackupsAsync(replication, count: 1, flags: "-node-id 2 -initial-members 2:localhost:7001");
+        File.Copy(BackupFiles.Single(file => file != foreignBackup), Path.Combine(BackupDirectory, "before-the-upgrade.jsonl"));
         File.Copy(foreignBackup, foreignBackup.Replace(new string('b', 32), new string('a', 32), StringComparison.Ordinal));
-        var earlierFiles = Files;
+        var earlierFiles = BackupFiles;
         time.Advance(Hour);
 
-        await RunAsync(replication, times: 6);
+        await TakeBackupsAsync(replication, count: 6);
 
-        Files.Should().Contain(earlierFiles).And.HaveCount(earlierFiles.Length + 3);
+        BackupFiles.Should().Contain(earlierFiles).And.HaveCount(earlierFiles.Length + 3);
     }
 
     [Fact]
     public async Task Run_AfterTheClockWasSetBack_KeepsTheNewestStates()
     {
-        await RunAsync(replication, times: 3);
+        await TakeBackupsAsync(replication, count: 3);
         time.AdjustTime(time.GetUtcNow() - (24 * Hour));
 
-        await RunAsync(replication, times: 2);
+        await TakeBackupsAsync(replication, count: 2);
 
-        Files.Select(file => Read(file).Workers.Count).Should().BeEquivalentTo([4, 5, 6]);
+        BackupFiles.Select(file => ReadBackup(file).Workers.Count).Should().BeEquivalentTo([4, 5, 6]);
     }
 
     [Fact]
     public async Task Run_AfterTheClusterWasResetToOlderData_KeepsBackupsOfBothHistories()
     {
-        await RunAsync(replication, times: 8);
-        var lostHistoryFiles = Files;
-        var resetCluster = NewCluster('a');
+        await TakeBackupsAsync(replication, count: 8);
+        var lostHistoryFiles = BackupFiles;
+        var resetCluster = CreateCluster('a');
 
-        await RunAsync(resetCluster, times: 4);
+        await TakeBackupsAsync(resetCluster, count: 4);
 
-        Files.Should().Contain(lostHistoryFiles).And.HaveCount(6);
+        BackupFiles.Should().Contain(lostHistoryFiles).And.HaveCount(6);
     }
 
     [Fact]
     public async Task Run_ThatCannotWrite_DeletesNothingAndTriesAgain()
     {
-        await RunAsync(replication, times: 3);
-        var before = Files;
-        var obstacle = Directory.CreateDirectory(Path.Combine(Folder, $".cluster-1-{new string('a', 32)}-node-1.unfinished"));
+        await TakeBackupsAsync(replication, count: 3);
+        var filesBefore = BackupFiles;
+        var blockingDirectory = Directory.CreateDirectory(Path.Combine(BackupDirectory, $".cluster-1-{new string('a', 32)}-node-1.unfinished"));
         time.Advance(Hour);
-        using var schedule = Schedule(replication);
+        using var schedule = CreateSchedule(replication);
 
         await schedule.RunOnceAsync(CancellationToken.None);
         await schedule.RunOnceAsync(CancellationToken.None);
 
-        Files.Should().Equal(before);
-        schedule.Age.Should().Be(Hour);
-        log.Lines.Should().ContainSingle(line => line.Level == LogLevel.Error).Which.Message.Should().Contain(Folder);
-        notices.Recent().Should().ContainSingle();
+        BackupFiles.Should().Equal(filesBefore);
+        schedule.NewestBackupAge.Should().Be(Hour);
+        log.Lines.Should().ContainSingle(line => line.Level == LogLevel.Error).Which.Message.Should().Contain(BackupDirectory);
+        notices.GetRecent().Should().ContainSingle();
 
-        obstacle.Delete();
+        blockingDirectory.Delete();
         time.Advance(TimeSpan.FromMinutes(1));
         await schedule.RunOnceAsync(CancellationToken.None);
-        Files.Should().HaveCount(3).And.NotContain(before[0]);
-        schedule.Age.Should().Be(TimeSpan.Zero);
+        BackupFiles.Should().HaveCount(3).And.NotContain(filesBefore[0]);
+        schedule.NewestBackupAge.Should().Be(TimeSpan.Zero);
     }
 
     [Fact]
-    public async Task Run_WithoutALeader_SavesNothingAndTheAgeGrows()
+    public async Task Run_WithoutALeader_SavesNothingAndTheBackupAgeGrows()
     {
-        using var schedule = Schedule(replication);
+        using var schedule = CreateSchedule(replication);
         replication.FailWith(new ReplicationException(ReplicationFailure.Unavailable, "no leader"));
         time.Advance(Hour);
 
         await schedule.RunOnceAsync(CancellationToken.None);
 
-        Files.Should().BeEmpty();
-        schedule.Age.Should().Be(Hour);
+        BackupFiles.Should().BeEmpty();
+        schedule.NewestBackupAge.Should().Be(Hour);
     }
 
     [Fact]
-    public async Task Run_OfAnEmptyCluster_SavesNothingAndTheAgeStaysZero()
+    public async Task Run_OnAnEmptyCluster_SavesNothingAndTheBackupAgeStaysZero()
     {
-        using var schedule = Schedule(NewCluster('c'));
+        using var schedule = CreateSchedule(CreateCluster('c'));
         time.Advance(Hour);
 
         await schedule.RunOnceAsync(CancellationToken.None);
 
-        Files.Should().BeEmpty();
-        schedule.Age.Should().Be(TimeSpan.Zero);
+        BackupFiles.Should().BeEmpty();
+        schedule.NewestBackupAge.Should().Be(TimeSpan.Zero);
     }
 
     private static void AddWorker(InMemoryReplicationHost cluster)
@@ -175,31 +175,31 @@ public sealed class BackupScheduleTests : IDisposable
             .IsAccepted.Should().BeTrue();
     }
 
-    private static PlacementSnapshot Read(string file)
+    private static PlacementSnapshot ReadBackup(string file)
     {
         using var input = File.OpenRead(file);
         return SnapshotCodec.Read(input);
     }
 
-    private InMemoryReplicationHost NewCluster(char uid)
+    private InMemoryReplicationHost CreateCluster(char uidCharacter)
     {
         var cluster = new InMemoryReplicationHost(time);
-        _ = cluster.Apply(new InitializeCluster(new ClusterIdentity(1, new string(uid, 32)), ClusterSettings.Default));
+        _ = cluster.Apply(new InitializeCluster(new ClusterIdentity(1, new string(uidCharacter, 32)), ClusterSettings.Default));
         return cluster;
     }
 
-    private BackupSchedule Schedule(InMemoryReplicationHost cluster, string flags = "")
+    private BackupSchedule CreateSchedule(InMemoryReplicationHost cluster, string flags = "")
     {
-        var (options, errors) = SettingsReading.Read($"-backup-keep 3 {flags}".Trim());
+        var (options, errors) = TestSettingsReader.Read($"-backup-keep 3 {flags}".Trim());
         errors.Should().BeEmpty();
-        return new BackupSchedule(options with { BackupDirectory = Folder }, cluster, time, notices, services.GetRequiredService<IMeterFactory>(), log);
+        return new BackupSchedule(options with { BackupDirectory = BackupDirectory }, cluster, time, notices, services.GetRequiredService<IMeterFactory>(), log);
     }
 
     // Takes backups an hour apart, each with one more worker.
-    private async Task RunAsync(InMemoryReplicationHost cluster, int times, string flags = "")
+    private async Task TakeBackupsAsync(InMemoryReplicationHost cluster, int count, string flags = "")
     {
-        using var schedule = Schedule(cluster, flags);
-        for (var i = 0; i < times; i++)
+        using var schedule = CreateSchedule(cluster, flags);
+        for (var i = 0; i < count; i++)
         {
             time.Advance(i == 0 ? TimeSpan.Zero : Hour);
             AddWorker(cluster);

@@ -11,24 +11,24 @@ public sealed class LogSetupTests : ILogEventSink
     private readonly List<string> messages = [];
 
     [Fact]
-    public void Configure_DropsErrorsOfCallsThatTheClientAbandoned()
+    public void Configure_FiltersOutErrorsFromCallsThatTheClientAbandoned()
     {
-        var setup = new LoggerConfiguration();
-        LogSetup.Configure(setup, SettingsReading.Read().Options);
-        using var logger = setup.WriteTo.Sink(this).CreateLogger();
-        var calls = logger.ForContext("SourceContext", "Grpc.AspNetCore.Server.ServerCallHandler");
+        var configuration = new LoggerConfiguration();
+        LogSetup.Configure(configuration, TestSettingsReader.Read().Options);
+        using var logger = configuration.WriteTo.Sink(this).CreateLogger();
+        var grpcLogger = logger.ForContext("SourceContext", "Grpc.AspNetCore.Server.ServerCallHandler");
 
-        calls.Error(new IOException("The client reset the request stream."), "given up");
-        calls.Error(
+        grpcLogger.Error(new IOException("The client reset the request stream."), "client reset");
+        grpcLogger.Error(
             new InvalidOperationException("Invalid ordering of calling StartAsync or CompleteAsync and Advance.")
             {
                 Source = typeof(Microsoft.AspNetCore.Server.Kestrel.Core.KestrelServerOptions).Assembly.GetName().Name,
             },
-            "expired");
-        calls.Error(new InvalidOperationException("a bug"), "failed");
-        logger.Error(new IOException("No space left on device"), "full");
+            "deadline expired");
+        grpcLogger.Error(new InvalidOperationException("a bug"), "call failed");
+        logger.Error(new IOException("No space left on device"), "disk full");
 
-        messages.Should().Equal("failed", "full");
+        messages.Should().Equal("call failed", "disk full");
     }
 
     void ILogEventSink.Emit(LogEvent logEvent) => messages.Add(logEvent.RenderMessage(System.Globalization.CultureInfo.InvariantCulture));

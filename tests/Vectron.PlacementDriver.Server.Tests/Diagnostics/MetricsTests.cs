@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 public sealed class MetricsTests : ServiceFixture
 {
     [Fact]
-    public async Task Metrics_ShowCallsAndState()
+    public async Task MetricsEndpoint_ReportsRpcCountsAndClusterState()
     {
         await AddWorkersAsync(2);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        await FailureOf(Client.GetWorkerAsync(new GetWorkerRequest { Collection = "x" }));
+        await GetFailureStatusAsync(Client.GetWorkerAsync(new GetWorkerRequest { Collection = "x" }));
         await Client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs" });
 
         using var http = new HttpClient();

@@ -9,13 +9,13 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Server.Tests.Fuzz;
 
 /// <summary>
-/// Sends mutated requests to every unary call. Each must be answered or refused cleanly, never with an internal error,
-/// and the state machine must be able to apply whatever is accepted.
+/// Sends mutated requests to every unary gRPC method. Each request must succeed or be refused cleanly, never with an
+/// internal error. The state machine must be able to apply every accepted request.
 /// </summary>
 public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
 {
     // The gRPC library answers unparsable bytes with INTERNAL before our code runs, so the test skips such inputs.
-    private static readonly StatusCode[] ServerErrors = [StatusCode.Unknown, StatusCode.Internal, StatusCode.DataLoss];
+    private static readonly StatusCode[] ServerErrorCodes = [StatusCode.Unknown, StatusCode.Internal, StatusCode.DataLoss];
 
     private static readonly IMessage[] Corpus =
     [
@@ -41,12 +41,12 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
         using var channel = GrpcChannel.ForAddress(Server.Grpc);
         var invoker = channel.CreateCallInvoker();
         var methods = PlacementService.Descriptor.Methods.Where(method => !method.IsClientStreaming && !method.IsServerStreaming).ToArray();
-        var next = 0;
+        var methodIndex = 0;
 
-        var (tried, passed) = new Mutator([.. Corpus.Select(message => message.ToByteArray())], seed: 1).Run<RpcException>(bytes =>
+        var (inputCount, nonRejectedCount) = new Mutator([.. Corpus.Select(message => message.ToByteArray())], seed: 1).Run<RpcException>(bytes =>
         {
-            var method = methods[next++ % methods.Length];
-            if (!IsMessage(method.InputType.Parser, bytes))
+            var method = methods[methodIndex++ % methods.Length];
+            if (!CanParse(method.InputType.Parser, bytes))
             {
                 return;
             }
@@ -56,19 +56,19 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
             {
                 _ = invoker.BlockingUnaryCall(call, null, default, bytes);
             }
-            catch (RpcException refused) when (ServerErrors.Contains(refused.StatusCode))
+            catch (RpcException exception) when (ServerErrorCodes.Contains(exception.StatusCode))
             {
-                throw new InvalidOperationException($"{method.Name} failed with a server error: {refused.Status}", refused);
+                throw new InvalidOperationException($"{method.Name} failed with a server error: {exception.Status}", exception);
             }
         });
 
-        output.WriteLine($"{tried} inputs, {passed} answered or skipped");
-        (await Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().NotBeEmpty("the server still serves");
+        output.WriteLine($"{inputCount} inputs, {nonRejectedCount} answered or skipped");
+        (await Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().NotBeEmpty("the server must still respond after the fuzzing");
     }
 
     private static readonly Marshaller<byte[]> RawMarshaller = Marshallers.Create(static bytes => bytes, static bytes => bytes);
 
-    private static bool IsMessage(MessageParser parser, byte[] bytes)
+    private static bool CanParse(MessageParser parser, byte[] bytes)
     {
         try
         {

@@ -10,19 +10,19 @@ namespace Vectron.PlacementDriver.Server.Tests.Fuzz;
 /// </summary>
 public sealed class FuzzTargetTests(ITestOutputHelper output)
 {
-    private static readonly string Corpus = Path.Combine(AppContext.BaseDirectory, "Corpus");
+    private static readonly string CorpusDirectory = Path.Combine(AppContext.BaseDirectory, "Corpus");
 
-    public static TheoryData<string> Names => [.. FuzzTargets.All.Select(target => target.Name)];
+    public static TheoryData<string> TargetNames => [.. FuzzTargets.All.Select(target => target.Name)];
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(TargetNames))]
     public void Target_KnownAndMutatedInputs_AreAcceptedOrRejectedCleanly(string name)
     {
-        var target = FuzzTargets.All.Single(each => each.Name == name);
-        var folder = Path.Combine(Corpus, name);
+        var target = FuzzTargets.All.Single(candidate => candidate.Name == name);
+        var folder = Path.Combine(CorpusDirectory, name);
         byte[][] inputs =
         [
-            .. target.Seeds(),
+            .. target.GetSeeds(),
             .. Directory.Exists(folder) ? Directory.GetFiles(folder).Order(StringComparer.Ordinal).Select(File.ReadAllBytes) : [],
         ];
         foreach (var input in inputs)
@@ -30,8 +30,8 @@ public sealed class FuzzTargetTests(ITestOutputHelper output)
             target.Run(input);
         }
 
-        var (tried, _) = new Mutator(inputs, seed: 1).Run<OperationCanceledException>(target.Run);
-        output.WriteLine($"{inputs.Length} known inputs, {tried} mutated inputs");
-        tried.Should().BePositive();
+        var (mutatedInputCount, _) = new Mutator(inputs, seed: 1).Run<OperationCanceledException>(target.Run);
+        output.WriteLine($"{inputs.Length} known inputs, {mutatedInputCount} mutated inputs");
+        mutatedInputCount.Should().BePositive();
     }
 }

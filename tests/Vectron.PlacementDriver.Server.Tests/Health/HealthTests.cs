@@ -19,24 +19,24 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     public void Dispose() => http.Dispose();
 
     [Fact]
-    public async Task ReadyNode_IsReadyOverHttpAndGrpc()
+    public async Task ServingNode_ReportsReadyOverHttpAndGrpc()
     {
-        (await ReadyAsync()).Should().Be((HttpStatusCode.OK, "ready\n"));
-        (await GrpcHealthAsync("")).Should().Be(ServingStatus.Serving);
-        (await GrpcHealthAsync("vectron.placementdriver.v1.PlacementService")).Should().Be(ServingStatus.Serving);
+        (await GetReadinessAsync()).Should().Be((HttpStatusCode.OK, "ready\n"));
+        (await GetGrpcHealthAsync("")).Should().Be(ServingStatus.Serving);
+        (await GetGrpcHealthAsync("vectron.placementdriver.v1.PlacementService")).Should().Be(ServingStatus.Serving);
     }
 
     [Theory]
     [InlineData("/healthz")]
     [InlineData("/readyz")]
     [InlineData("/ui/")]
-    public async Task Head_IsAnsweredLikeGetWithoutABody(string path)
+    public async Task HeadRequest_ReturnsOkWithoutABody(string path)
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, new Uri(Server.Http, path));
-        using var answer = await http.SendAsync(request);
+        using var response = await http.SendAsync(request);
 
-        answer.StatusCode.Should().Be(HttpStatusCode.OK);
-        (await answer.Content.ReadAsByteArrayAsync()).Should().BeEmpty();
+        response.StatusCode.Should().Be(HttpStatusCode.OK);
+        (await response.Content.ReadAsByteArrayAsync()).Should().BeEmpty();
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     {
         Replication.Become(status => status with { WaitingFor = "waits for nodes 2 and 3" });
 
-        (await ReadyAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "waits for nodes 2 and 3\n"));
-        (await GrpcHealthAsync("")).Should().Be(ServingStatus.NotServing);
+        (await GetReadinessAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "waits for nodes 2 and 3\n"));
+        (await GetGrpcHealthAsync("")).Should().Be(ServingStatus.NotServing);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     {
         Replication.Become(status => status with { Role = RaftRole.Candidate, LeaderNodeId = 0 });
 
-        (await ReadyAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "no leader is known\n"));
+        (await GetReadinessAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "no leader is known\n"));
         (await http.GetAsync(new Uri(Server.Http, "/healthz"))).StatusCode.Should().Be(HttpStatusCode.OK);
     }
 
@@ -62,12 +62,12 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     {
         Replication.FailWith(new ReplicationException(ReplicationFailure.Unavailable, "a majority cannot be reached"));
 
-        (await ReadyAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "a majority cannot be reached\n"));
-        (await GrpcHealthAsync("vectron.placementdriver.v1.PlacementService")).Should().Be(ServingStatus.NotServing);
+        (await GetReadinessAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "a majority cannot be reached\n"));
+        (await GetGrpcHealthAsync("vectron.placementdriver.v1.PlacementService")).Should().Be(ServingStatus.NotServing);
     }
 
     [Fact]
-    public async Task DebugState_ShowsTheNodesRoleAndProgress()
+    public async Task DebugState_ShowsTheRoleAndProgressOfTheNode()
     {
         var state = await http.GetFromJsonAsync<JsonElement>(new Uri(Server.Http, "/debug/state"));
 
@@ -77,12 +77,12 @@ public sealed class HealthTests : ServiceFixture, IDisposable
         state.GetProperty("leaderNodeId").GetUInt64().Should().Be(1);
         state.GetProperty("stateIndex").GetInt64().Should().Be(Replication.Current.AppliedIndex);
         state.GetProperty("revision").GetInt64().Should().Be(Replication.Current.Revision);
-        state.GetProperty("clockUnixMs").GetInt64().Should().Be(Start.ToUnixTimeMilliseconds());
+        state.GetProperty("clockUnixMs").GetInt64().Should().Be(StartTime.ToUnixTimeMilliseconds());
         state.GetProperty("stateHash").GetString().Should().Be(StateHash.Of(Replication.Current).Hash);
     }
 
     [Fact]
-    public async Task HealthCheckCommand_PrintsTheNodesAnswer()
+    public async Task HealthCheckCommand_PrintsTheReadinessResponse()
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var error = new StringWriter { NewLine = "\n" };
@@ -95,13 +95,13 @@ public sealed class HealthTests : ServiceFixture, IDisposable
         (output.ToString(), error.ToString()).Should().Be(("ready\n", "no leader is known\n"));
     }
 
-    private async Task<(HttpStatusCode Status, string Text)> ReadyAsync()
+    private async Task<(HttpStatusCode Status, string Text)> GetReadinessAsync()
     {
-        using var answer = await http.GetAsync(new Uri(Server.Http, "/readyz"));
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync());
+        using var response = await http.GetAsync(new Uri(Server.Http, "/readyz"));
+        return (response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    private async Task<ServingStatus> GrpcHealthAsync(string service)
+    private async Task<ServingStatus> GetGrpcHealthAsync(string service)
     {
         using var channel = GrpcChannel.ForAddress(Server.Grpc);
         return (await new HealthService.HealthClient(channel).CheckAsync(new HealthCheckRequest { Service = service })).Status;

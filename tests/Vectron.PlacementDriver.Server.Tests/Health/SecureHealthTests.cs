@@ -10,61 +10,61 @@ public sealed class SecureHealthTests : IAsyncLifetime
 {
     private const string WaitReason = "waits for node 2 at pd2.test:7001";
 
-    private readonly SecureServer server = new();
+    private readonly SecureServer secureServer = new();
 
-    public Task InitializeAsync() => server.InitializeAsync();
+    public Task InitializeAsync() => secureServer.InitializeAsync();
 
-    public Task DisposeAsync() => server.DisposeAsync();
+    public Task DisposeAsync() => secureServer.DisposeAsync();
 
     [Fact]
     public async Task Readyz_AnonymousCaller_LearnsNothingAboutOtherNodes()
     {
-        server.Replication.Become(status => status with { WaitingFor = WaitReason });
+        secureServer.Replication.Become(status => status with { WaitingFor = WaitReason });
 
-        (await ReadyAsync(token: null)).Should().Be((HttpStatusCode.ServiceUnavailable, "this node is not serving\n"));
-        (await ReadyAsync(SecureServer.TokenOf("operator"))).Should().Be((HttpStatusCode.ServiceUnavailable, WaitReason + "\n"));
+        (await GetReadinessAsync(token: null)).Should().Be((HttpStatusCode.ServiceUnavailable, "this node is not serving\n"));
+        (await GetReadinessAsync(SecureServer.GetToken("operator"))).Should().Be((HttpStatusCode.ServiceUnavailable, WaitReason + "\n"));
     }
 
     [Fact]
-    public async Task HealthCheckCommand_WithOnlyTheCaFile_Works()
+    public async Task HealthCheckCommand_WithOnlyTheCaFile_Succeeds()
     {
-        (await CheckAsync("-tls-ca", server.Authority.File)).Should().Be((ServerExitCode.Ok, "ready\n"));
+        (await RunHealthCheckAsync("-tls-ca", secureServer.Authority.CertificatePath)).Should().Be((ServerExitCode.Ok, "ready\n"));
     }
 
     [Fact]
-    public async Task HealthCheckCommand_WithTheNodesCertificate_PrintsTheReason()
+    public async Task HealthCheckCommand_WithANodeCertificate_PrintsWhyTheNodeIsNotReady()
     {
-        server.Replication.Become(status => status with { WaitingFor = WaitReason });
-        var folder = server.Authority.Directory;
+        secureServer.Replication.Become(status => status with { WaitingFor = WaitReason });
+        var folder = secureServer.Authority.Directory;
         string[] tlsFlags =
         [
-            "-tls-ca", server.Authority.File, "-tls-cert", Path.Combine(folder, "node-1.pem"), "-tls-key", Path.Combine(folder, "node-1.key"),
+            "-tls-ca", secureServer.Authority.CertificatePath, "-tls-cert", Path.Combine(folder, "node-1.pem"), "-tls-key", Path.Combine(folder, "node-1.key"),
         ];
 
-        (await CheckAsync(tlsFlags)).Should().Be((ServerExitCode.Unexpected, WaitReason + "\n"));
+        (await RunHealthCheckAsync(tlsFlags)).Should().Be((ServerExitCode.Unexpected, WaitReason + "\n"));
     }
 
     [Fact]
-    public async Task HealthCheckCommand_WithoutTheCaFile_NamesTheFlag()
+    public async Task HealthCheckCommand_WithoutTheCaFile_NamesTheMissingFlag()
     {
-        var (code, text) = await CheckAsync("-tls-cert", "node.pem");
+        var (code, text) = await RunHealthCheckAsync("-tls-cert", "node.pem");
 
         code.Should().Be(ServerExitCode.WrongSettings);
         text.Should().Contain("-tls-ca");
     }
 
-    private async Task<(HttpStatusCode Status, string Text)> ReadyAsync(string? token)
+    private async Task<(HttpStatusCode Status, string Text)> GetReadinessAsync(string? token)
     {
-        using var client = new HttpClient(server.HandlerOf("none"));
+        using var client = new HttpClient(secureServer.CreateHandler("none"));
         client.DefaultRequestHeaders.Authorization = token is null ? null : new AuthenticationHeaderValue("Bearer", token);
-        using var answer = await client.GetAsync(new Uri(server.Server.Http, "/readyz"));
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync());
+        using var response = await client.GetAsync(new Uri(secureServer.Server.Http, "/readyz"));
+        return (response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    private async Task<(ServerExitCode Code, string Text)> CheckAsync(params string[] settings)
+    private async Task<(ServerExitCode Code, string Text)> RunHealthCheckAsync(params string[] flags)
     {
         using var text = new StringWriter { NewLine = "\n" };
-        var code = await EntryPoint.RunAsync(["healthcheck", "-http-addr", server.Server.Http.Authority, .. settings], text, Stream.Null, text);
+        var code = await EntryPoint.RunAsync(["healthcheck", "-http-addr", secureServer.Server.Http.Authority, .. flags], text, Stream.Null, text);
         return (code, text.ToString());
     }
 }

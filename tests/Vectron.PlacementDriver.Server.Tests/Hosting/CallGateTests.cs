@@ -9,7 +9,7 @@ public sealed class CallGateTests : IDisposable
     public void Dispose() => gate.Dispose();
 
     [Fact]
-    public void Close_WhenIdle_CompletesAtOnce()
+    public void Close_WhenIdle_CompletesImmediately()
     {
         gate.TryEnter().Should().BeTrue();
         gate.Leave();
@@ -24,12 +24,12 @@ public sealed class CallGateTests : IDisposable
         gate.TryEnter();
         gate.TryEnter();
 
-        var idle = gate.CloseAsync();
+        var closeTask = gate.CloseAsync();
         gate.Leave();
-        idle.IsCompleted.Should().BeFalse();
+        closeTask.IsCompleted.Should().BeFalse();
         gate.Leave();
 
-        await idle.WaitAsync(TimeSpan.FromSeconds(30));
-        gate.InFlight.Should().Be(0);
+        await closeTask.WaitAsync(TimeSpan.FromSeconds(30));
+        gate.InFlightCount.Should().Be(0);
     }
 }

@@ -9,9 +9,9 @@ public sealed class EntryPointTests
     [Fact]
     public async Task Version_PrintsNameAndVersion()
     {
-        var (code, output, error) = await RunAsync("-version");
+        var (exitCode, output, error) = await RunAsync("-version");
 
-        code.Should().Be(ServerExitCode.Ok);
+        exitCode.Should().Be(ServerExitCode.Ok);
         output.Should().StartWith("vectron-placementdriver 0.");
         error.Should().BeEmpty();
     }
@@ -19,18 +19,18 @@ public sealed class EntryPointTests
     [Fact]
     public async Task Help_PrintsEveryFlag()
     {
-        var (code, output, _) = await RunAsync("-node-id", "7", "-help");
+        var (exitCode, output, _) = await RunAsync("-node-id", "7", "-help");
 
-        code.Should().Be(ServerExitCode.Ok);
+        exitCode.Should().Be(ServerExitCode.Ok);
         output.Should().Contain("-initial-members").And.Contain("VECTRON_PD_HTTP_ADDR").And.Contain("(default localhost:6001)");
     }
 
     [Fact]
-    public async Task UnknownFlag_IsOneLineWithAHint()
+    public async Task UnknownFlag_PrintsAOneLineErrorWithAHint()
     {
-        var (code, output, error) = await RunAsync("-nope");
+        var (exitCode, output, error) = await RunAsync("-nope");
 
-        code.Should().Be(ServerExitCode.WrongSettings);
+        exitCode.Should().Be(ServerExitCode.WrongSettings);
         output.Should().BeEmpty();
         error.Should().Be("vectron-placementdriver: unknown flag -nope; vectron-placementdriver -help lists every flag\n");
     }
@@ -40,16 +40,16 @@ public sealed class EntryPointTests
         (await RunAsync("-datadir", "d")).Error.Should().Contain("unknown flag -datadir (did you mean -data-dir?)");
 
     [Fact]
-    public async Task Start_OnTheGoDriversDirectory_PointsToTheImportAndWritesNothing()
+    public async Task Start_OnAGoDriverDataDirectory_SuggestsTheImportCommandAndWritesNothing()
     {
         var root = Directory.CreateTempSubdirectory("vectron-pd-go-");
         try
         {
             var goDirectory = root.CreateSubdirectory("node-1/nodehost-1");
 
-            var (code, _, error) = await RunAsync("-data-dir", root.FullName);
+            var (exitCode, _, error) = await RunAsync("-data-dir", root.FullName);
 
-            code.Should().Be(ServerExitCode.DataDirectoryRefused);
+            exitCode.Should().Be(ServerExitCode.DataDirectoryRefused);
             error.Should().Contain(goDirectory.FullName).And.Contain("vectron-pd import");
             root.EnumerateFileSystemInfos("*", SearchOption.AllDirectories).Select(entry => entry.Name).Should().BeEquivalentTo("node-1", "nodehost-1");
         }
@@ -60,11 +60,11 @@ public sealed class EntryPointTests
     }
 
     [Fact]
-    public async Task InvalidSettings_StopTheStartAndAreAllListed()
+    public async Task InvalidSettings_PreventStartupAndAreAllListed()
     {
-        var (code, _, error) = await RunAsync("-node-id=0", "-max-queue=0");
+        var (exitCode, _, error) = await RunAsync("-node-id=0", "-max-queue=0");
 
-        code.Should().Be(ServerExitCode.WrongSettings);
+        exitCode.Should().Be(ServerExitCode.WrongSettings);
         error.Should().StartWith("vectron-placementdriver cannot start, 2 settings are wrong:\n");
     }
 
@@ -76,17 +76,17 @@ public sealed class EntryPointTests
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
         listener.Stop();
 
-        var (code, _, error) = await RunAsync("healthcheck", $"-http-addr=127.0.0.1:{port}");
+        var (exitCode, _, error) = await RunAsync("healthcheck", $"-http-addr=127.0.0.1:{port}");
 
-        code.Should().Be(ServerExitCode.Unexpected);
+        exitCode.Should().Be(ServerExitCode.Unexpected);
         error.Should().StartWith($"no answer from 127.0.0.1:{port}");
     }
 
-    private static async Task<(ServerExitCode Code, string Output, string Error)> RunAsync(params string[] args)
+    private static async Task<(ServerExitCode ExitCode, string Output, string Error)> RunAsync(params string[] args)
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var error = new StringWriter { NewLine = "\n" };
-        var code = await EntryPoint.RunAsync(args, output, Stream.Null, error);
-        return (code, output.ToString(), error.ToString());
+        var exitCode = await EntryPoint.RunAsync(args, output, Stream.Null, error);
+        return (exitCode, output.ToString(), error.ToString());
     }
 }

@@ -14,17 +14,17 @@ public sealed class GoDriverDataTests : IDisposable
     [InlineData("node-1/nodehost-1/dragonboat.ds")]
     [InlineData("node-2/nodehost-2/dragonboat.ds")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-2/identity.json")]
-    public void Refuse_DirectoryWithTheGoDriversData_ThrowsAndNamesTheDirectory(params string[] files) =>
-        StartupCheckWith(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
+    public void ThrowIfPresent_DirectoryWithGoDriverData_ThrowsAndNamesTheDirectory(params string[] files) =>
+        PrepareStartupCheck(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
 
     [Theory]
     [InlineData]
     [InlineData("node-1/lock", "node-notes/readme")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-1/identity.json")]
     [InlineData("node-2/nodehost-2/dragonboat.ds", "node-2/identity.json")]
-    public void Refuse_EmptyOrOwnDirectory_DoesNotThrow(params string[] files) => StartupCheckWith(files).Should().NotThrow();
+    public void ThrowIfPresent_DirectoryThatIsEmptyOrUsedByThisDriver_DoesNotThrow(params string[] files) => PrepareStartupCheck(files).Should().NotThrow();
 
-    private Action StartupCheckWith(string[] files)
+    private Action PrepareStartupCheck(string[] files)
     {
         foreach (var file in files)
         {
@@ -32,6 +32,6 @@ public sealed class GoDriverDataTests : IDisposable
             File.WriteAllText(Path.Combine(root.FullName, file), "");
         }
 
-        return () => GoDriverData.Refuse(SettingsReading.Read().Options with { DataDirectory = root.FullName });
+        return () => GoDriverData.ThrowIfPresent(TestSettingsReader.Read().Options with { DataDirectory = root.FullName });
     }
 }

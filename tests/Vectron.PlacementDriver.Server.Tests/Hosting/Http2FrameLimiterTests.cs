@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Testing.Abuse;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>The limit on HTTP/2 frames that carry no call data. Frames are counted as the server reads them.</summary>
+/// <summary>
+/// Tests the rate limit on HTTP/2 frames that carry no call data. Frames are counted as the server reads them.
+/// </summary>
 public sealed class Http2FrameLimiterTests
 {
     private readonly FakeTimeProvider time = new();
@@ -18,38 +20,38 @@ public sealed class Http2FrameLimiterTests
     public Http2FrameLimiterTests()
     {
         budget = new FrameBudget(time);
-        limiter = new Http2FrameLimiter(pipe.Reader, budget, wait =>
+        limiter = new Http2FrameLimiter(pipe.Reader, budget, delay =>
         {
-            pauses.Add(wait);
+            pauses.Add(delay);
             return Task.CompletedTask;
         });
     }
 
-    public static TheoryData<FrameType, int> Costs => new()
+    public static TheoryData<FrameType, int> FrameCosts => new()
     {
         { FrameType.Ping, 1 }, { FrameType.Settings, 1 }, { FrameType.Priority, 1 }, { FrameType.WindowUpdate, 1 },
         { FrameType.Continuation, 1 }, { FrameType.ResetStream, 4 },
     };
 
     [Theory]
-    [MemberData(nameof(Costs))]
+    [MemberData(nameof(FrameCosts))]
     public async Task Read_ControlFrames_PausesBeyondTheBurstLimit(FrameType type, int cost)
     {
-        await SendAsync([.. Preface(), .. Frames(type, FrameBudget.Burst / cost, payload: 4)]);
+        await SendAsync([.. CreatePreface(), .. CreateFrames(type, FrameBudget.MaxBurstFrames / cost, payloadLength: 4)]);
         pauses.Should().BeEmpty();
 
-        await SendAsync(Frames(type, FrameBudget.PerSecond / cost, payload: 4));
+        await SendAsync(CreateFrames(type, FrameBudget.FramesPerSecond / cost, payloadLength: 4));
 
         pauses.Should().Equal(TimeSpan.FromSeconds(1));
     }
 
     [Fact]
-    public async Task Read_OfCalls_NeverPauses()
+    public async Task Read_HeadersAndDataFrames_NeverPauses()
     {
-        await SendAsync(Preface());
+        await SendAsync(CreatePreface());
         for (var i = 0; i < 50; i++)
         {
-            await SendAsync([.. Frames(FrameType.Headers, 100, payload: 30), .. Frames(FrameType.Data, 100, payload: 20)]);
+            await SendAsync([.. CreateFrames(FrameType.Headers, 100, payloadLength: 30), .. CreateFrames(FrameType.Data, 100, payloadLength: 20)]);
         }
 
         pauses.Should().BeEmpty();
@@ -58,7 +60,7 @@ public sealed class Http2FrameLimiterTests
     [Fact]
     public async Task Read_EmptyDataFrames_Pauses()
     {
-        await SendAsync([.. Preface(), .. Frames(FrameType.Data, FrameBudget.Burst + 1, payload: 0)]);
+        await SendAsync([.. CreatePreface(), .. CreateFrames(FrameType.Data, FrameBudget.MaxBurstFrames + 1, payloadLength: 0)]);
 
         pauses.Should().ContainSingle();
     }
@@ -66,46 +68,46 @@ public sealed class Http2FrameLimiterTests
     [Fact]
     public async Task Read_ControlFramesThatFollowAnsweredCalls_NeverPauses()
     {
-        await SendAsync(Preface());
+        await SendAsync(CreatePreface());
         for (var i = 0; i < 5_000; i++)
         {
             budget.RecordAnsweredCall();
-            await SendAsync([.. Frames(FrameType.WindowUpdate, 2, payload: 4), .. Frames(FrameType.Ping, 1, payload: 8)]);
+            await SendAsync([.. CreateFrames(FrameType.WindowUpdate, 2, payloadLength: 4), .. CreateFrames(FrameType.Ping, 1, payloadLength: 8)]);
         }
 
         pauses.Should().BeEmpty();
-        budget.Answers.Should().Be(5_000);
+        budget.AnsweredCallCount.Should().Be(5_000);
     }
 
     [Fact]
     public async Task Read_ResetsAfterAServerStall_AreAllowedUpToTheNumberOfAnsweredCalls()
     {
-        await SendAsync(Preface());
+        await SendAsync(CreatePreface());
         for (var i = 0; i < 1_000; i++)
         {
             budget.RecordAnsweredCall();
         }
 
         // Everything that the client sent while this node was stalled arrives at once.
-        await SendAsync(ExpiredCalls(first: 1, count: 1_000));
+        await SendAsync(CreateExpiredCalls(firstStreamId: 1, count: 1_000));
         pauses.Should().BeEmpty();
 
-        await SendAsync(ExpiredCalls(first: 2_001, count: 1_000));
+        await SendAsync(CreateExpiredCalls(firstStreamId: 2_001, count: 1_000));
         pauses.Should().ContainSingle("each answered call allows only one free reset").Which.Should().BeGreaterThan(TimeSpan.FromSeconds(1));
     }
 
     [Fact]
     public async Task Read_ResetsOfCallsThatWereOpenForAWhile_NeverPauses()
     {
-        await SendAsync(Preface());
+        await SendAsync(CreatePreface());
         for (var i = 0; i < 20; i++)
         {
-            var first = 1 + (i * 500);
-            await SendAsync(Frames(FrameType.Headers, 250, payload: 30, first));
+            var firstStreamId = 1 + (i * 500);
+            await SendAsync(CreateFrames(FrameType.Headers, 250, payloadLength: 30, firstStreamId));
             time.Advance(TimeSpan.FromMilliseconds(25));
-            await SendAsync(Frames(FrameType.Data, 1, payload: 1));
+            await SendAsync(CreateFrames(FrameType.Data, 1, payloadLength: 1));
             time.Advance(TimeSpan.FromMilliseconds(25));
-            await SendAsync(Frames(FrameType.ResetStream, 250, payload: 4, first));
+            await SendAsync(CreateFrames(FrameType.ResetStream, 250, payloadLength: 4, firstStreamId));
         }
 
         pauses.Should().BeEmpty();
@@ -114,15 +116,15 @@ public sealed class Http2FrameLimiterTests
     [Fact]
     public async Task Read_WindowUpdatesForLargeResponses_NeverPauses()
     {
-        var responseWriter = new SentMeter(PipeWriter.Create(Stream.Null), budget);
-        await SendAsync(Preface());
+        var responseWriter = new CountingPipeWriter(PipeWriter.Create(Stream.Null), budget);
+        await SendAsync(CreatePreface());
         for (var i = 0; i < 5_000; i++)
         {
             await responseWriter.WriteAsync(new byte[4_096]);
             responseWriter.GetMemory(4_096);
             responseWriter.Advance(4_096);
             await responseWriter.FlushAsync();
-            await SendAsync(Frames(FrameType.WindowUpdate, 2, payload: 4));
+            await SendAsync(CreateFrames(FrameType.WindowUpdate, 2, payloadLength: 4));
         }
 
         pauses.Should().BeEmpty();
@@ -131,18 +133,18 @@ public sealed class Http2FrameLimiterTests
     [Fact]
     public async Task Read_AfterTheBudgetRefills_DoesNotPause()
     {
-        await SendAsync([.. Preface(), .. Frames(FrameType.Ping, FrameBudget.Burst, payload: 8)]);
+        await SendAsync([.. CreatePreface(), .. CreateFrames(FrameType.Ping, FrameBudget.MaxBurstFrames, payloadLength: 8)]);
         time.Advance(TimeSpan.FromSeconds(1));
 
-        await SendAsync(Frames(FrameType.Ping, FrameBudget.PerSecond, payload: 8));
+        await SendAsync(CreateFrames(FrameType.Ping, FrameBudget.FramesPerSecond, payloadLength: 8));
 
         pauses.Should().BeEmpty();
     }
 
     [Fact]
-    public async Task Read_ByteByByteAndExaminedTwice_CountsEachFrameOnce()
+    public async Task Read_ByteByByteWithoutConsuming_CountsEachFrameOnce()
     {
-        byte[] bytes = [.. Preface(), .. Frames(FrameType.Ping, 400, payload: 8), .. Frames(FrameType.Headers, 3, payload: 300)];
+        byte[] bytes = [.. CreatePreface(), .. CreateFrames(FrameType.Ping, 400, payloadLength: 8), .. CreateFrames(FrameType.Headers, 3, payloadLength: 300)];
         foreach (var nextByte in bytes)
         {
             await pipe.Writer.WriteAsync(new[] { nextByte });
@@ -151,29 +153,29 @@ public sealed class Http2FrameLimiterTests
             limiter.AdvanceTo(result.Buffer.Start, result.Buffer.End);
         }
 
-        await SendAsync(Frames(FrameType.Ping, FrameBudget.Burst - 400, payload: 8));
+        await SendAsync(CreateFrames(FrameType.Ping, FrameBudget.MaxBurstFrames - 400, payloadLength: 8));
         pauses.Should().BeEmpty();
-        await SendAsync(Frames(FrameType.Ping, 1, payload: 8));
+        await SendAsync(CreateFrames(FrameType.Ping, 1, payloadLength: 8));
 
         pauses.Should().ContainSingle();
     }
 
-    private static byte[] Preface() => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray();
+    private static byte[] CreatePreface() => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray();
 
-    // Builds frames on the streams first, first + 2 and so on, because clients use odd stream ids.
-    private static byte[] Frames(FrameType type, int count, int payload, int first = 1) =>
+    // Builds one frame per stream. The stream ids increase by 2, because clients use only odd stream ids.
+    private static byte[] CreateFrames(FrameType type, int count, int payloadLength, int firstStreamId = 1) =>
         [.. Enumerable.Range(0, count).SelectMany(i =>
         {
-            var frame = new byte[9 + payload];
-            BinaryPrimitives.WriteInt32BigEndian(frame, payload << 8);
+            var frame = new byte[9 + payloadLength];
+            BinaryPrimitives.WriteInt32BigEndian(frame, payloadLength << 8);
             frame[3] = (byte)type;
-            BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(5), first + (2 * i));
+            BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(5), firstStreamId + (2 * i));
             return frame;
         })];
 
-    private static byte[] ExpiredCalls(int first, int count) =>
+    private static byte[] CreateExpiredCalls(int firstStreamId, int count) =>
         [.. Enumerable.Range(0, count).SelectMany(i => (byte[])[
-            .. Frames(FrameType.Headers, 1, payload: 30, first + (2 * i)), .. Frames(FrameType.ResetStream, 1, payload: 4, first + (2 * i))])];
+            .. CreateFrames(FrameType.Headers, 1, payloadLength: 30, firstStreamId + (2 * i)), .. CreateFrames(FrameType.ResetStream, 1, payloadLength: 4, firstStreamId + (2 * i))])];
 
     private async Task SendAsync(byte[] bytes)
     {

@@ -33,13 +33,13 @@ public sealed class ListenerKindTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task ClientListener_ServesNeitherPeersNorHttp()
+    public async Task ClientListener_ServesNeitherPeerCallsNorHttpEndpoints()
     {
         using var channel = GrpcChannel.ForAddress(server.Grpc);
 
-        (await StatusOf(new PeerService.PeerServiceClient(channel).HelloAsync(new HelloRequest()).ResponseAsync))
+        (await GetFailureCodeAsync(new PeerService.PeerServiceClient(channel).HelloAsync(new HelloRequest()).ResponseAsync))
             .Should().Be(StatusCode.Unimplemented);
-        (await HttpStatusOf(server.Grpc, "/healthz", new Version(2, 0))).Should().Be(404);
+        (await GetHttpStatusAsync(server.Grpc, "/healthz", new Version(2, 0))).Should().Be(404);
     }
 
     [Fact]
@@ -50,11 +50,11 @@ public sealed class ListenerKindTests : IAsyncLifetime
         var hello = await new PeerService.PeerServiceClient(channel).HelloAsync(new HelloRequest());
 
         hello.Receiver.NodeId.Should().Be(42);
-        (await StatusOf(new PlacementService.PlacementServiceClient(channel)
+        (await GetFailureCodeAsync(new PlacementService.PlacementServiceClient(channel)
             .ListCollectionsAsync(new ListCollectionsRequest()).ResponseAsync)).Should().Be(StatusCode.Unimplemented);
-        (await StatusOf(new HealthService.HealthClient(channel).CheckAsync(new HealthCheckRequest()).ResponseAsync))
+        (await GetFailureCodeAsync(new HealthService.HealthClient(channel).CheckAsync(new HealthCheckRequest()).ResponseAsync))
             .Should().Be(StatusCode.Unimplemented);
-        (await HttpStatusOf(server.Raft, "/healthz", new Version(2, 0))).Should().Be(404);
+        (await GetHttpStatusAsync(server.Raft, "/healthz", new Version(2, 0))).Should().Be(404);
     }
 
     [Theory]
@@ -69,19 +69,19 @@ public sealed class ListenerKindTests : IAsyncLifetime
     {
         await Eventually.TrueAsync(() => replication.Current.Identity is not null);
 
-        (await HttpStatusOf(server.Http, path, new Version(1, 1))).Should().Be(expected);
+        (await GetHttpStatusAsync(server.Http, path, new Version(1, 1))).Should().Be(expected);
     }
 
-    private static async Task<StatusCode> StatusOf(Task call)
+    private static async Task<StatusCode> GetFailureCodeAsync(Task call)
     {
         var failure = await FluentActions.Awaiting(() => call).Should().ThrowAsync<RpcException>();
         return failure.Which.StatusCode;
     }
 
-    private static async Task<int> HttpStatusOf(Uri server, string path, Version version)
+    private static async Task<int> GetHttpStatusAsync(Uri address, string path, Version version)
     {
         using var client = new HttpClient();
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server, path))
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(address, path))
         {
             Version = version,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,

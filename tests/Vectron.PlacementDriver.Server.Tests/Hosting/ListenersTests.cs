@@ -25,7 +25,7 @@ public sealed class ListenersTests
         var freeAddress = new HostPort("127.0.0.1", 0);
         var usedAddress = new HostPort(host, port);
 
-        await using var app = Build(
+        await using var app = BuildApp(
             listener == "grpc" ? usedAddress : freeAddress, listener == "raft" ? usedAddress : freeAddress, listener == "http" ? usedAddress : freeAddress);
         var failure = await FluentActions.Awaiting(() => app.StartAsync()).Should().ThrowAsync<AddressUnavailableException>();
 
@@ -38,7 +38,7 @@ public sealed class ListenersTests
         var freeAddress = new HostPort("127.0.0.1", 0);
 
         // No machine has this address: it is reserved for documentation (TEST-NET-1, RFC 5737).
-        await using var app = Build(new HostPort("192.0.2.1", 6001), freeAddress, freeAddress);
+        await using var app = BuildApp(new HostPort("192.0.2.1", 6001), freeAddress, freeAddress);
         var failure = await FluentActions.Awaiting(() => app.StartAsync()).Should().ThrowAsync<AddressUnavailableException>();
 
         failure.Which.Message.Should().Contain("192.0.2.1:6001 (-grpc-addr)");
@@ -49,7 +49,7 @@ public sealed class ListenersTests
     {
         var freeAddress = new HostPort("127.0.0.1", 0);
 
-        await using var app = Build(freeAddress, freeAddress, http: null);
+        await using var app = BuildApp(freeAddress, freeAddress, http: null);
         await app.StartAsync();
 
         app.Urls.Should().HaveCount(2);
@@ -57,19 +57,19 @@ public sealed class ListenersTests
     }
 
     [Fact]
-    public async Task Start_OfSeveralNodesOnTheDefaultHttpPort_StartsAllAndOnlyOneGetsThePort()
+    public async Task Start_SeveralNodesShareTheDefaultHttpPort_AllStartAndOnlyOneBindsThePort()
     {
         var freeAddress = new HostPort("127.0.0.1", 0);
         var http = new HostPort("localhost", FindFreePort());
-        WebApplication[] apps = [.. Enumerable.Range(0, 3).Select(_ => Build(freeAddress, freeAddress, http, httpIsOptional: true))];
+        WebApplication[] apps = [.. Enumerable.Range(0, 3).Select(_ => BuildApp(freeAddress, freeAddress, http, isHttpOptional: true))];
         try
         {
             await Task.WhenAll(apps.Select(app => Task.Run(() => app.StartAsync())));
 
             apps.Select(app => app.Urls.Count).Should().BeEquivalentTo([3, 2, 2]);
             using var client = new HttpClient();
-            using var answer = await client.GetAsync(new Uri($"http://{http}/metrics"));
-            answer.StatusCode.Should().Be(HttpStatusCode.OK);
+            using var response = await client.GetAsync(new Uri($"http://{http}/metrics"));
+            response.StatusCode.Should().Be(HttpStatusCode.OK);
         }
         finally
         {
@@ -82,7 +82,7 @@ public sealed class ListenersTests
     {
         var address = new HostPort("localhost", FindFreePort());
 
-        await using var app = Build(address, new HostPort("127.0.0.1", 0), address, httpIsOptional: true);
+        await using var app = BuildApp(address, new HostPort("127.0.0.1", 0), address, isHttpOptional: true);
         await app.StartAsync();
 
         app.Urls.Should().HaveCount(2).And.Contain($"http://{address}");
@@ -103,7 +103,7 @@ public sealed class ListenersTests
         }
     });
 
-    private static WebApplication Build(HostPort grpc, HostPort raft, HostPort? http, bool httpIsOptional = false)
+    private static WebApplication BuildApp(HostPort grpc, HostPort raft, HostPort? http, bool isHttpOptional = false)
     {
         var replication = new InMemoryReplicationHost(TimeProvider.System);
         var options = new PlacementDriverOptions
@@ -111,7 +111,7 @@ public sealed class ListenersTests
             GrpcListen = grpc,
             RaftListen = raft,
             HttpListen = http,
-            HttpIsOptional = httpIsOptional,
+            IsHttpOptional = isHttpOptional,
             GrpcAdvertised = new HostPort("node-1.test", 6001),
             RaftAdvertised = new HostPort("node-1.test", 7001),
             NodeId = 1,

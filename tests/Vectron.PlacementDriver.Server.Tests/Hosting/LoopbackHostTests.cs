@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Server.Tests.Rpc;
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
 /// <summary>
-/// Protection against DNS rebinding: a web page whose name resolves to this machine cannot read the node through the
-/// browser.
+/// Tests the protection against DNS rebinding. A web page whose host name resolves to this machine must not be able to
+/// read the node's HTTP endpoints through the browser.
 /// </summary>
 public sealed class LoopbackHostTests : ServiceFixture
 {
@@ -18,15 +18,15 @@ public sealed class LoopbackHostTests : ServiceFixture
     [InlineData("pages.example:8001", HttpStatusCode.MisdirectedRequest)]
     [InlineData("localhost.pages.example", HttpStatusCode.MisdirectedRequest)]
     [InlineData("127.0.0.1.pages.example", HttpStatusCode.MisdirectedRequest)]
-    public async Task Request_OnLoopbackWithoutTls_NeedsLocalhostOrAnIpAddressAsHost(string host, HttpStatusCode expected)
+    public async Task Request_OnLoopbackWithoutTls_RequiresLocalhostOrAnIpAddressInTheHostHeader(string host, HttpStatusCode expected)
     {
         using var client = new HttpClient();
         foreach (var path in new[] { "/debug/state", "/ui/api/progress", "/metrics", "/" })
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, path)) { Headers = { Host = host } };
-            using var answer = await client.SendAsync(request);
+            using var response = await client.SendAsync(request);
 
-            answer.StatusCode.Should().Be(expected, path);
+            response.StatusCode.Should().Be(expected, path);
         }
     }
 }

@@ -9,16 +9,16 @@ using Vectron.PlacementDriver.Testing.Abuse;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>Plain-text listeners that are called by a TLS-terminating proxy, or by a client that tries TLS.</summary>
+/// <summary>Tests how plain-text listeners handle a TLS-terminating proxy and a client that tries TLS.</summary>
 public sealed class PlainTextListenerTests : IAsyncLifetime
 {
-    private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly RecordedLog<RefusalLog> log = new();
+    private readonly RecordingLogger<RefusalLog> log = new();
     private RunningServer server = null!;
 
     public async Task InitializeAsync() => server = await RunningServer.StartAsync(
-        new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options,
+        new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null, options => options,
         services => services.AddSingleton<ILogger<RefusalLog>>(log));
 
     public async Task DisposeAsync() => await server.DisposeAsync();
@@ -31,21 +31,21 @@ public sealed class PlainTextListenerTests : IAsyncLifetime
     [InlineData("http", "[::1]:6001")]
     public async Task Call_ThroughAProxy_IsAnsweredForAnySchemeAndAuthority(string scheme, string authority)
     {
-        using var timeout = new CancellationTokenSource(WaitLimit);
-        await using var proxy = await RawHttp2.ConnectAsync(server.Grpc, timeout.Token);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
+        await using var proxy = await RawHttp2Connection.ConnectAsync(server.Grpc, timeout.Token);
         byte[] headers =
         [
-            .. RawHttp2.Field(":method", "POST"), .. RawHttp2.Field(":scheme", scheme),
-            .. RawHttp2.Field(":path", "/vectron.placementdriver.v1.PlacementService/ListCollections"),
-            .. RawHttp2.Field(":authority", authority), .. RawHttp2.Field("content-type", "application/grpc"),
+            .. RawHttp2Connection.EncodeField(":method", "POST"), .. RawHttp2Connection.EncodeField(":scheme", scheme),
+            .. RawHttp2Connection.EncodeField(":path", "/vectron.placementdriver.v1.PlacementService/ListCollections"),
+            .. RawHttp2Connection.EncodeField(":authority", authority), .. RawHttp2Connection.EncodeField("content-type", "application/grpc"),
         ];
-        const byte endHeaders = 4;
-        const byte endStream = 1;
-        proxy.Frame(FrameType.Headers, endHeaders, 1, headers);
-        proxy.Frame(FrameType.Data, endStream, 1, new byte[5]);
+        const byte endHeadersFlag = 4;
+        const byte endStreamFlag = 1;
+        proxy.WriteFrame(FrameType.Headers, endHeadersFlag, 1, headers);
+        proxy.WriteFrame(FrameType.Data, endStreamFlag, 1, new byte[5]);
         await proxy.FlushAsync(timeout.Token);
 
-        (await proxy.ReadFrameAsync(stream: 1, timeout.Token)).Should().Be(FrameType.Headers);
+        (await proxy.ReadFrameTypeAsync(streamId: 1, timeout.Token)).Should().Be(FrameType.Headers);
     }
 
     [Theory]
@@ -59,8 +59,8 @@ public sealed class PlainTextListenerTests : IAsyncLifetime
         await client.ConnectAsync(target.Host, target.Port);
         await using var tls = new SslStream(client.GetStream());
 
-        await FluentActions.Awaiting(() => tls.AuthenticateAsClientAsync("pd1").WaitAsync(WaitLimit))
-            .Should().ThrowAsync<Exception>("there is no TLS");
+        await FluentActions.Awaiting(() => tls.AuthenticateAsClientAsync("pd1").WaitAsync(WaitTimeout))
+            .Should().ThrowAsync<Exception>("the listener does not use TLS");
 
         await Eventually.TrueAsync(() => log.Lines.Count > 0);
         log.Lines[0].Message.Should().Contain($"127.0.0.1 uses TLS on -{flag}");

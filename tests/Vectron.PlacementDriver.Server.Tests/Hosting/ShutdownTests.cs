@@ -17,37 +17,37 @@ public sealed class ShutdownTests : ServiceFixture
     public async Task Stop_LetsCallsInFlightFinishAndRefusesNewOnes()
     {
         Replication.Pause();
-        var inFlight = Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" });
-        await Eventually.TrueAsync(() => Gate.InFlight == 1);
+        var inFlightCall = Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" });
+        await Eventually.TrueAsync(() => Gate.InFlightCount == 1);
 
-        var stop = Server.StopAsync();
-        var refused = await WaitForRefusalAsync();
-        stop.IsCompleted.Should().BeFalse("a call is in flight");
+        var stopTask = Server.StopAsync();
+        var refusalStatus = await WaitForRefusalAsync();
+        stopTask.IsCompleted.Should().BeFalse("a call is in flight");
         using var http = new HttpClient();
-        var ready = await http.GetAsync(new Uri(Server.Http, "/readyz"));
+        var readinessResponse = await http.GetAsync(new Uri(Server.Http, "/readyz"));
         Replication.Resume();
 
-        (await inFlight).WorkerId.Should().Be("1");
-        await stop;
-        refused.StatusCode.Should().Be(StatusCode.Unavailable);
-        ((int)ready.StatusCode).Should().Be(503);
-        (await ready.Content.ReadAsStringAsync()).Should().Be("stopping\n");
+        (await inFlightCall).WorkerId.Should().Be("1");
+        await stopTask;
+        refusalStatus.StatusCode.Should().Be(StatusCode.Unavailable);
+        ((int)readinessResponse.StatusCode).Should().Be(503);
+        (await readinessResponse.Content.ReadAsStringAsync()).Should().Be("stopping\n");
     }
 
     [Fact]
     public async Task Stop_WithAHangingCall_StopsWaitingAfterHalfOfTheShutdownTimeout()
     {
         Replication.Pause();
-        var inFlight = Client.ListWorkersAsync(new ListWorkersRequest());
-        await Eventually.TrueAsync(() => Gate.InFlight == 1);
+        var inFlightCall = Client.ListWorkersAsync(new ListWorkersRequest());
+        await Eventually.TrueAsync(() => Gate.InFlightCount == 1);
 
-        var stop = Server.StopAsync();
+        var stopTask = Server.StopAsync();
         await WaitForRefusalAsync();
         Time.Advance(TimeSpan.FromSeconds(4));
         Replication.Resume();
 
-        await FluentActions.Awaiting(() => stop).Should().ThrowAsync<TimeoutException>();
-        await inFlight;
+        await FluentActions.Awaiting(() => stopTask).Should().ThrowAsync<TimeoutException>();
+        await inFlightCall;
     }
 
     // The first refusal shows that the gate is closed.
@@ -60,9 +60,9 @@ public sealed class ShutdownTests : ServiceFixture
                 await Client.ListWorkersAsync(
                     new ListWorkersRequest(), deadline: TimeProvider.System.GetUtcNow().AddMilliseconds(200).UtcDateTime);
             }
-            catch (RpcException refusal) when (refusal.StatusCode == StatusCode.Unavailable)
+            catch (RpcException exception) when (exception.StatusCode == StatusCode.Unavailable)
             {
-                return refusal.Status;
+                return exception.Status;
             }
             catch (RpcException waiting) when (waiting.StatusCode == StatusCode.DeadlineExceeded)
             {

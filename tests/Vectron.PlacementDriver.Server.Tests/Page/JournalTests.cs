@@ -13,24 +13,24 @@ public sealed class JournalTests : ServiceFixture
     private readonly Journal journal = new();
 
     [Fact]
-    public async Task Note_SuccessiveStates_RecordsWhatChanged()
+    public async Task RecordChanges_SuccessiveStates_RecordsEachChange()
     {
-        var start = Replication.Current;
+        var initial = Replication.Current;
         await AddWorkersAsync(3);
-        var enrolled = Replication.Current;
+        var withWorkers = Replication.Current;
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var created = Replication.Current;
-        await LeadAsync(1);
+        var withCollection = Replication.Current;
+        await ReportLeadershipAsync(1);
         var withLeaders = Replication.Current;
-        var silent = withLeaders with { Workers = withLeaders.Workers.SetItem(2, withLeaders.Workers[2] with { Healthy = false }) };
+        var withSilentWorker = withLeaders with { Workers = withLeaders.Workers.SetItem(2, withLeaders.Workers[2] with { Healthy = false }) };
 
-        journal.Note(start, enrolled);
-        journal.Note(enrolled, created);
-        journal.Note(created, withLeaders);
-        journal.Note(withLeaders, silent);
-        journal.Note(silent, withLeaders);
+        journal.RecordChanges(initial, withWorkers);
+        journal.RecordChanges(withWorkers, withCollection);
+        journal.RecordChanges(withCollection, withLeaders);
+        journal.RecordChanges(withLeaders, withSilentWorker);
+        journal.RecordChanges(withSilentWorker, withLeaders);
 
-        var entries = journal.After(0);
+        var entries = journal.GetEntriesAfter(0);
         entries.Select(entry => entry.Text).Should().ContainInOrder(
             "registered at worker-1:9090",
             "created with 16 shards of 3 replicas",
@@ -38,70 +38,70 @@ public sealed class JournalTests : ServiceFixture
             "up → silent",
             "silent → up");
         entries.Single(entry => entry.Text == "up → silent").Reason.Should().StartWith("no heartbeat for");
-        entries.First(entry => entry.Kind == "collection").Reason.Should().Be(created.Shards[1].PlacementReason);
+        entries.First(entry => entry.Kind == "collection").Reason.Should().Be(withCollection.Shards[1].PlacementReason);
         entries.Select(entry => entry.Sequence).Should().Equal(Enumerable.Range(1, entries.Count).Select(i => (long)i));
-        journal.After(entries[^1].Sequence).Should().BeEmpty();
+        journal.GetEntriesAfter(entries[^1].Sequence).Should().BeEmpty();
     }
 
     [Fact]
-    public async Task Begin_StateWithHistory_RecordsEachDecisionOnce()
+    public async Task SeedFromHistory_FollowedByAChange_RecordsEachHistoryEntryOnce()
     {
         await AddWorkersAsync(3);
         var operations = new OperationsService.OperationsServiceClient(Server.Channel);
-        await operations.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "repair", Reason = "disks are swapped" });
+        await operations.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "repair", Reason = "replacing disks" });
         var paused = Replication.Current;
 
-        journal.Begin(paused);
+        journal.SeedFromHistory(paused);
         await operations.ResumeSchedulingAsync(new ResumeSchedulingRequest { Kind = "repair" });
-        journal.Note(paused, Replication.Current);
+        journal.RecordChanges(paused, Replication.Current);
 
-        journal.After(0).Should().HaveCount(2).And.OnlyContain(entry => entry.Kind == "scheduling");
-        journal.After(0)[0].Text.Should().Contain("disks are swapped");
+        journal.GetEntriesAfter(0).Should().HaveCount(2).And.OnlyContain(entry => entry.Kind == "scheduling");
+        journal.GetEntriesAfter(0)[0].Text.Should().Contain("replacing disks");
     }
 
     [Fact]
-    public void Note_LeaderChange_RecordsTheNewLeader()
+    public void RecordChanges_LeaderChange_RecordsTheNewLeader()
     {
         var before = new RaftNodeStatus(1, RaftRole.Leader, 1, 1, 0, 0, 0, "");
 
-        journal.Note(before, before with { LastIndex = 9 }, 0);
-        journal.After(0).Should().BeEmpty("log growth is not an event");
-        journal.Note(before, before with { Role = RaftRole.Follower, Term = 2, LeaderNodeId = 3 }, 0);
+        journal.RecordChanges(before, before with { LastIndex = 9 }, 0);
+        journal.GetEntriesAfter(0).Should().BeEmpty("log growth is not an event");
+        journal.RecordChanges(before, before with { Role = RaftRole.Follower, Term = 2, LeaderNodeId = 3 }, 0);
 
-        journal.After(0).Should().ContainSingle().Which.Text.Should().Be("node 3 leads in term 2; node 1 is follower");
+        journal.GetEntriesAfter(0).Should().ContainSingle().Which.Text.Should().Be("node 3 leads in term 2; node 1 is follower");
     }
 
     [Fact]
-    public async Task Keeper_BeforeTheClusterHasAClock_UsesTheLocalTime()
+    public async Task JournalUpdater_BeforeTheClusterClockIsSet_UsesTheLocalTime()
     {
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
         var startUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var replication = new InMemoryReplicationHost(time);
-        using var keeper = new JournalKeeper(journal, replication, time);
-        await keeper.StartAsync(CancellationToken.None);
+        using var updater = new JournalUpdater(journal, replication, time);
+        await updater.StartAsync(CancellationToken.None);
         replication.Current.ClockUnixMs.Should().Be(0, "nothing was written yet");
 
         await Eventually.TrueAsync(() =>
         {
             replication.Become(status => status with { Term = status.Term + 1, LeaderNodeId = 0 });
             time.Advance(TimeSpan.FromSeconds(1));
-            return journal.After(0).Count > 0;
+            return journal.GetEntriesAfter(0).Count > 0;
         });
 
-        await keeper.StopAsync(CancellationToken.None);
-        journal.After(0).Should().OnlyContain(entry => entry.At > startUnixMs, "entries must not be dated 1970");
+        await updater.StopAsync(CancellationToken.None);
+        journal.GetEntriesAfter(0).Should().OnlyContain(entry => entry.At > startUnixMs, "entries must not be dated 1970");
     }
 
     [Fact]
-    public void Note_BeyondTheLimit_DropsTheOldestEntries()
+    public void RecordChanges_BeyondTheEntryLimit_DropsTheOldestEntries()
     {
         var status = new RaftNodeStatus(1, RaftRole.Follower, 0, 2, 0, 0, 0, "");
-        for (var term = 1; term <= Journal.Kept + 10; term++)
+        for (var term = 1; term <= Journal.MaxEntries + 10; term++)
         {
-            journal.Note(status with { Term = term - 1 }, status with { Term = term }, 0);
+            journal.RecordChanges(status with { Term = term - 1 }, status with { Term = term }, 0);
         }
 
-        journal.After(0).Should().HaveCount(Journal.Kept);
-        journal.After(0)[0].Sequence.Should().Be(11);
+        journal.GetEntriesAfter(0).Should().HaveCount(Journal.MaxEntries);
+        journal.GetEntriesAfter(0)[0].Sequence.Should().Be(11);
     }
 }

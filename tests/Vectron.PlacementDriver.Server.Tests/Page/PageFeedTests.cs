@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Page;
 
 public sealed class PageFeedTests : ServiceFixture, IDisposable
 {
-    private static readonly string[] ChangeLists = ["workers", "shards", "collections", "collectionsGone"];
+    private static readonly string[] ChangeListNames = ["workers", "shards", "collections", "collectionsGone"];
 
     private readonly HttpClient http = new(new SocketsHttpHandler { AllowAutoRedirect = false });
 
@@ -19,13 +19,13 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Feed_SendsTheFullStateAndThenOnlyChanges(bool compressed)
+    public async Task Feed_SendsTheFullStateAndThenOnlyChanges(bool useCompression)
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        using var reader = await OpenFeedAsync(compressed);
+        using var reader = await OpenFeedAsync(useCompression);
 
-        var fullState = await NextMessageAsync(reader);
+        var fullState = await ReadNextMessageAsync(reader);
         fullState.GetProperty("whole").GetBoolean().Should().BeTrue();
         fullState.GetProperty("revision").GetInt64().Should().Be(Replication.Current.Revision);
         fullState.GetProperty("node").GetProperty("role").GetString().Should().Be("leader");
@@ -34,7 +34,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
         fullState.GetProperty("shards").GetArrayLength().Should().Be(16);
 
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
-        var change = await NextMessageAsync(reader);
+        var change = await ReadNextMessageAsync(reader);
 
         change.TryGetProperty("whole", out _).Should().BeFalse();
         change.GetProperty("workers").EnumerateArray().Select(worker => worker.GetProperty("id").GetInt32()).Should().Equal(2);
@@ -46,15 +46,15 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         await AddWorkersAsync(4);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        using var reader = await OpenFeedAsync(compressed: false);
-        await NextMessageAsync(reader);
+        using var reader = await OpenFeedAsync(useCompression: false);
+        await ReadNextMessageAsync(reader);
         var before = Replication.Current;
 
-        foreach (var (healthy, status) in new[] { (false, "reduced"), (true, "full") })
+        foreach (var (isHealthy, status) in new[] { (false, "reduced"), (true, "full") })
         {
-            Replication.Restore(before with { Workers = before.Workers.SetItem(2, before.Workers[2] with { Healthy = healthy }) });
+            Replication.Restore(before with { Workers = before.Workers.SetItem(2, before.Workers[2] with { Healthy = isHealthy }) });
 
-            (await NextMessageAsync(reader)).GetProperty("shards").EnumerateArray()
+            (await ReadNextMessageAsync(reader)).GetProperty("shards").EnumerateArray()
                 .Select(shard => (shard.GetProperty("id").GetUInt64(), shard.GetProperty("h").GetString()))
                 .Should().BeEquivalentTo(before.Workers[2].Shards.Select(id => (id, status)));
         }
@@ -65,11 +65,11 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        using var reader = await OpenFeedAsync(compressed: false);
-        await NextMessageAsync(reader);
+        using var reader = await OpenFeedAsync(useCompression: false);
+        await ReadNextMessageAsync(reader);
 
         await Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "docs" });
-        var change = await NextMessageAsync(reader);
+        var change = await ReadNextMessageAsync(reader);
 
         change.GetProperty("collectionsGone").EnumerateArray().Select(name => name.GetString()).Should().Equal("docs");
         change.GetProperty("shards").EnumerateArray().Should().OnlyContain(shard => shard.GetProperty("gone").GetBoolean());
@@ -80,14 +80,14 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         await AddWorkersAsync(1);
         await Eventually.TrueAsync(() => Replication.Current.Peers.Count > 0);
-        using var reader = await OpenFeedAsync(compressed: false);
-        await NextMessageAsync(reader);
+        using var reader = await OpenFeedAsync(useCompression: false);
+        await ReadNextMessageAsync(reader);
 
-        var stopping = Server.StopAsync();
+        var stopTask = Server.StopAsync();
 
         // One more change may arrive before the stream ends.
-        (await reader.ReadToEndAsync()).Should().Match(rest => rest.Length == 0 || rest.EndsWith("\n\n"), "the last message is complete");
-        await stopping;
+        (await reader.ReadToEndAsync()).Should().Match(rest => rest.Length == 0 || rest.EndsWith("\n\n"), "the stream must not end in the middle of a message");
+        await stopTask;
     }
 
     [Theory]
@@ -95,10 +95,10 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     [InlineData("/ui", "/ui/")]
     public async Task Page_WithoutATrailingSlash_Redirects(string path, string location)
     {
-        using var answer = await http.GetAsync(new Uri(Server.Http, path));
+        using var response = await http.GetAsync(new Uri(Server.Http, path));
 
-        answer.StatusCode.Should().Be(HttpStatusCode.Redirect);
-        answer.Headers.Location!.ToString().Should().Be(location);
+        response.StatusCode.Should().Be(HttpStatusCode.Redirect);
+        response.Headers.Location!.ToString().Should().Be(location);
     }
 
     [Fact]
@@ -108,14 +108,14 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
         names.Should().Contain(["index.html", "app.js", "vendor.js", "vendor.licenses.txt"]);
         foreach (var name in names)
         {
-            using var answer = await http.GetAsync(new Uri(Server.Http, $"/ui/{name}"));
+            using var response = await http.GetAsync(new Uri(Server.Http, $"/ui/{name}"));
 
-            answer.IsSuccessStatusCode.Should().BeTrue(name);
-            answer.Headers.GetValues("Content-Security-Policy").Single().Should().Contain("default-src 'none'");
+            response.IsSuccessStatusCode.Should().BeTrue(name);
+            response.Headers.GetValues("Content-Security-Policy").Single().Should().Contain("default-src 'none'");
             using var conditionalRequest = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, $"/ui/{name}"));
-            conditionalRequest.Headers.IfNoneMatch.Add(answer.Headers.ETag!);
-            using var unchanged = await http.SendAsync(conditionalRequest);
-            unchanged.StatusCode.Should().Be(HttpStatusCode.NotModified, name);
+            conditionalRequest.Headers.IfNoneMatch.Add(response.Headers.ETag!);
+            using var conditionalResponse = await http.SendAsync(conditionalRequest);
+            conditionalResponse.StatusCode.Should().Be(HttpStatusCode.NotModified, name);
         }
     }
 
@@ -128,50 +128,50 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     [InlineData("/ui/api/progress/1", 404)]
     public async Task Page_UnknownOrInvalidPath_ReturnsAClientError(string path, int status)
     {
-        using var answer = await http.GetAsync(new Uri(Server.Http, path));
+        using var response = await http.GetAsync(new Uri(Server.Http, path));
 
-        ((int)answer.StatusCode).Should().Be(status);
+        ((int)response.StatusCode).Should().Be(status);
     }
 
-    private async Task<StreamReader> OpenFeedAsync(bool compressed)
+    private async Task<StreamReader> OpenFeedAsync(bool useCompression)
     {
-        // After each poll the feed sleeps twenty times as long as the poll took, and the test advances the clock during
-        // polls. On a busy machine an hour of fake time can pass, which must not make workers unhealthy.
-        var lenient = Replication.Current.Settings with { UnhealthyAfterMs = (long)TimeSpan.FromDays(30).TotalMilliseconds };
-        Replication.Restore(Replication.Current with { Settings = lenient });
+        // After each poll, the feed sleeps twenty times as long as the poll took. The test advances the fake clock
+        // during polls, so an hour of fake time can pass on a busy machine. A long timeout keeps the workers healthy.
+        var lenientSettings = Replication.Current.Settings with { UnhealthyAfterMs = (long)TimeSpan.FromDays(30).TotalMilliseconds };
+        Replication.Restore(Replication.Current with { Settings = lenientSettings });
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, "/ui/api/feed"));
-        if (compressed)
+        if (useCompression)
         {
             request.Headers.AcceptEncoding.ParseAdd("gzip");
         }
 
-        var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        answer.Content.Headers.ContentType!.MediaType.Should().Be("text/event-stream");
-        var stream = await answer.Content.ReadAsStreamAsync();
-        return new StreamReader(compressed ? new GZipStream(stream, CompressionMode.Decompress) : stream);
+        var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        response.Content.Headers.ContentType!.MediaType.Should().Be("text/event-stream");
+        var stream = await response.Content.ReadAsStreamAsync();
+        return new StreamReader(useCompression ? new GZipStream(stream, CompressionMode.Decompress) : stream);
     }
 
     // The feed sleeps on the fake clock between polls, so this advances the clock until a message with changes arrives.
-    private async Task<JsonElement> NextMessageAsync(StreamReader reader)
+    private async Task<JsonElement> ReadNextMessageAsync(StreamReader reader)
     {
         while (true)
         {
-            var line = reader.ReadLineAsync();
+            var readLineTask = reader.ReadLineAsync();
             await Eventually.TrueAsync(() =>
             {
-                if (!line.IsCompleted)
+                if (!readLineTask.IsCompleted)
                 {
                     Time.Advance(TimeSpan.FromSeconds(1));
                 }
 
-                return line.IsCompleted;
+                return readLineTask.IsCompleted;
             });
-            var data = await line;
+            var data = await readLineTask;
             (await reader.ReadLineAsync()).Should().BeEmpty();
             data.Should().StartWith("data: ");
             using var document = JsonDocument.Parse(data![6..]);
             var message = document.RootElement;
-            if (ChangeLists.Any(name => message.TryGetProperty(name, out var list) && list.GetArrayLength() > 0))
+            if (ChangeListNames.Any(name => message.TryGetProperty(name, out var list) && list.GetArrayLength() > 0))
             {
                 return message.Clone();
             }

@@ -8,19 +8,19 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class ClusterCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task GetLeader_ReturnsTheLeadersAdvertisedAddress() =>
-        (await Client.GetLeaderAsync(new GetLeaderRequest())).LeaderAddress.Should().Be(RunningServer.AdvertisedGrpc);
+    public async Task GetLeader_ReturnsTheAdvertisedAddressOfTheLeader() =>
+        (await Client.GetLeaderAsync(new GetLeaderRequest())).LeaderAddress.Should().Be(RunningServer.AdvertisedGrpcAddress);
 
     [Theory]
     [InlineData(0, "no leader is known")]
     [InlineData(2, "node 2 is the leader, but has not published its address yet")]
-    public async Task GetLeader_WhileUnknown_IsUnavailable(ulong leader, string expected)
+    public async Task GetLeader_WhileTheLeaderOrItsAddressIsUnknown_FailsWithUnavailable(ulong leaderNodeId, string expectedDetail)
     {
-        Replication.Become(status => status with { Role = RaftRole.Follower, LeaderNodeId = leader });
+        Replication.Become(status => status with { Role = RaftRole.Follower, LeaderNodeId = leaderNodeId });
 
-        var status = await FailureOf(Client.GetLeaderAsync(new GetLeaderRequest()));
+        var status = await GetFailureStatusAsync(Client.GetLeaderAsync(new GetLeaderRequest()));
 
         status.StatusCode.Should().Be(StatusCode.Unavailable);
-        status.Detail.Should().Contain(expected);
+        status.Detail.Should().Contain(expectedDetail);
     }
 }

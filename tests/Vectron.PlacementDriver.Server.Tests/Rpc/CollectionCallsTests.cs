@@ -7,21 +7,21 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class CollectionCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task CreateCollection_WithoutWorkers_SaysWhatIsMissing()
+    public async Task CreateCollection_WithoutWorkers_ReportsThatWorkersAreMissing()
     {
-        var status = await FailureOf(Client.CreateCollectionAsync(CreateRequest()));
+        var status = await GetFailureStatusAsync(Client.CreateCollectionAsync(CreateRequest()));
 
         status.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         status.Detail.Should().Contain("worker");
     }
 
     [Fact]
-    public async Task CreateCollection_Twice_AlreadyExists()
+    public async Task CreateCollection_Twice_FailsWithAlreadyExists()
     {
         await AddWorkersAsync(1);
         (await Client.CreateCollectionAsync(CreateRequest())).Success.Should().BeTrue();
 
-        (await FailureOf(Client.CreateCollectionAsync(CreateRequest()))).StatusCode.Should().Be(StatusCode.AlreadyExists);
+        (await GetFailureStatusAsync(Client.CreateCollectionAsync(CreateRequest()))).StatusCode.Should().Be(StatusCode.AlreadyExists);
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData("manhattan", null)]
     [InlineData("0", null)]
     [InlineData(" dot", null)]
-    public async Task CreateCollection_Distance_IsParsedInAnyCaseOrRefused(string distance, string? expected)
+    public async Task CreateCollection_Distance_IsParsedCaseInsensitivelyAndRefusedIfUnknown(string distance, string? expected)
     {
         await AddWorkersAsync(1);
         var request = CreateRequest();
@@ -40,7 +40,7 @@ public sealed class CollectionCallsTests : ServiceFixture
 
         if (expected is null)
         {
-            var status = await FailureOf(Client.CreateCollectionAsync(request));
+            var status = await GetFailureStatusAsync(Client.CreateCollectionAsync(request));
             status.StatusCode.Should().Be(StatusCode.InvalidArgument);
             status.Detail.Should().Contain("cosine, euclidean or dot");
             return;
@@ -59,13 +59,13 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData(65_536, true)]
     [InlineData(65_537, false)]
     [InlineData(int.MaxValue, false)]
-    public async Task CreateCollection_Dimension_IsAcceptedOnlyWithinItsBounds(int dimension, bool accepted)
+    public async Task CreateCollection_Dimension_IsAcceptedOnlyWithinItsBounds(int dimension, bool isAccepted)
     {
         await AddWorkersAsync(1);
         var request = CreateRequest();
         request.Dimension = dimension;
 
-        await ShouldAcceptOrRejectAsync(Client.CreateCollectionAsync(request), accepted, "dimension");
+        await AssertAcceptedOrRejectedAsync(Client.CreateCollectionAsync(request), isAccepted, "dimension");
     }
 
     [Theory]
@@ -73,17 +73,17 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData("a\u0000b", "control character")]
     [InlineData("a\nb", "control character")]
     [InlineData("a\u0085b", "control character")]
-    public async Task EveryCallWithAName_InvalidName_IsRefused(string name, string expected)
+    public async Task CollectionCalls_InvalidName_FailWithInvalidArgument(string name, string expected)
     {
-        var calls = new[]
+        var statuses = new[]
         {
-            await FailureOf(Client.CreateCollectionAsync(new CreateCollectionRequest { Name = name, Dimension = 1 })),
-            await FailureOf(Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = name })),
-            await FailureOf(Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name })),
-            await FailureOf(Client.GetWorkerAsync(new GetWorkerRequest { Collection = name })),
+            await GetFailureStatusAsync(Client.CreateCollectionAsync(new CreateCollectionRequest { Name = name, Dimension = 1 })),
+            await GetFailureStatusAsync(Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = name })),
+            await GetFailureStatusAsync(Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name })),
+            await GetFailureStatusAsync(Client.GetWorkerAsync(new GetWorkerRequest { Collection = name })),
         };
 
-        calls.Should().OnlyContain(status => status.StatusCode == StatusCode.InvalidArgument)
+        statuses.Should().OnlyContain(status => status.StatusCode == StatusCode.InvalidArgument)
             .And.OnlyContain(status => status.Detail.Contains(expected));
     }
 
@@ -93,36 +93,36 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData('é', 127, true)]
     [InlineData('é', 128, false)]
     [InlineData('x', 1_048_576, false)]
-    public async Task CreateCollection_Name_IsAcceptedUpToItsByteLimit(char letter, int count, bool accepted)
+    public async Task CreateCollection_Name_IsAcceptedUpToItsByteLimit(char letter, int count, bool isAccepted)
     {
         await AddWorkersAsync(1);
         var request = CreateRequest();
         request.Name = new string(letter, count);
 
-        await ShouldAcceptOrRejectAsync(Client.CreateCollectionAsync(request), accepted, "collection name");
-        Replication.Current.Collections.Should().HaveCount(accepted ? 1 : 0);
+        await AssertAcceptedOrRejectedAsync(Client.CreateCollectionAsync(request), isAccepted, "collection name");
+        Replication.Current.Collections.Should().HaveCount(isAccepted ? 1 : 0);
     }
 
     [Fact]
-    public async Task CreateCollection_SeveralInvalidFields_AreNamedTogether()
+    public async Task CreateCollection_SeveralInvalidFields_ReportsAllFieldsInOneError()
     {
-        var status = await FailureOf(Client.CreateCollectionAsync(
+        var status = await GetFailureStatusAsync(Client.CreateCollectionAsync(
             new CreateCollectionRequest { Name = "docs", Dimension = 0, Distance = "x" }));
 
         status.Detail.Should().Contain("dimension").And.Contain("distance");
     }
 
     [Fact]
-    public async Task EveryCallWithAName_AnUnknownName_IsNotFound()
+    public async Task CollectionCalls_UnknownName_FailWithNotFound()
     {
-        var calls = new[]
+        var statuses = new[]
         {
-            await FailureOf(Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "x" })),
-            await FailureOf(Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "x" })),
-            await FailureOf(Client.GetWorkerAsync(new GetWorkerRequest { Collection = "x", VectorId = "v" })),
+            await GetFailureStatusAsync(Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "x" })),
+            await GetFailureStatusAsync(Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "x" })),
+            await GetFailureStatusAsync(Client.GetWorkerAsync(new GetWorkerRequest { Collection = "x", VectorId = "v" })),
         };
 
-        calls.Should().OnlyContain(status => status.StatusCode == StatusCode.NotFound)
+        statuses.Should().OnlyContain(status => status.StatusCode == StatusCode.NotFound)
             .And.OnlyContain(status => status.Detail == "collection 'x' not found");
     }
 
@@ -138,7 +138,7 @@ public sealed class CollectionCallsTests : ServiceFixture
         (await Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "b" })).Success.Should().BeTrue();
 
         (await Client.ListCollectionsAsync(new ListCollectionsRequest())).Collections.Should().Equal("a", "c");
-        (await FailureOf(Client.GetWorkerAsync(new GetWorkerRequest { Collection = "b" })))
+        (await GetFailureStatusAsync(Client.GetWorkerAsync(new GetWorkerRequest { Collection = "b" })))
             .StatusCode.Should().Be(StatusCode.NotFound);
     }
 
@@ -147,21 +147,21 @@ public sealed class CollectionCallsTests : ServiceFixture
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(CreateRequest());
-        await LeadAsync(2);
+        await ReportLeadershipAsync(2);
 
-        var answer = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
+        var response = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
 
-        (answer.Name, answer.Dimension, answer.Distance).Should().Be(("docs", 4, "cosine"));
-        answer.Shards.Select(shard => new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd))
+        (response.Name, response.Dimension, response.Distance).Should().Be(("docs", 4, "cosine"));
+        response.Shards.Select(shard => new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd))
             .Should().Equal(KeyRange.SplitWhole(16));
-        answer.Shards.Should().OnlyContain(shard => shard.Ready
+        response.Shards.Should().OnlyContain(shard => shard.Ready
             && shard.LeaderId == 2
             && shard.LeaderGrpcAddress == "worker-2:9090"
             && shard.ShardEpoch == 1
             && shard.Replicas.Count == 3
             && shard.ReplicaGrpcAddresses.Count == 3);
-        var first = answer.Shards[0];
-        first.ReplicaGrpcAddresses.Should().Equal(first.Replicas.Select(id => $"worker-{id}:9090"));
+        var firstShard = response.Shards[0];
+        firstShard.ReplicaGrpcAddresses.Should().Equal(firstShard.Replicas.Select(id => $"worker-{id}:9090"));
     }
 
     [Fact]
@@ -170,22 +170,22 @@ public sealed class CollectionCallsTests : ServiceFixture
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(CreateRequest());
 
-        var answer = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
+        var response = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
 
-        answer.Shards.Should().HaveCount(16).And.OnlyContain(shard => !shard.Ready && shard.LeaderId == 0);
+        response.Shards.Should().HaveCount(16).And.OnlyContain(shard => !shard.Ready && shard.LeaderId == 0);
     }
 
     private static CreateCollectionRequest CreateRequest() => new() { Name = "docs", Dimension = 4 };
 
-    private static async Task ShouldAcceptOrRejectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
+    private static async Task AssertAcceptedOrRejectedAsync<T>(AsyncUnaryCall<T> call, bool isAccepted, string field)
     {
-        if (accepted)
+        if (isAccepted)
         {
             await call;
             return;
         }
 
-        var status = await FailureOf(call);
+        var status = await GetFailureStatusAsync(call);
         status.StatusCode.Should().Be(StatusCode.InvalidArgument);
         status.Detail.Should().Contain(field);
         status.Detail.Length.Should().BeLessThan(1_000);

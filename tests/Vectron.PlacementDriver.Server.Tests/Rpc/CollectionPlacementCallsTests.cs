@@ -7,36 +7,36 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>Placement rules and rebalancing, over gRPC.</summary>
+/// <summary>Tests the gRPC calls for placement rules and rebalancing.</summary>
 public sealed class CollectionPlacementCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task SetPlacement_IsReturnedByGetPlacement()
+    public async Task GetPlacement_AfterSetPlacement_ReturnsTheNewRules()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        (await Admin().GetPlacementAsync(new GetPlacementRequest { Collection = "docs" }))
+        (await CreateCollectionClient().GetPlacementAsync(new GetPlacementRequest { Collection = "docs" }))
             .Should().Be(new PlacementRules { ReplicationFactor = 3 });
 
         var rules = new PlacementRules { ReplicationFactor = 5, RequiredCapabilities = { "gpu" }, UseZones = { "a", "b" }, AvoidZones = { "c" } };
-        (await Admin().SetPlacementAsync(new SetPlacementRequest { Collection = "docs", Rules = rules })).Revision.Should().BePositive();
+        (await CreateCollectionClient().SetPlacementAsync(new SetPlacementRequest { Collection = "docs", Rules = rules })).Revision.Should().BePositive();
 
-        (await Admin().GetPlacementAsync(new GetPlacementRequest { Collection = "docs" })).Should().Be(rules);
+        (await CreateCollectionClient().GetPlacementAsync(new GetPlacementRequest { Collection = "docs" })).Should().Be(rules);
     }
 
     [Fact]
-    public async Task SetPlacement_InvalidRequest_SaysWhy()
+    public async Task SetPlacement_InvalidRequest_FailsWithTheReason()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         var evenFactorRequest = new SetPlacementRequest { Collection = "docs", Rules = new PlacementRules { ReplicationFactor = 4 } };
 
-        (await FailureOf(Admin().SetPlacementAsync(evenFactorRequest))).StatusCode.Should().Be(StatusCode.InvalidArgument);
-        (await FailureOf(Admin().SetPlacementAsync(new SetPlacementRequest { Collection = "docs" })))
+        (await GetFailureStatusAsync(CreateCollectionClient().SetPlacementAsync(evenFactorRequest))).StatusCode.Should().Be(StatusCode.InvalidArgument);
+        (await GetFailureStatusAsync(CreateCollectionClient().SetPlacementAsync(new SetPlacementRequest { Collection = "docs" })))
             .Detail.Should().Be("rules are required");
-        (await FailureOf(Admin().SetPlacementAsync(new SetPlacementRequest { Collection = "none", Rules = new PlacementRules { ReplicationFactor = 3 } })))
+        (await GetFailureStatusAsync(CreateCollectionClient().SetPlacementAsync(new SetPlacementRequest { Collection = "none", Rules = new PlacementRules { ReplicationFactor = 3 } })))
             .StatusCode.Should().Be(StatusCode.NotFound);
-        (await FailureOf(Admin().GetPlacementAsync(new GetPlacementRequest { Collection = "none" })))
+        (await GetFailureStatusAsync(CreateCollectionClient().GetPlacementAsync(new GetPlacementRequest { Collection = "none" })))
             .StatusCode.Should().Be(StatusCode.NotFound);
     }
 
@@ -51,7 +51,7 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         foreach (var id in new ulong[] { 1, 2, 3 })
         {
-            await LeadAsync(id);
+            await ReportLeadershipAsync(id);
         }
 
         for (var number = 4; number <= 6; number++)
@@ -69,16 +69,16 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Rebalance_OfAFrozenOrPausedCluster_GivesTheReason()
+    public async Task Rebalance_OfAFrozenOrPausedCluster_FailsWithTheReason()
     {
         Replication.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
-        (await FailureOf(Client.RebalanceAsync(new RebalanceRequest()))).Detail.Should().Be("rebalancing is paused: resume it first");
+        (await GetFailureStatusAsync(Client.RebalanceAsync(new RebalanceRequest()))).Detail.Should().Be("rebalancing is paused: resume it first");
 
         Replication.Apply(new DeclareRestore("an old backup"));
 
-        (await FailureOf(Client.RebalanceAsync(new RebalanceRequest()))).Detail.Should()
+        (await GetFailureStatusAsync(Client.RebalanceAsync(new RebalanceRequest()))).Detail.Should()
             .StartWith("nothing can be rebalanced while the cluster is frozen");
     }
 
-    private CollectionService.CollectionServiceClient Admin() => new(Server.Channel);
+    private CollectionService.CollectionServiceClient CreateCollectionClient() => new(Server.Channel);
 }

@@ -10,13 +10,13 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 /// </summary>
 public sealed class DryRunCallsTests : ServiceFixture
 {
-    public static TheoryData<string> Changes =>
+    public static TheoryData<string> ChangeKinds =>
         [.. Enum.GetNames<DryRunRequest.ChangeOneofCase>().Except([nameof(DryRunRequest.ChangeOneofCase.None)])];
 
     [Fact]
     public async Task DryRun_OfADrain_DescribesTheDrainAndItsMovesWithoutChangingTheState()
     {
-        await PrepareAsync(4);
+        await SetUpClusterAsync(4);
         var before = Replication.Current;
 
         var dryRun = await SendDryRunAsync(new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = "1" } });
@@ -30,34 +30,34 @@ public sealed class DryRunCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task DryRun_OfAPlanAndOfARebalance_NamesTheMovesThatWouldBegin()
+    public async Task DryRun_OfAPlanOrARebalance_ListsTheMovesOrFailsLikeTheRealCall()
     {
-        await PrepareAsync(4);
+        await SetUpClusterAsync(4);
         foreach (var kind in new[] { "drain", "rebalance" })
         {
-            await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = kind });
+            await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = kind });
         }
 
         await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
-        var plan = await Operations().PlanMovesAsync(new PlanMovesRequest());
+        var plan = await CreateOperationsClient().PlanMovesAsync(new PlanMovesRequest());
         var before = Replication.Current;
 
         var dryRun = await SendDryRunAsync(new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = plan.Hash } });
-        var paused = await FailureOf(DryRuns().DryRunAsync(new DryRunRequest { Rebalance = new RebalanceRequest() }));
-        var outdated = await FailureOf(DryRuns().DryRunAsync(new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = new string('0', 64) } }));
+        var pausedFailure = await GetFailureStatusAsync(CreateDryRunClient().DryRunAsync(new DryRunRequest { Rebalance = new RebalanceRequest() }));
+        var outdatedPlanFailure = await GetFailureStatusAsync(CreateDryRunClient().DryRunAsync(new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = new string('0', 64) } }));
 
         dryRun.Sentences.Should().HaveCount(plan.Total);
         dryRun.Shards.Should().Be(plan.Total);
-        paused.Detail.Should().Be("rebalancing is paused: resume it first");
-        outdated.StatusCode.Should().Be(StatusCode.Aborted);
+        pausedFailure.Detail.Should().Be("rebalancing is paused: resume it first");
+        outdatedPlanFailure.StatusCode.Should().Be(StatusCode.Aborted);
         Replication.Current.Should().BeSameAs(before);
-        (await Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash })).Begun.Should().Be(plan.Total, "the dry run started no move");
+        (await CreateOperationsClient().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash })).Begun.Should().Be(plan.Total, "the dry run started no move");
     }
 
     [Fact]
     public async Task DryRun_OfANoOp_ReportsNoChanges()
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
 
         var dryRun = await SendDryRunAsync(new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = "1" } });
 
@@ -68,12 +68,12 @@ public sealed class DryRunCallsTests : ServiceFixture
     [Fact]
     public async Task DryRun_OfAWriteWithAnIdempotencyKey_DoesNotConsumeTheKey()
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
         var request = new CreateCollectionRequest { Name = "new", Dimension = 4 };
-        var key = new Metadata { { "idempotency-key", "one" } };
+        var headers = new Metadata { { "idempotency-key", "one" } };
 
-        await DryRuns().DryRunAsync(new DryRunRequest { CreateCollection = request }, key);
-        var created = await Client.CreateCollectionAsync(request, key);
+        await CreateDryRunClient().DryRunAsync(new DryRunRequest { CreateCollection = request }, headers);
+        var created = await Client.CreateCollectionAsync(request, headers);
 
         created.Success.Should().BeTrue();
         Replication.Current.Collections.Should().ContainKey("new");
@@ -81,17 +81,17 @@ public sealed class DryRunCallsTests : ServiceFixture
 
     // Membership changes need a real cluster, so other tests cover them.
     [Theory]
-    [MemberData(nameof(Changes))]
-    public async Task DryRun_OfEachChange_IsSupportedAndWritesNothing(string change)
+    [MemberData(nameof(ChangeKinds))]
+    public async Task DryRun_OfEachChange_IsSupportedAndWritesNothing(string changeKind)
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
         var before = Replication.Current;
         var field = DryRunRequest.Descriptor.Oneofs.Single().Fields
-            .Single(candidate => candidate.Name.Replace("_", "", StringComparison.Ordinal).Equals(change, StringComparison.OrdinalIgnoreCase));
+            .Single(candidate => candidate.Name.Replace("_", "", StringComparison.Ordinal).Equals(changeKind, StringComparison.OrdinalIgnoreCase));
         var request = new DryRunRequest();
         field.Accessor.SetValue(request, field.MessageType.Parser.ParseFrom([]));
 
-        var detail = await DryRuns().DryRunAsync(request).ResponseAsync
+        var detail = await CreateDryRunClient().DryRunAsync(request).ResponseAsync
             .ContinueWith(call => (call.Exception?.InnerException as RpcException)?.Status.Detail ?? "");
 
         detail.Should().NotBe("change is required");
@@ -99,20 +99,20 @@ public sealed class DryRunCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task DryRun_WithoutAChange_IsInvalid()
+    public async Task DryRun_WithoutAChange_FailsWithInvalidArgument()
     {
-        var status = await FailureOf(DryRuns().DryRunAsync(new DryRunRequest()));
+        var status = await GetFailureStatusAsync(CreateDryRunClient().DryRunAsync(new DryRunRequest()));
 
         status.Should().Be(new Status(StatusCode.InvalidArgument, "change is required"));
     }
 
-    private async Task<DryRunResponse> SendDryRunAsync(DryRunRequest request) => await DryRuns().DryRunAsync(request);
+    private async Task<DryRunResponse> SendDryRunAsync(DryRunRequest request) => await CreateDryRunClient().DryRunAsync(request);
 
-    private async Task PrepareAsync(int workers)
+    private async Task SetUpClusterAsync(int workerCount)
     {
-        await AddWorkersAsync(workers);
+        await AddWorkersAsync(workerCount);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        for (var id = 1UL; id <= (ulong)workers; id++)
+        for (var id = 1UL; id <= (ulong)workerCount; id++)
         {
             var heartbeat = new HeartbeatRequest { WorkerId = $"{id}" };
             foreach (var shard in Replication.Current.Workers[id].Shards)
@@ -125,7 +125,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         }
     }
 
-    private DryRunService.DryRunServiceClient DryRuns() => new(Server.Channel);
+    private DryRunService.DryRunServiceClient CreateDryRunClient() => new(Server.Channel);
 
-    private OperationsService.OperationsServiceClient Operations() => new(Server.Channel);
+    private OperationsService.OperationsServiceClient CreateOperationsClient() => new(Server.Channel);
 }

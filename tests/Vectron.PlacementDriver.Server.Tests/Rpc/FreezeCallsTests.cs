@@ -4,28 +4,28 @@ using Vectron.PlacementDriver.Server.Watching;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>Heartbeat responses of a cluster whose state is older than what the workers run.</summary>
+/// <summary>Tests heartbeat responses when the driver's state is older than the state that workers report.</summary>
 public sealed class FreezeCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task Heartbeat_WithAShardIdThatWasNeverIssued_FreezesTheClusterAndGetsAnEmptyList()
+    public async Task Heartbeat_WithAnUnissuedShardIdFromTheOnlyWorker_FreezesTheClusterAndReturnsNoAssignments()
     {
         await AddWorkersAsync(1);
 
-        var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } });
+        var response = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } });
 
         Replication.Current.Freeze.Should().NotBeNull();
-        (answer.Ok, answer.Message).Should().Be((true, "[]"), "workers ignore an empty list: nothing is deleted");
+        (response.Ok, response.Message).Should().Be((true, "[]"), "workers ignore an empty assignment list, so they delete nothing");
     }
     [Fact]
-    public async Task Heartbeat_WithAnUnissuedShardIdFromOneOfSeveralWorkers_GetsAnEmptyListWithoutAFreeze()
+    public async Task Heartbeat_WithAnUnissuedShardIdFromOneOfSeveralWorkers_ReturnsNoAssignmentsWithoutFreezing()
     {
         await AddWorkersAsync(2);
 
-        var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } });
+        var response = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } });
 
         Replication.Current.Freeze.Should().BeNull();
-        (answer.Ok, answer.Message).Should().Be((true, "[]"), "the driver's state may be outdated, and the worker may rightly hold the shard");
+        (response.Ok, response.Message).Should().Be((true, "[]"), "the driver's state may be outdated, and the worker may legitimately hold the shard");
         StateMessages.Of(Replication.Current.Workers[1]).ShowsLaterState.Should().BeTrue();
         HealthReport.Of(Replication.Current).CountOf(WorkerHealth.Impaired).Should().Be(1);
     }

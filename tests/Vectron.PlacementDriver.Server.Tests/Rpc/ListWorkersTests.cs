@@ -23,7 +23,7 @@ public sealed class ListWorkersTests : ServiceFixture
         var (first, last) = (workers[0], workers[3]);
         first.GrpcAddress.Should().Be("worker-1:9090");
         first.RaftAddress.Should().Be("worker-1:9191");
-        first.LastHeartbeat.Should().Be(Start.ToUnixTimeSeconds());
+        first.LastHeartbeat.Should().Be(StartTime.ToUnixTimeSeconds());
         first.Healthy.Should().BeTrue();
         first.Collections.Should().Equal("docs");
         first.Metadata["role"].Should().Be("write");
@@ -33,7 +33,7 @@ public sealed class ListWorkersTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ListWorkers_ThatWouldNotFitTheClientsLimit_LeavesTheCollectionsOut()
+    public async Task ListWorkers_ResponseExceedsTheSizeLimit_OmitsTheCollections()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

@@ -7,45 +7,45 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>The calls of the operations service, over gRPC.</summary>
+/// <summary>Tests the gRPC calls of the operations service.</summary>
 public sealed class OperationsCallsTests : ServiceFixture
 {
     [Fact]
     public async Task ExplainShard_NamesMembersAndWhyAWorkerIsNotEligible()
     {
-        await PrepareAsync(4);
+        await SetUpClusterAsync(4);
         var nonMemberId = new ulong[] { 1, 2, 3, 4 }.First(id => !Replication.Current.Shards[1].Replicas.Contains(id));
         await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "e:1", RaftAddress = "e:2" });
 
-        var plain = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1 });
-        var onNonMember = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = $"{nonMemberId}" });
-        var onJoiningWorker = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = "5" });
+        var withoutWorker = await CreateOperationsClient().ExplainShardAsync(new ExplainShardRequest { ShardId = 1 });
+        var forNonMember = await CreateOperationsClient().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = $"{nonMemberId}" });
+        var forJoiningWorker = await CreateOperationsClient().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = "5" });
 
-        plain.Sentences[0].Should().StartWith("Shard 1 of collection 'docs' is at epoch 1 on workers ");
-        plain.Decisions.Should().BeEmpty();
-        onNonMember.Decisions.Should().NotBeEmpty();
-        onJoiningWorker.Decisions.Should().Contain(decision => decision.Verdict == "no");
-        onJoiningWorker.Sentences[^1].Should().StartWith("Not on worker 5: ");
+        withoutWorker.Sentences[0].Should().StartWith("Shard 1 of collection 'docs' is at epoch 1 on workers ");
+        withoutWorker.Decisions.Should().BeEmpty();
+        forNonMember.Decisions.Should().NotBeEmpty();
+        forJoiningWorker.Decisions.Should().Contain(decision => decision.Verdict == "no");
+        forJoiningWorker.Sentences[^1].Should().StartWith("Not on worker 5: ");
     }
 
     [Fact]
-    public async Task ExplainShard_ARevisionThatIsNotKept_IsOutOfRange()
+    public async Task ExplainShard_RevisionThatIsNotStored_FailsWithOutOfRange()
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
 
-        var now = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = Replication.Current.Revision });
-        var futureFailure = await FailureOf(Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = 1_000_000 }));
+        var currentExplanation = await CreateOperationsClient().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = Replication.Current.Revision });
+        var futureRevisionFailure = await GetFailureStatusAsync(CreateOperationsClient().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = 1_000_000 }));
 
-        now.Revision.Should().Be(Replication.Current.Revision);
-        futureFailure.StatusCode.Should().Be(StatusCode.OutOfRange);
-        futureFailure.Detail.Should().StartWith("this node does not have revision 1000000: it has revisions from ");
+        currentExplanation.Revision.Should().Be(Replication.Current.Revision);
+        futureRevisionFailure.StatusCode.Should().Be(StatusCode.OutOfRange);
+        futureRevisionFailure.Detail.Should().StartWith("this node does not have revision 1000000: it has revisions from ");
     }
 
     [Fact]
-    public async Task ExplainShard_APastRevision_DescribesThatState()
+    public async Task ExplainShard_PastRevision_DescribesTheStateAtThatRevision()
     {
-        await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain" });
-        await PrepareAsync(4);
+        await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain" });
+        await SetUpClusterAsync(4);
         var (shard, pastRevision) = (Replication.Current.Workers[1].Shards[0], Replication.Current.Revision);
         var archive = Server.Services.GetRequiredService<StateArchive>();
         await Eventually.TrueAsync(() =>
@@ -55,13 +55,13 @@ public sealed class OperationsCallsTests : ServiceFixture
         });
         await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
 
-        var past = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = shard, Revision = pastRevision });
-        var now = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = shard });
+        var pastExplanation = await CreateOperationsClient().ExplainShardAsync(new ExplainShardRequest { ShardId = shard, Revision = pastRevision });
+        var currentExplanation = await CreateOperationsClient().ExplainShardAsync(new ExplainShardRequest { ShardId = shard });
 
-        past.Revision.Should().Be(pastRevision);
-        past.Sentences[^1].Should().Be("No move is due.");
-        now.Revision.Should().BeGreaterThan(pastRevision);
-        now.Sentences[^1].Should().Contain("drain").And.Contain("paused");
+        pastExplanation.Revision.Should().Be(pastRevision);
+        pastExplanation.Sentences[^1].Should().Be("No move is due.");
+        currentExplanation.Revision.Should().BeGreaterThan(pastRevision);
+        currentExplanation.Sentences[^1].Should().Contain("drain").And.Contain("paused");
     }
 
     [Theory]
@@ -70,33 +70,33 @@ public sealed class OperationsCallsTests : ServiceFixture
     [InlineData(1UL, "9", 0, StatusCode.NotFound, "worker '9' not found")]
     [InlineData(1UL, "x", 0, StatusCode.InvalidArgument, "worker_id 'x' must be")]
     [InlineData(1UL, "", -1, StatusCode.InvalidArgument, "revision -1 must not be negative")]
-    public async Task ExplainShard_UnknownOrInvalidArguments_FailsWithTheReason(ulong shard, string worker, long revision, StatusCode code, string expected)
+    public async Task ExplainShard_UnknownOrInvalidArguments_FailsWithTheReason(ulong shard, string workerId, long revision, StatusCode code, string expected)
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
 
-        var status = await FailureOf(Operations().ExplainShardAsync(
-            new ExplainShardRequest { ShardId = shard, WorkerId = worker, Revision = revision }));
+        var status = await GetFailureStatusAsync(CreateOperationsClient().ExplainShardAsync(
+            new ExplainShardRequest { ShardId = shard, WorkerId = workerId, Revision = revision }));
 
         status.StatusCode.Should().Be(code);
         status.Detail.Should().StartWith(expected);
     }
 
     [Fact]
-    public async Task PlanMoves_OfADrain_CanBeAppliedByItsHashOnlyWhileItIsCurrent()
+    public async Task ApplyPlan_WithTheHashOfADrainPlan_SucceedsOnlyWhileThePlanIsCurrent()
     {
-        await PrepareAsync(4);
-        await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain", Reason = "by hand" });
+        await SetUpClusterAsync(4);
+        await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain", Reason = "by hand" });
         await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
 
-        var plan = await Operations().PlanMovesAsync(new PlanMovesRequest());
-        var applied = await Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });
-        var again = await FailureOf(Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash }));
+        var plan = await CreateOperationsClient().PlanMovesAsync(new PlanMovesRequest());
+        var applied = await CreateOperationsClient().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });
+        var secondApplyFailure = await GetFailureStatusAsync(CreateOperationsClient().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash }));
 
         plan.Moves.Should().NotBeEmpty().And.OnlyContain(move => move.Kind == "drain" && move.SourceWorkerId == 1);
         applied.Begun.Should().Be(plan.Total);
-        again.StatusCode.Should().Be(StatusCode.Aborted);
-        again.Detail.Should().StartWith("the state has changed").And.EndWith("has no moves");
-        var progress = await Operations().GetProgressAsync(new GetProgressRequest());
+        secondApplyFailure.StatusCode.Should().Be(StatusCode.Aborted);
+        secondApplyFailure.Detail.Should().StartWith("the state has changed").And.EndWith("has no moves");
+        var progress = await CreateOperationsClient().GetProgressAsync(new GetProgressRequest());
         progress.OnTheirWay.Should().Be(plan.Total);
         progress.Moves[0].WaitsFor.Should().NotBeEmpty();
         progress.Sentences.Should().Contain(sentence => sentence.StartsWith("drain has been paused"));
@@ -105,14 +105,14 @@ public sealed class OperationsCallsTests : ServiceFixture
     [Fact]
     public async Task PlanMoves_WithASimulatedFailure_ShowsAllMovesAndCannotBeApplied()
     {
-        await PrepareAsync(4);
+        await SetUpClusterAsync(4);
 
-        var plan = await Operations().PlanMovesAsync(new PlanMovesRequest { DownWorkerIds = { "1" } });
+        var plan = await CreateOperationsClient().PlanMovesAsync(new PlanMovesRequest { DownWorkerIds = { "1" } });
 
         plan.Total.Should().Be(Replication.Current.Workers[1].Shards.Count);
         plan.Hash.Should().BeEmpty();
         Replication.Current.MovingShards.Should().BeEmpty();
-        (await FailureOf(Operations().PlanMovesAsync(new PlanMovesRequest { DrainingWorkerIds = { "9" } }))).StatusCode
+        (await GetFailureStatusAsync(CreateOperationsClient().PlanMovesAsync(new PlanMovesRequest { DrainingWorkerIds = { "9" } }))).StatusCode
             .Should().Be(StatusCode.NotFound);
     }
 
@@ -122,7 +122,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     [InlineData("00000000000000000000000000000000000000000000000000000000000000zz")]
     public async Task ApplyPlan_InvalidHash_FailsWithTheReason(string hash)
     {
-        var failure = await FailureOf(Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = hash }));
+        var failure = await GetFailureStatusAsync(CreateOperationsClient().ApplyPlanAsync(new ApplyPlanRequest { Hash = hash }));
 
         failure.StatusCode.Should().Be(StatusCode.InvalidArgument);
         failure.Detail.Should().Be("hash must be the 64 lower-case hexadecimal digits that a plan shows");
@@ -131,116 +131,116 @@ public sealed class OperationsCallsTests : ServiceFixture
     [Fact]
     public async Task ApplyPlan_WhenNothingHasToMoveAnyMore_ReportsThatNoMovesAreNeeded()
     {
-        await PrepareAsync(4);
+        await SetUpClusterAsync(4);
 
-        var failure = await FailureOf(Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = new string('0', 64) }));
+        var failure = await GetFailureStatusAsync(CreateOperationsClient().ApplyPlanAsync(new ApplyPlanRequest { Hash = new string('0', 64) }));
 
         failure.StatusCode.Should().Be(StatusCode.Aborted);
         failure.Detail.Should().EndWith("has no moves");
     }
 
     [Fact]
-    public async Task CanStop_WorkersOrAZone_SaysWhatWouldBeLost()
+    public async Task CanStop_WorkersOrAZone_ReportsLostRedundancyAndQuorum()
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
 
-        var stopOne = await Operations().CanStopAsync(new CanStopRequest { WorkerIds = { "1" } });
-        var stopTwo = await Operations().CanStopAsync(new CanStopRequest { WorkerIds = { "1", "2" } });
+        var stopOne = await CreateOperationsClient().CanStopAsync(new CanStopRequest { WorkerIds = { "1" } });
+        var stopTwo = await CreateOperationsClient().CanStopAsync(new CanStopRequest { WorkerIds = { "1", "2" } });
 
         stopOne.CanStop.Should().BeTrue();
         (stopOne.Shards, stopOne.ShardsLosingRedundancy, stopOne.ShardsWithoutRefill).Should().Be((16, 16, 16));
         stopTwo.CanStop.Should().BeFalse();
         (stopTwo.ShardsLosingQuorum, stopTwo.LosingQuorum.Count).Should().Be((16, 16));
-        (await FailureOf(Operations().CanStopAsync(new CanStopRequest { Zone = "z" }))).Detail.Should().Be("no worker is in zone 'z'");
-        (await FailureOf(Operations().CanStopAsync(new CanStopRequest()))).Detail.Should().Be("worker_ids or zone is required");
+        (await GetFailureStatusAsync(CreateOperationsClient().CanStopAsync(new CanStopRequest { Zone = "z" }))).Detail.Should().Be("no worker is in zone 'z'");
+        (await GetFailureStatusAsync(CreateOperationsClient().CanStopAsync(new CanStopRequest()))).Detail.Should().Be("worker_ids or zone is required");
     }
 
     [Fact]
-    public async Task GetHistory_Filtered_ShowsTheNewestAndSaysThatThereWereMore()
+    public async Task GetHistory_WithFiltersAndALimit_ReturnsTheNewestMatchesAndReportsWhetherMoreExist()
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
         await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" }).ResponseAsync.ContinueWith(_ => { });
 
-        var all = await Operations().GetHistoryAsync(new GetHistoryRequest());
-        var last = await Operations().GetHistoryAsync(new GetHistoryRequest { Limit = 1, Subject = "worker" });
-        var collection = await Operations().GetHistoryAsync(new GetHistoryRequest { Collection = "docs" });
-        var later = await Operations().GetHistoryAsync(new GetHistoryRequest { AfterRevision = all.Entries[^1].Revision });
+        var fullHistory = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest());
+        var newestWorkerHistory = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Limit = 1, Subject = "worker" });
+        var collectionHistory = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Collection = "docs" });
+        var laterHistory = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { AfterRevision = fullHistory.Entries[^1].Revision });
 
-        all.Entries.Should().HaveCountGreaterThan(3);
-        all.More.Should().BeFalse();
-        last.Entries.Should().ContainSingle().Which.Subject.Should().Be("worker");
-        last.More.Should().BeTrue();
-        collection.Entries.Should().ContainSingle().Which.Text.Should().StartWith("collection 'docs' was created with 16 shards, 1 to 16");
-        later.Entries.Should().BeEmpty();
-        (await FailureOf(Operations().GetHistoryAsync(new GetHistoryRequest { Subject = "x" }))).Detail
+        fullHistory.Entries.Should().HaveCountGreaterThan(3);
+        fullHistory.More.Should().BeFalse();
+        newestWorkerHistory.Entries.Should().ContainSingle().Which.Subject.Should().Be("worker");
+        newestWorkerHistory.More.Should().BeTrue();
+        collectionHistory.Entries.Should().ContainSingle().Which.Text.Should().StartWith("collection 'docs' was created with 16 shards, 1 to 16");
+        laterHistory.Entries.Should().BeEmpty();
+        (await GetFailureStatusAsync(CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Subject = "x" }))).Detail
             .Should().Be("subject 'x' must be one of worker, collection, move, scheduling, cluster");
     }
 
     [Fact]
     public async Task PauseScheduling_IsReportedUntilResumed()
     {
-        await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance", Reason = "night shift" });
-        var paused = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
-        await Operations().ResumeSchedulingAsync(new ResumeSchedulingRequest { Kind = "rebalance" });
-        var resumed = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
+        await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance", Reason = "night shift" });
+        var paused = await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest());
+        await CreateOperationsClient().ResumeSchedulingAsync(new ResumeSchedulingRequest { Kind = "rebalance" });
+        var resumed = await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest());
 
         paused.Pauses.Should().ContainSingle().Which.Should().BeEquivalentTo(new { Kind = "rebalance", Reason = "night shift" });
         resumed.Pauses.Should().BeEmpty();
-        (await FailureOf(Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "all" }))).Detail
+        (await GetFailureStatusAsync(CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "all" }))).Detail
             .Should().Be("kind 'all' must be one of repair, drain, rebalance, leader-balance, split, merge");
     }
 
     [Fact]
-    public async Task Freeze_CausedByANewerState_IsReportedAndCanBeEnded()
+    public async Task Freeze_CausedByWorkersReportingANewerEpoch_IsReportedAndCanBeEnded()
     {
-        await PrepareAsync(3);
+        await SetUpClusterAsync(3);
 
-        var unregistered = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "7" });
-        await Client.HeartbeatAsync(WithLaterEpoch(1));
-        var unconfirmed = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
-        await Client.HeartbeatAsync(WithLaterEpoch(2));
-        var frozen = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
-        var list = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
-        var refused = await FailureOf(Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "new", Dimension = 4 }));
-        var earlyLeave = await FailureOf(Operations().LeaveFreezeAsync(new LeaveFreezeRequest()));
+        var unknownWorkerResponse = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "7" });
+        await Client.HeartbeatAsync(CreateHeartbeatWithNewerEpoch(1));
+        var afterFirstReport = await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest());
+        await Client.HeartbeatAsync(CreateHeartbeatWithNewerEpoch(2));
+        var afterSecondReport = await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest());
+        var responseWhileFrozen = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        var createFailure = await GetFailureStatusAsync(Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "new", Dimension = 4 }));
+        var earlyLeaveFailure = await GetFailureStatusAsync(CreateOperationsClient().LeaveFreezeAsync(new LeaveFreezeRequest()));
         await ReportMembersAsync();
-        var settled = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
-        await Operations().LeaveFreezeAsync(new LeaveFreezeRequest());
-        var after = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        var afterMemberReports = await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest());
+        await CreateOperationsClient().LeaveFreezeAsync(new LeaveFreezeRequest());
+        var responseAfterFreeze = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
 
-        unregistered.Ok.Should().BeFalse();
-        unconfirmed.Freeze.Should().BeNull("a report from a single worker does not freeze the cluster");
-        frozen.Freeze.Reason.Should().Contain("worker 2").And.Contain("epoch 99");
-        frozen.Freeze.UnheardShards.Should().Be(16);
-        frozen.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("leaders of 16 shards have not reported their members since the freeze");
-        earlyLeave.StatusCode.Should().Be(StatusCode.FailedPrecondition);
-        (settled.Freeze.UnheardShards, settled.Freeze.Obstacles.Count).Should().Be((0, 0));
-        (list.Ok, list.Message).Should().Be((true, "[]"));
-        refused.StatusCode.Should().Be(StatusCode.FailedPrecondition);
-        after.Message.Should().NotBe("[]");
-        after.AssignmentsEpoch.Should().BeGreaterThan(list.AssignmentsEpoch);
-        (await Operations().GetSchedulingAsync(new GetSchedulingRequest())).Freeze.Should().BeNull();
+        unknownWorkerResponse.Ok.Should().BeFalse();
+        afterFirstReport.Freeze.Should().BeNull("a report from a single worker does not freeze the cluster");
+        afterSecondReport.Freeze.Reason.Should().Contain("worker 2").And.Contain("epoch 99");
+        afterSecondReport.Freeze.UnheardShards.Should().Be(16);
+        afterSecondReport.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("leaders of 16 shards have not reported their members since the freeze");
+        earlyLeaveFailure.StatusCode.Should().Be(StatusCode.FailedPrecondition);
+        (afterMemberReports.Freeze.UnheardShards, afterMemberReports.Freeze.Obstacles.Count).Should().Be((0, 0));
+        (responseWhileFrozen.Ok, responseWhileFrozen.Message).Should().Be((true, "[]"));
+        createFailure.StatusCode.Should().Be(StatusCode.FailedPrecondition);
+        responseAfterFreeze.Message.Should().NotBe("[]");
+        responseAfterFreeze.AssignmentsEpoch.Should().BeGreaterThan(responseWhileFrozen.AssignmentsEpoch);
+        (await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest())).Freeze.Should().BeNull();
     }
 
     [Fact]
     public async Task DeclareRestore_FreezesTheCluster()
     {
-        await Operations().DeclareRestoreAsync(new DeclareRestoreRequest { Reason = "tape 7" });
+        await CreateOperationsClient().DeclareRestoreAsync(new DeclareRestoreRequest { Reason = "tape 7" });
 
-        (await Operations().GetSchedulingAsync(new GetSchedulingRequest())).Freeze.Reason.Should().Be("it was restored from a backup: tape 7");
+        (await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest())).Freeze.Reason.Should().Be("it was restored from a backup: tape 7");
     }
 
-    private HeartbeatRequest WithLaterEpoch(ulong worker) => new()
+    private HeartbeatRequest CreateHeartbeatWithNewerEpoch(ulong workerId) => new()
     {
-        WorkerId = $"{worker}",
-        ShardProgress = { new ShardProgressInfo { ShardId = Replication.Current.Workers[worker].Shards[0], ShardEpoch = 99 } },
+        WorkerId = $"{workerId}",
+        ShardProgress = { new ShardProgressInfo { ShardId = Replication.Current.Workers[workerId].Shards[0], ShardEpoch = 99 } },
     };
 
-    private async Task PrepareAsync(int workers)
+    private async Task SetUpClusterAsync(int workerCount)
     {
-        await AddWorkersAsync(workers);
+        await AddWorkersAsync(workerCount);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        for (var id = 1; id <= workers; id++)
+        for (var id = 1; id <= workerCount; id++)
         {
             var heartbeat = new HeartbeatRequest { WorkerId = $"{id}" };
             foreach (var shard in Replication.Current.Workers[(ulong)id].Shards)
@@ -263,5 +263,5 @@ public sealed class OperationsCallsTests : ServiceFixture
         }
     }
 
-    private OperationsService.OperationsServiceClient Operations() => new(Server.Channel);
+    private OperationsService.OperationsServiceClient CreateOperationsClient() => new(Server.Channel);
 }

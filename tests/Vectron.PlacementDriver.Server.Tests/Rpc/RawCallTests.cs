@@ -14,39 +14,39 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 /// <summary>Sends GetWorker as plain HTTP/2 requests, including ones that no gRPC client would send.</summary>
 public sealed class RawCallTests : ServiceFixture
 {
-    private const string Path = "/vectron.placementdriver.v1.PlacementService/GetWorker";
-    private const int HeaderBytes = 5;
+    private const string GetWorkerPath = "/vectron.placementdriver.v1.PlacementService/GetWorker";
+    private const int FrameHeaderLength = 5;
 
     private static readonly GetWorkerRequest ValidRequest = new() { Collection = "docs", VectorId = "v" };
 
     private static readonly Dictionary<string, (StatusCode Status, byte[] Body, (string, string)[] Headers)> Requests = new()
     {
-        ["good"] = (StatusCode.OK, Frame(ValidRequest), []),
-        ["without a vector"] = (StatusCode.OK, Frame(new GetWorkerRequest { Collection = "docs" }), []),
-        ["a long id"] = (StatusCode.OK, Frame(new GetWorkerRequest { Collection = "docs", VectorId = new string('v', 5_000) }), []),
-        ["an invalid timeout"] = (StatusCode.OK, Frame(ValidRequest), [("grpc-timeout", "soon")]),
-        ["a timeout of a day"] = (StatusCode.OK, Frame(ValidRequest), [("grpc-timeout", "24H")]),
-        ["compressed"] = (StatusCode.OK, Compressed(ValidRequest), [("grpc-encoding", "gzip")]),
-        ["compressed without an encoding header"] = (StatusCode.Internal, Compressed(ValidRequest), []),
-        ["an unknown collection"] = (StatusCode.NotFound, Frame(new GetWorkerRequest { Collection = "päper %" }), []),
-        ["invalid protobuf"] = (StatusCode.Unknown, Frame([0x0A, 0xFF, 0x01]), []),
-        ["truncated"] = (StatusCode.Internal, Frame(ValidRequest)[..^2], []),
-        ["two messages"] = (StatusCode.Internal, [.. Frame(ValidRequest), .. Frame(ValidRequest)], []),
+        ["valid"] = (StatusCode.OK, CreateFrame(ValidRequest), []),
+        ["without a vector id"] = (StatusCode.OK, CreateFrame(new GetWorkerRequest { Collection = "docs" }), []),
+        ["a long vector id"] = (StatusCode.OK, CreateFrame(new GetWorkerRequest { Collection = "docs", VectorId = new string('v', 5_000) }), []),
+        ["an invalid timeout"] = (StatusCode.OK, CreateFrame(ValidRequest), [("grpc-timeout", "soon")]),
+        ["a timeout of a day"] = (StatusCode.OK, CreateFrame(ValidRequest), [("grpc-timeout", "24H")]),
+        ["compressed"] = (StatusCode.OK, CreateCompressedFrame(ValidRequest), [("grpc-encoding", "gzip")]),
+        ["compressed without an encoding header"] = (StatusCode.Internal, CreateCompressedFrame(ValidRequest), []),
+        ["an unknown collection"] = (StatusCode.NotFound, CreateFrame(new GetWorkerRequest { Collection = "päper %" }), []),
+        ["invalid protobuf"] = (StatusCode.Unknown, CreateFrame([0x0A, 0xFF, 0x01]), []),
+        ["truncated"] = (StatusCode.Internal, CreateFrame(ValidRequest)[..^2], []),
+        ["two messages"] = (StatusCode.Internal, [.. CreateFrame(ValidRequest), .. CreateFrame(ValidRequest)], []),
         ["empty"] = (StatusCode.Internal, [], []),
-        ["declared longer than allowed"] = (StatusCode.ResourceExhausted, [0, 0x7F, 0, 0, 0, 1], []),
+        ["a length prefix above the limit"] = (StatusCode.ResourceExhausted, [0, 0x7F, 0, 0, 0, 1], []),
     };
 
-    public static TheoryData<string> Names => [.. Requests.Keys];
+    public static TheoryData<string> RequestNames => [.. Requests.Keys];
 
     [Theory]
-    [MemberData(nameof(Names))]
-    public async Task AnyRequest_EndsWithItsStatus(string name)
+    [MemberData(nameof(RequestNames))]
+    public async Task GetWorker_RawRequest_ReturnsTheExpectedStatus(string name)
     {
         await CreateDocsCollectionAsync();
-        var (status, body, headers) = Requests[name];
+        var (expectedStatus, body, headers) = Requests[name];
 
-        (await SendAsync(body, headers)).StatusCode.Should().Be(status);
-        InFlight.Should().Be(0);
+        (await SendAsync(body, headers)).StatusCode.Should().Be(expectedStatus);
+        InFlightCount.Should().Be(0);
     }
 
     [Fact]
@@ -54,8 +54,8 @@ public sealed class RawCallTests : ServiceFixture
     {
         await CreateDocsCollectionAsync();
         Replication.Pause();
-        var call = SendAsync(Frame(ValidRequest));
-        await Eventually.TrueAsync(() => Replication.WaitingReads == 1);
+        var call = SendAsync(CreateFrame(ValidRequest));
+        await Eventually.TrueAsync(() => Replication.PendingReadCount == 1);
 
         Time.Advance(TimeSpan.FromSeconds(30));
 
@@ -69,39 +69,39 @@ public sealed class RawCallTests : ServiceFixture
         await CreateDocsCollectionAsync();
         Replication.Pause();
 
-        (await SendAsync(Frame(ValidRequest), ("grpc-timeout", "200m"))).StatusCode.Should().Be(StatusCode.DeadlineExceeded);
-        await Eventually.TrueAsync(() => InFlight == 0 && Replication.WaitingReads == 0);
+        (await SendAsync(CreateFrame(ValidRequest), ("grpc-timeout", "200m"))).StatusCode.Should().Be(StatusCode.DeadlineExceeded);
+        await Eventually.TrueAsync(() => InFlightCount == 0 && Replication.PendingReadCount == 0);
     }
 
     [Fact]
-    public async Task AWaitingCall_CountsAsInFlightAndDelaysShutdown()
+    public async Task WaitingCall_CountsAsInFlightAndDelaysShutdown()
     {
         await CreateDocsCollectionAsync();
         Replication.Pause();
-        var call = SendAsync(Frame(ValidRequest));
-        await Eventually.TrueAsync(() => Replication.WaitingReads == 1);
+        var call = SendAsync(CreateFrame(ValidRequest));
+        await Eventually.TrueAsync(() => Replication.PendingReadCount == 1);
 
-        var idle = Server.Services.GetRequiredService<CallGate>().CloseAsync();
+        var closeTask = Server.Services.GetRequiredService<CallGate>().CloseAsync();
 
-        (InFlight, idle.IsCompleted).Should().Be((1, false));
+        (InFlightCount, closeTask.IsCompleted).Should().Be((1, false));
         Replication.Resume();
         (await call).StatusCode.Should().Be(StatusCode.OK);
-        await idle;
+        await closeTask;
     }
 
-    private int InFlight => Server.Services.GetRequiredService<CallGate>().InFlight;
+    private int InFlightCount => Server.Services.GetRequiredService<CallGate>().InFlightCount;
 
     private async Task CreateDocsCollectionAsync()
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        await LeadAsync(1);
+        await ReportLeadershipAsync(1);
     }
 
     private async Task<Status> SendAsync(byte[] body, params (string Name, string Value)[] headers)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(Server.Grpc, Path))
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(Server.Grpc, GetWorkerPath))
         {
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
@@ -121,18 +121,18 @@ public sealed class RawCallTests : ServiceFixture
             trailers.TryGetValues("grpc-message", out var message) ? message.Single() : "");
     }
 
-    private static byte[] Frame(IMessage message) => Frame(message.ToByteArray());
+    private static byte[] CreateFrame(IMessage message) => CreateFrame(message.ToByteArray());
 
-    private static byte[] Frame(byte[] message, byte flag = 0)
+    private static byte[] CreateFrame(byte[] message, byte compressedFlag = 0)
     {
-        var frame = new byte[HeaderBytes + message.Length];
-        frame[0] = flag;
+        var frame = new byte[FrameHeaderLength + message.Length];
+        frame[0] = compressedFlag;
         BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), message.Length);
-        message.CopyTo(frame, HeaderBytes);
+        message.CopyTo(frame, FrameHeaderLength);
         return frame;
     }
 
-    private static byte[] Compressed(IMessage message)
+    private static byte[] CreateCompressedFrame(IMessage message)
     {
         using var bytes = new MemoryStream();
         using (var gzip = new GZipStream(bytes, CompressionLevel.Fastest, leaveOpen: true))
@@ -140,6 +140,6 @@ public sealed class RawCallTests : ServiceFixture
             message.WriteTo(gzip);
         }
 
-        return Frame(bytes.ToArray(), flag: 1);
+        return CreateFrame(bytes.ToArray(), compressedFlag: 1);
     }
 }

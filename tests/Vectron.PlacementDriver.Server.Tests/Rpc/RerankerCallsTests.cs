@@ -14,8 +14,8 @@ public sealed class RerankerCallsTests : ServiceFixture
         Time.Advance(TimeSpan.FromSeconds(60));
         await Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = "1" });
         await Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = "3" });
-        var now = Time.GetUtcNow().ToUnixTimeMilliseconds();
-        Replication.Apply(new MarkRerankersSilent(RerankerLivenessCheck.FindSilent(Replication.Current, now, 0)));
+        var nowUnixMs = Time.GetUtcNow().ToUnixTimeMilliseconds();
+        Replication.Apply(new MarkRerankersSilent(RerankerLivenessCheck.FindSilent(Replication.Current, nowUnixMs, 0)));
 
         var returnedAddresses = new List<string>();
         for (var i = 0; i < 4; i++)
@@ -27,13 +27,13 @@ public sealed class RerankerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task GetReranker_WithoutAHealthyReranker_IsUnavailableAndSaysWhy()
+    public async Task GetReranker_WithoutAHealthyReranker_FailsWithUnavailableAndTheReason()
     {
-        var noneRegistered = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
+        var noneRegistered = await GetFailureStatusAsync(Client.GetRerankerAsync(new GetRerankerRequest()));
         await RegisterAsync("a:1");
         Time.Advance(TimeSpan.FromSeconds(30));
-        Replication.Apply(new MarkRerankersSilent([new SilentReranker(1, Start.ToUnixTimeMilliseconds())]));
-        var allSilent = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
+        Replication.Apply(new MarkRerankersSilent([new SilentReranker(1, StartTime.ToUnixTimeMilliseconds())]));
+        var allSilent = await GetFailureStatusAsync(Client.GetRerankerAsync(new GetRerankerRequest()));
 
         noneRegistered.Should().Be(new Status(StatusCode.Unavailable, "no reranker has registered"));
         allSilent.Should().Be(new Status(StatusCode.Unavailable, "no reranker is healthy (1 registered)"));
@@ -52,12 +52,12 @@ public sealed class RerankerCallsTests : ServiceFixture
         var reranker = (await Client.ListRerankersAsync(new ListRerankersRequest())).Rerankers.Should().ContainSingle().Which;
 
         (reranker.RerankerId, reranker.GrpcAddress, reranker.Healthy).Should().Be(("1", "a:1", true));
-        reranker.LastHeartbeat.Should().Be(Start.ToUnixTimeSeconds());
+        reranker.LastHeartbeat.Should().Be(StartTime.ToUnixTimeSeconds());
         reranker.Metadata.Should().BeEquivalentTo(new Dictionary<string, string> { ["capabilities"] = "cross-encoder,gpu", ["zone"] = "z" });
     }
 
     [Fact]
-    public async Task ListRerankers_ThatWouldNotFitTheClientsLimit_LeavesTheMetadataOut()
+    public async Task ListRerankers_ResponseExceedsTheSizeLimit_OmitsTheMetadata()
     {
         await Client.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = "a:1", Zone = "z" });
 
@@ -70,7 +70,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     [InlineData("x", StatusCode.InvalidArgument, "reranker_id 'x' must be a decimal number")]
     public async Task RerankerHeartbeat_UnknownOrInvalidId_ReportsTheReason(string id, StatusCode code, string expected)
     {
-        var status = await FailureOf(Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = id }));
+        var status = await GetFailureStatusAsync(Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = id }));
 
         status.StatusCode.Should().Be(code);
         status.Detail.Should().StartWith(expected);
@@ -79,9 +79,9 @@ public sealed class RerankerCallsTests : ServiceFixture
     [Theory]
     [InlineData("0.0.0.0:1", "reranker grpc_address '0.0.0.0:1' is a wildcard")]
     [InlineData("", "reranker grpc_address is required")]
-    public async Task RegisterReranker_UndialableAddress_IsRefused(string address, string expected)
+    public async Task RegisterReranker_WildcardOrEmptyAddress_IsRefused(string address, string expected)
     {
-        var status = await FailureOf(Client.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = address }));
+        var status = await GetFailureStatusAsync(Client.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = address }));
 
         status.StatusCode.Should().Be(StatusCode.InvalidArgument);
         status.Detail.Should().StartWith(expected);

@@ -18,58 +18,58 @@ public sealed class RestoreCallsTests : ServiceFixture
     [Fact]
     public async Task RestoreBackup_OfAnotherCluster_RestoresItsStateAndFreezes()
     {
-        var file = await BackupOfAnotherClusterAsync();
-        await using var client = NewClient();
+        var backupBytes = await TakeBackupOfAnotherClusterAsync();
+        await using var client = CreateClient();
         var progress = new List<long>();
 
         var target = (await client.Admin.CanRestoreAsync()).Value;
-        var restored = await client.Admin.RestoreBackupAsync(new MemoryStream(file), "tape 7", new ProgressRecorder(progress));
+        var restored = await client.Admin.RestoreBackupAsync(new MemoryStream(backupBytes), "tape 7", new ProgressRecorder(progress));
 
         target.RestoreId.Should().Be(0);
         target.ClusterUid.Should().Be(Replication.Current.Identity!.Uid);
         (restored.Workers, restored.Collections, restored.Shards).Should().Be((3, 1, 16));
         restored.NextShardId.Should().Be(17 + (1 << 20));
         progress.Should().NotBeEmpty();
-        progress[^1].Should().Be(file.Length);
+        progress[^1].Should().Be(backupBytes.Length);
         Replication.Current.Freeze!.Reason.ToString().Should().Be("it was restored from a backup: tape 7");
         Replication.Current.Peers.Should().ContainSingle("the restore keeps this cluster's nodes");
         var heartbeat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
         (heartbeat.Ok, heartbeat.Message).Should().Be((true, "[]"));
         (await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" })).Shards.Should().HaveCount(16);
-        (await FailureOf(Backups().BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }))).Detail.Should().Contain("is not new");
+        (await GetFailureStatusAsync(CreateBackupClient().BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }))).Detail.Should().Contain("is not new");
     }
 
     [Fact]
     public async Task RestoreBackup_OfADamagedFile_IsRefusedAndDiscarded()
     {
-        var file = await BackupOfAnotherClusterAsync();
-        file[file.Length / 2] ^= 1;
-        await using var client = NewClient();
+        var backupBytes = await TakeBackupOfAnotherClusterAsync();
+        backupBytes[backupBytes.Length / 2] ^= 1;
+        await using var client = CreateClient();
 
-        var failure = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(file)))
+        var failure = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(backupBytes)))
             .Should().ThrowAsync<PlacementDriverException>();
 
         failure.Which.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         failure.Which.Detail.Should().StartWith("the backup cannot be restored: snapshot: ");
-        Replication.Current.Incoming.Should().BeNull();
+        Replication.Current.IncomingBackup.Should().BeNull();
         Replication.Current.Freeze.Should().BeNull("the cluster is empty again");
     }
 
     [Fact]
     public async Task RestoreBackup_WhoseFileCannotBeRead_IsAbandoned()
     {
-        await using var client = NewClient();
+        await using var client = CreateClient();
 
         await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new BrokenStream())).Should().ThrowAsync<IOException>();
 
-        Replication.Current.Incoming.Should().BeNull();
+        Replication.Current.IncomingBackup.Should().BeNull();
         Replication.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: its sender gave up");
     }
 
     [Fact]
-    public async Task RestoreBackup_OfAHigherFeatureLevel_IsRefusedBeforeAnythingIsWritten()
+    public async Task RestoreBackup_OfAnUnsupportedFeatureLevel_IsRefusedBeforeAnythingIsWritten()
     {
-        var file = await BackupOfAnotherClusterAsync();
+        var backupBytes = await TakeBackupOfAnotherClusterAsync();
         var olderCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.First) { MaxFeatureLevel = FeatureLevels.First };
         await using var server = await RunningServer.StartAsync(olderCluster, Time);
         await Eventually.TrueAsync(() => olderCluster.Current.Peers.Count == 1);
@@ -77,7 +77,7 @@ public sealed class RestoreCallsTests : ServiceFixture
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Channel.Target] });
 
         var checkFailure = await FluentActions.Awaiting(() => client.Admin.CanRestoreAsync(FeatureLevels.Newest)).Should().ThrowAsync<PlacementDriverException>();
-        var restoreFailure = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(file))).Should().ThrowAsync<PlacementDriverException>();
+        var restoreFailure = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(backupBytes))).Should().ThrowAsync<PlacementDriverException>();
 
         checkFailure.Which.Detail.Should().Be(restoreFailure.Which.Detail).And.StartWith(
             $"the backup was made at feature level {FeatureLevels.Newest}, and this cluster is at level 1: node 1 does not support level {FeatureLevels.Newest}, or does not answer. ");
@@ -85,15 +85,15 @@ public sealed class RestoreCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task RestoreBackup_OfALevelThatEveryNodeSupports_RaisesTheLevelFirst()
+    public async Task RestoreBackup_OfAHigherFeatureLevelThatEveryNodeSupports_RaisesTheClusterLevelFirst()
     {
-        var file = await BackupOfAnotherClusterAsync();
+        var backupBytes = await TakeBackupOfAnotherClusterAsync();
         var newCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.First);
         await using var server = await RunningServer.StartAsync(newCluster, Time);
         await Eventually.TrueAsync(() => newCluster.Current.Peers.Count == 1);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Channel.Target] });
 
-        await client.Admin.RestoreBackupAsync(new MemoryStream(file));
+        await client.Admin.RestoreBackupAsync(new MemoryStream(backupBytes));
 
         newCluster.Current.FeatureLevel.Should().Be(FeatureLevels.Newest);
         newCluster.Current.Collections.Should().ContainKey("docs");
@@ -102,54 +102,54 @@ public sealed class RestoreCallsTests : ServiceFixture
     [Theory]
     [InlineData(0, StatusCode.InvalidArgument, "data of 0 bytes must be 1 to 262144 bytes")]
     [InlineData(5, StatusCode.FailedPrecondition, "restore 77 is not in progress")]
-    public async Task AddRestorePart_InvalidRequest_SaysWhy(int bytes, StatusCode code, string expected)
+    public async Task AddRestorePart_InvalidRequest_FailsWithTheReason(int byteCount, StatusCode code, string expected)
     {
-        var status = await FailureOf(Backups().AddRestorePartAsync(
-            new AddRestorePartRequest { RestoreId = 77, Data = ByteString.CopyFrom(new byte[bytes]) }));
+        var status = await GetFailureStatusAsync(CreateBackupClient().AddRestorePartAsync(
+            new AddRestorePartRequest { RestoreId = 77, Data = ByteString.CopyFrom(new byte[byteCount]) }));
 
         (status.StatusCode, status.Detail).Should().Match(((StatusCode Code, string Detail) actual) =>
             actual.Code == code && actual.Detail.StartsWith(expected));
     }
 
     [Fact]
-    public async Task FinishRestore_WithNoChecksum_IsInvalid() =>
-        (await FailureOf(Backups().FinishRestoreAsync(new FinishRestoreRequest { RestoreId = 1 }))).Detail
+    public async Task FinishRestore_WithoutAChecksum_IsRefused() =>
+        (await GetFailureStatusAsync(CreateBackupClient().FinishRestoreAsync(new FinishRestoreRequest { RestoreId = 1 }))).Detail
             .Should().Be("sha256 '' must be 64 lower-case hex digits");
 
     [Fact]
     public async Task RestoreMonitor_NoPartArrivesInTime_AbandonsTheRestore()
     {
-        var begun = await Backups().BeginRestoreAsync(new BeginRestoreRequest());
-        await Backups().AddRestorePartAsync(new AddRestorePartRequest { RestoreId = begun.RestoreId, Data = ByteString.CopyFrom(1) });
+        var beginResponse = await CreateBackupClient().BeginRestoreAsync(new BeginRestoreRequest());
+        await CreateBackupClient().AddRestorePartAsync(new AddRestorePartRequest { RestoreId = beginResponse.RestoreId, Data = ByteString.CopyFrom(1) });
         var monitor = new RestoreMonitor(Replication, Time);
 
-        monitor.Next().Should().BeNull();
+        monitor.GetNextCommand().Should().BeNull();
         Time.Advance(RestoreRule.PartTimeout - TimeSpan.FromSeconds(1));
-        monitor.Next().Should().BeNull();
-        await Backups().AddRestorePartAsync(
-            new AddRestorePartRequest { RestoreId = begun.RestoreId, Number = 1, Data = ByteString.CopyFrom(2) });
-        monitor.Next().Should().BeNull("a new part has arrived");
-        var stale = new AbandonRestore(begun.RestoreId, 1, "");
-        Replication.Apply(stale).IsAccepted.Should().BeFalse();
+        monitor.GetNextCommand().Should().BeNull();
+        await CreateBackupClient().AddRestorePartAsync(
+            new AddRestorePartRequest { RestoreId = beginResponse.RestoreId, Number = 1, Data = ByteString.CopyFrom(2) });
+        monitor.GetNextCommand().Should().BeNull("a new part has arrived");
+        var staleCommand = new AbandonRestore(beginResponse.RestoreId, 1, "");
+        Replication.Apply(staleCommand).IsAccepted.Should().BeFalse();
         Time.Advance(RestoreRule.PartTimeout);
 
-        // The server's own watch may abandon the restore first.
-        var command = monitor.Next();
-        command.Should().BeOneOf(null, new AbandonRestore(begun.RestoreId, 2, "no part arrived for 10 minutes"));
+        // The server runs its own RestoreMonitor, which may abandon the restore first.
+        var command = monitor.GetNextCommand();
+        command.Should().BeOneOf(null, new AbandonRestore(beginResponse.RestoreId, 2, "no part arrived for 10 minutes"));
         if (command is not null)
         {
             Replication.Apply(command);
         }
 
-        await Eventually.TrueAsync(() => Replication.Current.Incoming is null);
+        await Eventually.TrueAsync(() => Replication.Current.IncomingBackup is null);
         Replication.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: no part arrived for 10 minutes");
     }
 
-    private async Task<byte[]> BackupOfAnotherClusterAsync(int version = FeatureLevels.Newest)
+    private async Task<byte[]> TakeBackupOfAnotherClusterAsync(int version = FeatureLevels.Newest)
     {
-        var other = new InMemoryReplicationHost(Time);
-        await using var server = await RunningServer.StartAsync(other, Time);
-        await Eventually.TrueAsync(() => other.Current.Peers.Count == 1);
+        var otherCluster = new InMemoryReplicationHost(Time);
+        await using var server = await RunningServer.StartAsync(otherCluster, Time);
+        await Eventually.TrueAsync(() => otherCluster.Current.Peers.Count == 1);
         for (var i = 1; i <= 3; i++)
         {
             await server.Placement.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"w{i}:1", RaftAddress = $"w{i}:2" });
@@ -168,9 +168,9 @@ public sealed class RestoreCallsTests : ServiceFixture
         return backup.ToArray();
     }
 
-    private PlacementDriverClient NewClient() => new(new PlacementDriverClientOptions { Addresses = [Server.Channel.Target] });
+    private PlacementDriverClient CreateClient() => new(new PlacementDriverClientOptions { Addresses = [Server.Channel.Target] });
 
-    private BackupService.BackupServiceClient Backups() => new(Server.Channel);
+    private BackupService.BackupServiceClient CreateBackupClient() => new(Server.Channel);
 
     private sealed class ProgressRecorder(List<long> values) : IProgress<long>
     {
@@ -179,16 +179,16 @@ public sealed class RestoreCallsTests : ServiceFixture
 
     private sealed class BrokenStream : MemoryStream
     {
-        private bool begun;
+        private bool hasReadOnce;
 
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            if (begun)
+            if (hasReadOnce)
             {
-                throw new IOException("the disk is gone");
+                throw new IOException("simulated disk failure");
             }
 
-            begun = true;
+            hasReadOnce = true;
             return ValueTask.FromResult(buffer.Length);
         }
     }

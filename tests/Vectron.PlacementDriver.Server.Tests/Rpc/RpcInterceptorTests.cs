@@ -42,21 +42,21 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [InlineData(ReplicationFailure.Unavailable, StatusCode.Unavailable, null)]
     [InlineData(ReplicationFailure.OutcomeUnknown, StatusCode.Unavailable, "unknown")]
     [InlineData(ReplicationFailure.Overloaded, StatusCode.ResourceExhausted, null)]
-    public async Task AFailureOfTheReplica_IsMappedToItsStatusCode(ReplicationFailure kind, StatusCode expected, string? outcome)
+    public async Task ReplicationFailure_IsMappedToItsStatusCode(ReplicationFailure kind, StatusCode expected, string? expectedOutcome)
     {
-        Replication.FailWith(new ReplicationException(kind, "why it failed"));
+        Replication.FailWith(new ReplicationException(kind, "the failure reason"));
 
         var failure = await FluentActions
             .Awaiting(() => Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "x" }).ResponseAsync)
             .Should().ThrowAsync<RpcException>();
 
         failure.Which.StatusCode.Should().Be(expected);
-        failure.Which.Status.Detail.Should().Be("why it failed");
-        failure.Which.Trailers.GetValue("vectron-outcome").Should().Be(outcome);
+        failure.Which.Status.Detail.Should().Be("the failure reason");
+        failure.Which.Trailers.GetValue("vectron-outcome").Should().Be(expectedOutcome);
     }
 
     [Fact]
-    public async Task AnUnexpectedErrorAfterAWrite_ReportsAnUnknownOutcome()
+    public async Task Write_FollowedByAnUnexpectedError_ReportsAnUnknownOutcome()
     {
         Replication.Applied += (_, _) => throw new InvalidOperationException("broken on purpose");
 
@@ -76,9 +76,9 @@ public sealed class RpcInterceptorTests : ServiceFixture
 
         await Client.ListCollectionsAsync(new ListCollectionsRequest(), new Metadata { { "consistency", "local" } });
 
-        (await FailureOf(Client.ListCollectionsAsync(new ListCollectionsRequest()))).StatusCode
+        (await GetFailureStatusAsync(Client.ListCollectionsAsync(new ListCollectionsRequest()))).StatusCode
             .Should().Be(StatusCode.Unavailable);
-        (await FailureOf(Client.ListCollectionsAsync(
+        (await GetFailureStatusAsync(Client.ListCollectionsAsync(
             new ListCollectionsRequest(), new Metadata { { "consistency", "linearizable" } }))).StatusCode
             .Should().Be(StatusCode.Unavailable);
     }
@@ -88,7 +88,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     {
         Replication.Become(status => status with { Role = RaftRole.Stopped, WaitingFor = "its state differs" });
 
-        var failure = await FailureOf(Client.ListCollectionsAsync(new ListCollectionsRequest(), new Metadata { { "consistency", "local" } }));
+        var failure = await GetFailureStatusAsync(Client.ListCollectionsAsync(new ListCollectionsRequest(), new Metadata { { "consistency", "local" } }));
 
         failure.StatusCode.Should().Be(StatusCode.Unavailable);
         failure.Detail.Should().Be("its state differs");
@@ -98,19 +98,19 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [InlineData("")]
     [InlineData("Local")]
     [InlineData("eventual")]
-    public async Task AnUnknownConsistency_IsInvalid(string value)
+    public async Task ConsistencyHeader_WithAnUnknownValue_FailsWithInvalidArgument(string value)
     {
         var headers = new Metadata { { "consistency", value } };
 
-        var read = await FailureOf(Client.ListWorkersAsync(new ListWorkersRequest(), headers));
-        var write = await FailureOf(Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "x" }, headers));
+        var read = await GetFailureStatusAsync(Client.ListWorkersAsync(new ListWorkersRequest(), headers));
+        var write = await GetFailureStatusAsync(Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "x" }, headers));
 
         (read.StatusCode, write.StatusCode).Should().Be((StatusCode.InvalidArgument, StatusCode.InvalidArgument));
         read.Detail.Should().Contain("must be local or linearizable");
     }
 
     [Fact]
-    public async Task ARetryWithTheSameKey_GetsTheFirstOutcome()
+    public async Task IdempotencyKey_ReusedForTheSameRequest_ReturnsTheFirstOutcome()
     {
         await AddWorkersAsync(1);
         var request = new CreateCollectionRequest { Name = "docs", Dimension = 4 };
@@ -119,23 +119,23 @@ public sealed class RpcInterceptorTests : ServiceFixture
 
         (await Client.CreateCollectionAsync(request, headers)).Success.Should().BeTrue();
 
-        Replication.LastKey!.Value.Should().Be("key-1");
-        Replication.LastKey.RequestDigest.Should().MatchRegex("^[0-9a-f]{64}$");
+        Replication.LastIdempotencyKey!.Value.Should().Be("key-1");
+        Replication.LastIdempotencyKey.RequestDigest.Should().MatchRegex("^[0-9a-f]{64}$");
     }
 
     [Fact]
-    public async Task ADifferentRequestWithAUsedKey_IsInvalid()
+    public async Task IdempotencyKey_ReusedForADifferentRequest_FailsWithInvalidArgument()
     {
         await AddWorkersAsync(1);
         var headers = new Metadata { { "idempotency-key", "key-1" } };
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 }, headers);
 
-        var other = await FailureOf(Client.CreateCollectionAsync(
+        var differentArgumentsFailure = await GetFailureStatusAsync(Client.CreateCollectionAsync(
             new CreateCollectionRequest { Name = "docs", Dimension = 5 }, headers));
-        var otherMethod = await FailureOf(Client.DeleteCollectionAsync(
+        var differentMethodFailure = await GetFailureStatusAsync(Client.DeleteCollectionAsync(
             new DeleteCollectionRequest { Name = "docs" }, headers));
 
-        (other.StatusCode, otherMethod.StatusCode).Should().Be((StatusCode.InvalidArgument, StatusCode.InvalidArgument));
+        (differentArgumentsFailure.StatusCode, differentMethodFailure.StatusCode).Should().Be((StatusCode.InvalidArgument, StatusCode.InvalidArgument));
         Replication.Current.Collections.Should().ContainKey("docs");
     }
 
@@ -144,56 +144,56 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [InlineData(1, true)]
     [InlineData(128, true)]
     [InlineData(129, false)]
-    public async Task AnIdempotencyKey_IsAcceptedOnlyWithinItsLengthLimits(int length, bool accepted)
+    public async Task IdempotencyKey_IsAcceptedOnlyWithinItsLengthLimits(int length, bool isAccepted)
     {
         await AddWorkersAsync(1);
         var call = Client.CreateCollectionAsync(
             new CreateCollectionRequest { Name = "docs", Dimension = 4 },
             new Metadata { { "idempotency-key", new string('~', length) } });
 
-        if (accepted)
+        if (isAccepted)
         {
             await call;
         }
         else
         {
-            var status = await FailureOf(call);
+            var status = await GetFailureStatusAsync(call);
             status.StatusCode.Should().Be(StatusCode.InvalidArgument);
             status.Detail.Should().Contain("idempotency-key");
         }
     }
 
     [Fact]
-    public async Task ACallWithoutADeadline_EndsAtTheServersDefaultDeadline()
+    public async Task Call_WithoutADeadline_EndsAtTheDefaultDeadline()
     {
         Replication.Pause();
         var call = Client.ListCollectionsAsync(new ListCollectionsRequest());
-        await Eventually.TrueAsync(() => Replication.WaitingReads == 1);
+        await Eventually.TrueAsync(() => Replication.PendingReadCount == 1);
 
         Time.Advance(TimeSpan.FromSeconds(30));
 
-        var status = await FailureOf(call);
+        var status = await GetFailureStatusAsync(call);
         status.StatusCode.Should().Be(StatusCode.DeadlineExceeded);
         status.Detail.Should().Contain("30 s");
     }
 
     [Fact]
-    public async Task ACallWithADeadline_EndsAtThatDeadline()
+    public async Task Call_WithADeadline_EndsAtThatDeadline()
     {
         Replication.Pause();
 
-        var status = await FailureOf(Client.ListCollectionsAsync(
+        var status = await GetFailureStatusAsync(Client.ListCollectionsAsync(
             new ListCollectionsRequest(), deadline: TimeProvider.System.GetUtcNow().AddMilliseconds(200).UtcDateTime));
 
         status.StatusCode.Should().Be(StatusCode.DeadlineExceeded);
-        await Eventually.TrueAsync(() => Replication.WaitingReads == 0);
+        await Eventually.TrueAsync(() => Replication.PendingReadCount == 0);
     }
 
     [Theory]
     [InlineData("1n")]
     [InlineData("99n")]
     [InlineData("0m")]
-    public async Task ACallWithoutTimeLeft_EndsAtOnce(string timeout)
+    public async Task Call_WithAnExpiredDeadline_FailsImmediately(string timeout)
     {
         Replication.Pause();
         using var http = new HttpClient();
@@ -213,13 +213,13 @@ public sealed class RpcInterceptorTests : ServiceFixture
         var trailers = response.TrailingHeaders.Concat(response.Headers).ToLookup(header => header.Key, header => header.Value.Single());
         trailers["grpc-status"].Should().Equal($"{(int)StatusCode.DeadlineExceeded}");
         trailers["grpc-message"].Single().Should().Contain("nothing was done");
-        Replication.WaitingReads.Should().Be(0);
+        Replication.PendingReadCount.Should().Be(0);
     }
 
     [Fact]
-    public async Task AMessageBeyondTheLimit_IsRefusedAndTheServerKeepsServing()
+    public async Task Request_LargerThanTheSizeLimit_IsRefusedAndTheServerKeepsServing()
     {
-        var status = await FailureOf(Client.GetWorkerAsync(
+        var status = await GetFailureStatusAsync(Client.GetWorkerAsync(
             new GetWorkerRequest { Collection = "docs", VectorId = new string('v', 5 * 1024 * 1024) }));
 
         status.StatusCode.Should().Be(StatusCode.ResourceExhausted);

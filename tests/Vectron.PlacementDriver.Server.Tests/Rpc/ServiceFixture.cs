@@ -10,9 +10,9 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 /// <summary>A server for an initialized single-node cluster, with a fake clock that tests advance.</summary>
 public abstract class ServiceFixture : IAsyncLifetime
 {
-    private protected static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
+    private protected static readonly DateTimeOffset StartTime = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
-    private protected FakeTimeProvider Time { get; } = new(Start);
+    private protected FakeTimeProvider Time { get; } = new(StartTime);
 
     private protected InMemoryReplicationHost Replication { get; private set; } = null!;
 
@@ -24,7 +24,7 @@ public abstract class ServiceFixture : IAsyncLifetime
     {
         Replication = new InMemoryReplicationHost(Time);
         Server = await RunningServer.StartAsync(
-            Replication, Time, mapPeers: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
+            Replication, Time, mapPeerEndpoints: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
         await Eventually.TrueAsync(() => Replication.Current.Peers.Count == 1);
 
         // The worker health monitor reads once at startup. Wait for that read, so that tests count only their own reads.
@@ -38,7 +38,7 @@ public abstract class ServiceFixture : IAsyncLifetime
     }
 
     /// <summary>Asserts that a call fails, and returns its status.</summary>
-    private protected static async Task<Status> FailureOf<T>(AsyncUnaryCall<T> call)
+    private protected static async Task<Status> GetFailureStatusAsync<T>(AsyncUnaryCall<T> call)
     {
         var failure = await FluentActions.Awaiting(() => call.ResponseAsync).Should().ThrowAsync<RpcException>();
         return failure.Which.Status;
@@ -49,17 +49,17 @@ public abstract class ServiceFixture : IAsyncLifetime
     {
         for (var i = 1; i <= count; i++)
         {
-            var registered = await Client.RegisterWorkerAsync(new RegisterWorkerRequest
+            var registration = await Client.RegisterWorkerAsync(new RegisterWorkerRequest
             {
                 GrpcAddress = $"worker-{i}:9090",
                 RaftAddress = $"worker-{i}:9191",
             });
-            await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = registered.WorkerId });
+            await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = registration.WorkerId });
         }
     }
 
     /// <summary>Sends a heartbeat in which the worker reports that it leads all its shards.</summary>
-    private protected async Task LeadAsync(ulong workerId)
+    private protected async Task ReportLeadershipAsync(ulong workerId)
     {
         var heartbeat = new HeartbeatRequest { WorkerId = $"{workerId}" };
         foreach (var shard in Replication.Current.Workers[workerId].Shards)
@@ -71,7 +71,7 @@ public abstract class ServiceFixture : IAsyncLifetime
         (await Client.HeartbeatAsync(heartbeat)).Ok.Should().BeTrue();
     }
 
-    // Tests count waiting reads, so the periodic health check must not add any reads.
-    private static void DisablePeriodicChecks(HealthCheckPublisherOptions health) =>
-        (health.Delay, health.Period) = (TimeSpan.FromDays(1), TimeSpan.FromDays(1));
+    // Some tests count the pending reads, so the periodic health check must not add reads of its own.
+    private static void DisablePeriodicChecks(HealthCheckPublisherOptions options) =>
+        (options.Delay, options.Period) = (TimeSpan.FromDays(1), TimeSpan.FromDays(1));
 }

@@ -8,32 +8,32 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class WorkerAddressTests : ServiceFixture
 {
     [Fact]
-    public async Task RegisterWorker_InOtherLetterCase_KeepsItsId()
+    public async Task RegisterWorker_SameRaftAddressInDifferentCase_ReturnsTheSameId()
     {
         var first = await RegisterAsync("w1:9090", "Worker-1.Example:9191");
-        var again = await RegisterAsync("w1:9090", "worker-1.example:9191");
+        var second = await RegisterAsync("w1:9090", "worker-1.example:9191");
 
-        again.WorkerId.Should().Be(first.WorkerId);
+        second.WorkerId.Should().Be(first.WorkerId);
         Replication.Current.Workers.Should().ContainSingle().Which.Value.RaftAddress.Should().Be("Worker-1.Example:9191");
     }
 
     [Fact]
-    public async Task RegisterWorker_TwoWorkersWithTheSameRaftAddress_RaisesANotice()
+    public async Task RegisterWorker_TwoWorkersWithTheSameRaftAddress_RaisesAnOperatorNotice()
     {
         var notices = Server.Services.GetRequiredService<OperatorNotices>();
         await RegisterAsync("10.0.0.1:9000", "localhost:9100");
         await RegisterAsync("10.0.0.2:9000", "localhost:9100");
-        notices.Recent().Should().BeEmpty("a worker may have moved");
+        notices.GetRecent().Should().BeEmpty("a single change may just mean that the worker has a new gRPC address");
 
         await RegisterAsync("10.0.0.1:9000", "localhost:9100");
         await RegisterAsync("10.0.0.2:9000", "localhost:9100");
 
-        notices.Recent().Should().ContainSingle().Which.Should().Be(
+        notices.GetRecent().Should().ContainSingle().Which.Should().Be(
             "two workers, 10.0.0.1:9000 and 10.0.0.2:9000, register with the same raft address localhost:9100 and are both treated as worker 1: give each its own address");
         Time.Advance(TimeSpan.FromHours(2));
-        notices.Recent().Should().BeEmpty();
+        notices.GetRecent().Should().BeEmpty();
     }
 
-    private async Task<RegisterWorkerResponse> RegisterAsync(string grpc, string raft) =>
-        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = grpc, RaftAddress = raft });
+    private async Task<RegisterWorkerResponse> RegisterAsync(string grpcAddress, string raftAddress) =>
+        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = grpcAddress, RaftAddress = raftAddress });
 }

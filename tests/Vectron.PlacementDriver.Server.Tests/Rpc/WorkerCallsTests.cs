@@ -8,21 +8,21 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class WorkerCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task RegisterWorker_TheSameRaftAddress_KeepsItsId()
+    public async Task RegisterWorker_SameRaftAddress_ReturnsTheSameId()
     {
-        var first = await Client.RegisterWorkerAsync(Registration());
-        var other = await Client.RegisterWorkerAsync(Registration(raft: "b:2"));
-        var again = await Client.RegisterWorkerAsync(Registration(grpc: "moved:1"));
+        var first = await Client.RegisterWorkerAsync(CreateRegisterRequest());
+        var other = await Client.RegisterWorkerAsync(CreateRegisterRequest(raftAddress: "b:2"));
+        var repeated = await Client.RegisterWorkerAsync(CreateRegisterRequest(grpcAddress: "moved:1"));
 
-        (first.WorkerId, other.WorkerId, again.WorkerId).Should().Be(("1", "2", "1"));
-        again.Success.Should().BeTrue();
+        (first.WorkerId, other.WorkerId, repeated.WorkerId).Should().Be(("1", "2", "1"));
+        repeated.Success.Should().BeTrue();
         Replication.Current.Workers[1].GrpcAddress.Should().Be("moved:1");
     }
 
     [Fact]
-    public async Task RegisterWorker_EveryField_IsKept()
+    public async Task RegisterWorker_AllFieldsSet_StoresEveryField()
     {
-        var request = Registration();
+        var request = CreateRegisterRequest();
         request.Capabilities.AddRange(["write", "gpu"]);
         (request.CpuCores, request.MemoryBytes, request.DiskBytes) = (8, 1L << 40, long.MaxValue);
         (request.Rack, request.Zone, request.Region, request.DataIncarnation) = ("r", "z", "g", "disk-1");
@@ -54,9 +54,9 @@ public sealed class WorkerCallsTests : ServiceFixture
             new ShardMetrics { ShardId = 999, VectorCount = 1 },
         ]);
 
-        var answer = await Client.HeartbeatAsync(heartbeat);
+        var response = await Client.HeartbeatAsync(heartbeat);
 
-        answer.Ok.Should().BeTrue();
+        response.Ok.Should().BeTrue();
         Replication.Current.Workers[1].ShardLoads.Should().Equal(
             new ShardLoad(1, 1_000, 12_500),
             new ShardLoad(3, ShardLoad.MaxVectors, ShardLoad.MaxMilliQueriesPerSecond));
@@ -72,11 +72,11 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("a:1", "0.0.0.0:7", "worker raft_address '0.0.0.0:7' is a wildcard")]
     [InlineData("[::]:1", "a:2", "worker grpc_address '[::]:1' is a wildcard")]
     [InlineData("a\n:1", "a:2", "control character")]
-    public async Task RegisterWorker_InvalidAddress_IsRefusedAndChangesNothing(string grpc, string raft, string expected)
+    public async Task RegisterWorker_InvalidAddress_IsRefusedAndChangesNothing(string grpcAddress, string raftAddress, string expected)
     {
         var revision = Replication.Current.Revision;
 
-        var status = await FailureOf(Client.RegisterWorkerAsync(Registration(grpc, raft)));
+        var status = await GetFailureStatusAsync(Client.RegisterWorkerAsync(CreateRegisterRequest(grpcAddress, raftAddress)));
 
         status.StatusCode.Should().Be(StatusCode.InvalidArgument);
         status.Detail.Should().Contain(expected);
@@ -93,10 +93,10 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("capability", 256, false)]
     [InlineData("capability", 0, false)]
     [InlineData("grpc_address", 1_048_576, false)]
-    public async Task RegisterWorker_TextField_IsAcceptedUpToItsLimit(string field, int length, bool accepted)
+    public async Task RegisterWorker_TextField_IsAcceptedUpToItsLimit(string field, int length, bool isAccepted)
     {
         var text = new string('x', length);
-        var request = Registration();
+        var request = CreateRegisterRequest();
         switch (field)
         {
             case "rack": request.Rack = text; break;
@@ -107,32 +107,32 @@ public sealed class WorkerCallsTests : ServiceFixture
             default: request.GrpcAddress = text + ":1"; break;
         }
 
-        await ShouldAcceptOrRejectAsync(Client.RegisterWorkerAsync(request), accepted, field);
+        await AssertAcceptedOrRejectedAsync(Client.RegisterWorkerAsync(request), isAccepted, field);
     }
 
     [Theory]
     [InlineData(64, true)]
     [InlineData(65, false)]
-    public async Task RegisterWorker_Capabilities_AreAcceptedUpToTheirLimit(int count, bool accepted)
+    public async Task RegisterWorker_Capabilities_AreAcceptedUpToTheirLimit(int count, bool isAccepted)
     {
-        var request = Registration();
+        var request = CreateRegisterRequest();
         request.Capabilities.AddRange(Enumerable.Range(0, count).Select(i => $"c{i}"));
 
-        await ShouldAcceptOrRejectAsync(Client.RegisterWorkerAsync(request), accepted, "capabilities");
+        await AssertAcceptedOrRejectedAsync(Client.RegisterWorkerAsync(request), isAccepted, "capabilities");
     }
 
     [Theory]
     [InlineData("cpu_cores", -1)]
     [InlineData("memory_bytes", long.MinValue)]
     [InlineData("disk_bytes", -1)]
-    public async Task RegisterWorker_ANegativeResource_IsRefused(string field, long value)
+    public async Task RegisterWorker_NegativeResourceValue_IsRefused(string field, long value)
     {
-        var request = Registration();
+        var request = CreateRegisterRequest();
         request.CpuCores = field == "cpu_cores" ? (int)value : 0;
         request.MemoryBytes = field == "memory_bytes" ? value : 0;
         request.DiskBytes = field == "disk_bytes" ? value : 0;
 
-        await ShouldAcceptOrRejectAsync(Client.RegisterWorkerAsync(request), accepted: false, field);
+        await AssertAcceptedOrRejectedAsync(Client.RegisterWorkerAsync(request), isAccepted: false, field);
     }
 
     [Theory]
@@ -145,9 +145,9 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData(" 1")]
     [InlineData("1.0")]
     [InlineData("18446744073709551616")]
-    public async Task Heartbeat_AMalformedId_IsInvalid(string id)
+    public async Task Heartbeat_MalformedWorkerId_FailsWithInvalidArgument(string id)
     {
-        var status = await FailureOf(Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = id }));
+        var status = await GetFailureStatusAsync(Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = id }));
 
         status.StatusCode.Should().Be(StatusCode.InvalidArgument);
         status.Detail.Should().Contain("worker_id");
@@ -156,12 +156,12 @@ public sealed class WorkerCallsTests : ServiceFixture
     [Theory]
     [InlineData("1")]
     [InlineData("18446744073709551615")]
-    public async Task Heartbeat_AnUnknownId_IsAnsweredNotOkWithTheReason(string id)
+    public async Task Heartbeat_UnknownWorkerId_ReturnsNotOkWithTheReason(string id)
     {
-        var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = id });
+        var response = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = id });
 
-        answer.Ok.Should().BeFalse();
-        answer.Message.Should().Contain($"worker '{id}' is not registered");
+        response.Ok.Should().BeFalse();
+        response.Message.Should().Contain($"worker '{id}' is not registered");
     }
 
     [Theory]
@@ -178,7 +178,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("memory_usage_percent", 2_000_000f, null)]
     [InlineData("disk_usage_percent", float.MaxValue, null)]
     [InlineData("disk_usage_percent", 99.9994f, 99_999)]
-    public async Task Heartbeat_APercentage_IsKeptInThousandthsOrRefused(string field, float percent, int? expected)
+    public async Task Heartbeat_UsagePercentage_IsStoredInThousandthsOrRefusedIfInvalid(string field, float percent, int? expectedMilliPercent)
     {
         await AddWorkersAsync(1);
         var heartbeat = new HeartbeatRequest { WorkerId = "1" };
@@ -190,10 +190,10 @@ public sealed class WorkerCallsTests : ServiceFixture
         }
 
         // An idempotency key makes the server write the heartbeat to the log at once.
-        await ShouldAcceptOrRejectAsync(Client.HeartbeatAsync(heartbeat, new Metadata { { "idempotency-key", "1" } }), expected is not null, field);
+        await AssertAcceptedOrRejectedAsync(Client.HeartbeatAsync(heartbeat, new Metadata { { "idempotency-key", "1" } }), expectedMilliPercent is not null, field);
 
         var load = Replication.Current.Workers[1].Load;
-        new[] { load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent }.Max().Should().Be(expected ?? 0);
+        new[] { load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent }.Max().Should().Be(expectedMilliPercent ?? 0);
     }
 
     [Theory]
@@ -202,19 +202,19 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData(1e13f, false)]
     [InlineData(-1f, false)]
     [InlineData(float.NaN, false)]
-    public async Task Heartbeat_QueryRate_IsAcceptedOnlyWithinItsBounds(float rate, bool accepted)
+    public async Task Heartbeat_QueryRate_IsAcceptedOnlyWithinItsBounds(float rate, bool isAccepted)
     {
         await AddWorkersAsync(1);
 
-        await ShouldAcceptOrRejectAsync(
-            Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", QueriesPerSecond = rate }), accepted, "queries_per_second");
+        await AssertAcceptedOrRejectedAsync(
+            Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", QueriesPerSecond = rate }), isAccepted, "queries_per_second");
     }
 
     [Theory]
     [InlineData("vector_count")]
     [InlineData("memory_bytes")]
     [InlineData("active_shards")]
-    public async Task Heartbeat_ANegativeCount_IsRefused(string field)
+    public async Task Heartbeat_NegativeCount_IsRefused(string field)
     {
         await AddWorkersAsync(1);
         var heartbeat = new HeartbeatRequest { WorkerId = "1" };
@@ -222,36 +222,36 @@ public sealed class WorkerCallsTests : ServiceFixture
         heartbeat.MemoryBytes = field == "memory_bytes" ? -1 : long.MaxValue;
         heartbeat.ActiveShards = field == "active_shards" ? -1 : long.MaxValue;
 
-        await ShouldAcceptOrRejectAsync(Client.HeartbeatAsync(heartbeat), accepted: false, field);
+        await AssertAcceptedOrRejectedAsync(Client.HeartbeatAsync(heartbeat), isAccepted: false, field);
     }
 
     [Fact]
-    public async Task Heartbeat_OfAWorkerWithShards_ReturnsItsAssignmentsAndEpoch()
+    public async Task Heartbeat_FromAWorkerWithShards_ReturnsItsAssignmentsAndEpoch()
     {
         await AddWorkersAsync(3);
         var before = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
 
-        var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
+        var response = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
 
         before.Message.Should().Be("[]");
-        answer.Ok.Should().BeTrue();
-        answer.AssignmentsEpoch.Should().BeGreaterThan(before.AssignmentsEpoch);
-        using var list = JsonDocument.Parse(answer.Message);
-        list.RootElement.GetArrayLength().Should().Be(16);
-        var first = list.RootElement[0];
+        response.Ok.Should().BeTrue();
+        response.AssignmentsEpoch.Should().BeGreaterThan(before.AssignmentsEpoch);
+        using var assignments = JsonDocument.Parse(response.Message);
+        assignments.RootElement.GetArrayLength().Should().Be(16);
+        var first = assignments.RootElement[0];
         first.GetProperty("shard_info").GetProperty("collection").GetString().Should().Be("docs");
         first.GetProperty("initial_members").GetProperty("2").GetString().Should().Be("worker-2:9191");
         first.GetProperty("bootstrap").GetBoolean().Should().BeTrue();
     }
 
     [Fact]
-    public async Task Heartbeat_AfterAChangeOfItsShards_IsNotAnsweredFromTheCache()
+    public async Task Heartbeat_AfterTheWorkersShardsChange_DoesNotReturnCachedAssignments()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         var before = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
-        await LeadAsync(1);
+        await ReportLeadershipAsync(1);
 
         var after = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
 
@@ -260,30 +260,30 @@ public sealed class WorkerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Heartbeat_WithAShardThatWasNeverAssigned_IsAnsweredNotOkWithoutAList()
+    public async Task Heartbeat_ReportsAShardThatWasNeverAssigned_ReturnsNotOkWithoutAssignments()
     {
         await AddWorkersAsync(4);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         var unassignedShardId = Replication.Current.Shards.Values.First(shard => !shard.Replicas.Contains(1)).Id;
 
-        var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { unassignedShardId } });
+        var response = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { unassignedShardId } });
 
-        answer.Ok.Should().BeFalse();
-        answer.Message.Should().Contain($"shard {unassignedShardId}").And.NotStartWith("[");
+        response.Ok.Should().BeFalse();
+        response.Message.Should().Contain($"shard {unassignedShardId}").And.NotStartWith("[");
     }
 
-    private static RegisterWorkerRequest Registration(string grpc = "a:1", string raft = "a:2") =>
-        new() { GrpcAddress = grpc, RaftAddress = raft };
+    private static RegisterWorkerRequest CreateRegisterRequest(string grpcAddress = "a:1", string raftAddress = "a:2") =>
+        new() { GrpcAddress = grpcAddress, RaftAddress = raftAddress };
 
-    private static async Task ShouldAcceptOrRejectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
+    private static async Task AssertAcceptedOrRejectedAsync<T>(AsyncUnaryCall<T> call, bool isAccepted, string field)
     {
-        if (accepted)
+        if (isAccepted)
         {
             await call;
             return;
         }
 
-        var status = await FailureOf(call);
+        var status = await GetFailureStatusAsync(call);
         status.StatusCode.Should().Be(StatusCode.InvalidArgument);
         status.Detail.Should().Contain(field);
         status.Detail.Length.Should().BeLessThan(1_000);

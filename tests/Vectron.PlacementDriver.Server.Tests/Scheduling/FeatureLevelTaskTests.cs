@@ -15,46 +15,46 @@ public sealed class FeatureLevelTaskTests
     public FeatureLevelTaskTests()
     {
         replication = new InMemoryReplicationHost(time, featureLevel: FeatureLevels.First);
-        replication.Apply(new ClusterInitialization(replication, SettingsReading.Read().Options).Next()!);
+        replication.Apply(new ClusterInitialization(replication, TestSettingsReader.Read().Options).GetNextCommand()!);
     }
 
     [Fact]
-    public void Next_WhenEveryMemberSupportsAHigherLevel_RaisesItOnce()
+    public void Next_WhenEveryMemberSupportsAHigherLevel_RaisesTheLevelOnce()
     {
         var task = CreateTask();
 
-        replication.Apply(task.Next()!).IsAccepted.Should().BeTrue();
+        replication.Apply(task.GetNextCommand()!).IsAccepted.Should().BeTrue();
 
         replication.Current.FeatureLevel.Should().Be(FeatureLevels.Newest);
-        task.Next().Should().BeNull();
+        task.GetNextCommand().Should().BeNull();
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void Next_WhileAMemberIsSilentOrSupportsNoHigherLevel_WaitsAndAsksAgain(int supported)
+    public void Next_WhileAMemberIsUnreachableOrSupportsNoHigherLevel_RetriesLater(int supportedLevel)
     {
-        replication.MaxFeatureLevel = supported;
+        replication.MaxFeatureLevel = supportedLevel;
         var task = CreateTask();
-        task.Next().Should().BeNull();
+        task.GetNextCommand().Should().BeNull();
         replication.MaxFeatureLevel = FeatureLevels.Newest;
 
-        task.Next().Should().BeNull("members are asked every five seconds");
+        task.GetNextCommand().Should().BeNull("the members are polled only every five seconds");
         time.Advance(TimeSpan.FromSeconds(5));
 
-        task.Next().Should().Be(new RaiseFeatureLevel(FeatureLevels.Newest));
+        task.GetNextCommand().Should().Be(new RaiseFeatureLevel(FeatureLevels.Newest));
     }
 
     [Fact]
-    public void Next_OnANodeThatHoldsTheLevelBack_DoesNothing() => CreateTask("-max-feature-level 1").Next().Should().BeNull();
+    public void Next_WhenMaxFeatureLevelIsTheCurrentLevel_DoesNothing() => CreateTask("-max-feature-level 1").GetNextCommand().Should().BeNull();
 
     [Fact]
     public void Next_OnAFollower_DoesNothing()
     {
         replication.Become(status => status with { Role = RaftRole.Follower });
 
-        CreateTask().Next().Should().BeNull();
+        CreateTask().GetNextCommand().Should().BeNull();
     }
 
-    private FeatureLevelTask CreateTask(string flags = "") => new(replication, SettingsReading.Read(flags).Options, time);
+    private FeatureLevelTask CreateTask(string flags = "") => new(replication, TestSettingsReader.Read(flags).Options, time);
 }

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 public sealed class FreezeMonitorTests
 {
     private readonly FakeTimeProvider time = new();
-    private readonly RecordedLog<FreezeMonitor> log = new();
+    private readonly RecordingLogger<FreezeMonitor> log = new();
     private readonly InMemoryReplicationHost replication;
 
     public FreezeMonitorTests()
@@ -22,17 +22,17 @@ public sealed class FreezeMonitorTests
     }
 
     [Fact]
-    public void Next_WhileFrozen_LogsOnceAMinuteEvenOnFollowersAndLogsTheEnd()
+    public void Next_OnAFollowerOfAFrozenCluster_LogsOnceAMinuteAndWhenTheFreezeEnds()
     {
         replication.Become(status => status with { Role = RaftRole.Follower });
         var monitor = new FreezeMonitor(replication, time, log.Factory);
-        monitor.Next().Should().BeNull();
+        monitor.GetNextCommand().Should().BeNull();
         log.Lines.Should().BeEmpty();
 
         replication.Apply(new DeclareRestore("tape 7"));
         PollFor(monitor, TimeSpan.FromSeconds(150));
 
-        log.Lines.Should().HaveCount(3, "the watch logs at once and then once a minute")
+        log.Lines.Should().HaveCount(3, "the monitor logs immediately and then once a minute")
             .And.OnlyContain(line => line.Level == LogLevel.Error && line.Message.Contains("tape 7", StringComparison.Ordinal));
         log.Lines.Clear();
         replication.Apply(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
@@ -62,7 +62,7 @@ public sealed class FreezeMonitorTests
     {
         for (var elapsed = TimeSpan.Zero; elapsed < duration; elapsed += TimeSpan.FromSeconds(1))
         {
-            monitor.Next().Should().BeNull("the watch only logs and proposes no command");
+            monitor.GetNextCommand().Should().BeNull("the monitor only logs and proposes no command");
             time.Advance(TimeSpan.FromSeconds(1));
         }
     }

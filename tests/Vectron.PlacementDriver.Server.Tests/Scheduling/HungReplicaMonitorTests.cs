@@ -25,44 +25,44 @@ public sealed class HungReplicaMonitorTests
         for (var id = 1; id <= 3; id++)
         {
             replication.Apply(new RegisterWorker($"w{id}:1", $"w{id}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "")).IsAccepted.Should().BeTrue();
-            replication.Apply(Heartbeat((ulong)id));
+            replication.Apply(CreateHeartbeat((ulong)id));
         }
 
         replication.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
     }
 
     [Fact]
-    public void Next_LeaderStopsReportingOneShard_MarksThatReplicaHungUntilItReports()
+    public void Next_LeaderOmitsOneShardsMembership_MarksTheReplicaHungUntilReportsResume()
     {
-        RunFor(DetectionTime, reported: [1]);
+        RunFor(DetectionTime, reportedShardIds: [1]);
         var hungShards = replication.Current.Workers[1].HungShards;
-        RunFor(DetectionTime, reported: [1, 2]);
+        RunFor(DetectionTime, reportedShardIds: [1, 2]);
 
         hungShards.Should().Equal(2UL);
         replication.Current.Workers[1].HungShards.Should().BeNull();
     }
 
     [Fact]
-    public void Next_WorkersNeverReportMembers_FindsNothing()
+    public void Next_WorkersNeverReportMembership_MarksNoReplicaHung()
     {
-        RunFor(DetectionTime, reported: []);
+        RunFor(DetectionTime, reportedShardIds: []);
 
         replication.Current.Workers[1].HungShards.Should().BeNull("these workers do not support membership reports");
     }
 
     [Fact]
-    public void Next_ReplicaStallsWhileOthersAdvance_MarksItHung()
+    public void Next_ReplicaStallsWhileOthersAdvance_MarksTheReplicaHung()
     {
-        RunFor(DetectionTime, reported: [1, 2], stalled: 3);
+        RunFor(DetectionTime, reportedShardIds: [1, 2], stalledWorkerId: 3);
 
         replication.Current.Workers[3].HungShards.Should().Equal(1UL);
         replication.Current.Workers[2].HungShards.Should().BeNull();
     }
 
-    private static RecordHeartbeat Heartbeat(ulong worker) => new(worker, WorkerLoad.None, [], [], [], []);
+    private static RecordHeartbeat CreateHeartbeat(ulong workerId) => new(workerId, WorkerLoad.None, [], [], [], []);
 
     // Advances the clock while all workers send heartbeats. Worker 1 leads both shards.
-    private void RunFor(TimeSpan duration, ulong[] reported, ulong stalled = 0)
+    private void RunFor(TimeSpan duration, ulong[] reportedShardIds, ulong stalledWorkerId = 0)
     {
         for (var second = 0; second < duration.TotalSeconds; second++)
         {
@@ -71,21 +71,21 @@ public sealed class HungReplicaMonitorTests
             {
                 foreach (var id in replication.Current.Workers.Keys)
                 {
-                    replication.Apply(Heartbeat(id) with
+                    replication.Apply(CreateHeartbeat(id) with
                     {
                         RunningShards = [1, 2],
                         Leaders = [new ShardLeaderReport(1, 1), new ShardLeaderReport(2, 1)],
                         Memberships = id == 1 && second % 15 == 0
-                            ? [.. reported.Select(shard => new ShardMembershipReport(shard, 3, [1, 2, 3]))]
+                            ? [.. reportedShardIds.Select(shard => new ShardMembershipReport(shard, 3, [1, 2, 3]))]
                             : [],
-                        Progress = [new ShardProgressReport(1, id == stalled ? 500 : 1000 + (ulong)second, 1)],
+                        Progress = [new ShardProgressReport(1, id == stalledWorkerId ? 500 : 1000 + (ulong)second, 1)],
                     });
                 }
             }
 
-            if (monitor.Next() is { } finding)
+            if (monitor.GetNextCommand() is { } command)
             {
-                replication.Apply(finding).IsAccepted.Should().BeTrue();
+                replication.Apply(command).IsAccepted.Should().BeTrue();
             }
         }
     }

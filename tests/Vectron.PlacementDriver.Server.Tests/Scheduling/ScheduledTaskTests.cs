@@ -27,16 +27,16 @@ public sealed class ScheduledTaskTests
     [Fact]
     public void ClusterInitialization_OnTheLeaderOfANewCluster_InitializesTheCluster()
     {
-        var initialization = new ClusterInitialization(replication, SettingsReading.Read("-cluster-id 7 -max-workers 5").Options);
+        var initialization = new ClusterInitialization(replication, TestSettingsReader.Read("-cluster-id 7 -max-workers 5").Options);
 
-        var first = initialization.Next().Should().BeOfType<InitializeCluster>().Which;
-        replication.Apply(first);
+        var command = initialization.GetNextCommand().Should().BeOfType<InitializeCluster>().Which;
+        replication.Apply(command);
 
-        first.Identity.Number.Should().Be(7);
-        first.Identity.Uid.Should().MatchRegex("^[0-9a-f]{32}$");
-        first.Settings.MaxWorkers.Should().Be(5);
-        replication.Current.Identity.Should().Be(first.Identity);
-        initialization.Next().Should().BeNull("a cluster is initialized only once");
+        command.Identity.Number.Should().Be(7);
+        command.Identity.Uid.Should().MatchRegex("^[0-9a-f]{32}$");
+        command.Settings.MaxWorkers.Should().Be(5);
+        replication.Current.Identity.Should().Be(command.Identity);
+        initialization.GetNextCommand().Should().BeNull("a cluster is initialized only once");
     }
 
     [Fact]
@@ -44,33 +44,33 @@ public sealed class ScheduledTaskTests
     {
         replication.Become(status => status with { Role = RaftRole.Follower });
 
-        new ClusterInitialization(replication, SettingsReading.Read().Options).Next().Should().BeNull();
+        new ClusterInitialization(replication, TestSettingsReader.Read().Options).GetNextCommand().Should().BeNull();
     }
 
     [Fact]
-    public void PeerAnnouncement_RegistersTheNodeUntilItsEntryIsUpToDate()
+    public void PeerAnnouncement_PeerRecordMissingOrOutdated_RegistersTheNode()
     {
-        var options = SettingsReading.Read().Options;
+        var options = TestSettingsReader.Read().Options;
         var announcement = new PeerAnnouncement(replication, options, new NodeIncarnation(Incarnation));
-        announcement.Next().Should().BeNull("the cluster is not initialized yet");
-        replication.Apply(new ClusterInitialization(replication, options).Next()!);
+        announcement.GetNextCommand().Should().BeNull("the cluster is not initialized yet");
+        replication.Apply(new ClusterInitialization(replication, options).GetNextCommand()!);
 
-        var first = announcement.Next().Should().BeOfType<RegisterPeer>().Which;
-        replication.Apply(first).IsAccepted.Should().BeTrue();
+        var command = announcement.GetNextCommand().Should().BeOfType<RegisterPeer>().Which;
+        replication.Apply(command).IsAccepted.Should().BeTrue();
 
-        (first.NodeId, first.GrpcAddress, first.RaftAddress).Should().Be((1, "localhost:6001", "localhost:7001"));
-        announcement.Next().Should().BeNull();
-        new PeerAnnouncement(replication, SettingsReading.Read("-advertise-grpc-addr pd1:6001").Options, new NodeIncarnation(Incarnation))
-            .Next().Should().BeOfType<RegisterPeer>().Which.GrpcAddress.Should().Be("pd1:6001");
+        (command.NodeId, command.GrpcAddress, command.RaftAddress).Should().Be((1, "localhost:6001", "localhost:7001"));
+        announcement.GetNextCommand().Should().BeNull();
+        new PeerAnnouncement(replication, TestSettingsReader.Read("-advertise-grpc-addr pd1:6001").Options, new NodeIncarnation(Incarnation))
+            .GetNextCommand().Should().BeOfType<RegisterPeer>().Which.GrpcAddress.Should().Be("pd1:6001");
     }
 
     [Fact]
-    public void HeartbeatWriter_WithMoreWorkersThanFitIntoOneEntry_WritesTheRestAtOnce()
+    public void HeartbeatWriter_MoreWorkersThanFitInOneLogEntry_WritesAllBatchesWithoutDelay()
     {
-        const int Workers = 9_000;
-        replication.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest, Settings = new ClusterSettings { MaxWorkers = Workers } });
+        const int WorkerCount = 9_000;
+        replication.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest, Settings = new ClusterSettings { MaxWorkers = WorkerCount } });
         var heartbeats = new List<RecordHeartbeat>();
-        for (var id = 1; id <= Workers; id++)
+        for (var id = 1; id <= WorkerCount; id++)
         {
             replication.Apply(new RegisterWorker($"w:{id}", $"r:{id}", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
             heartbeats.Add(new RecordHeartbeat((ulong)id, WorkerLoad.None, [], [], [], []));
@@ -81,20 +81,20 @@ public sealed class ScheduledTaskTests
         heartbeats.ForEach(heartbeat => replication.Apply(heartbeat));
         var writer = new HeartbeatWriter(replication, time);
 
-        var written = 0;
-        while (writer.Next() is RecordSteadyBeats batch)
+        var writtenCount = 0;
+        while (writer.GetNextCommand() is RecordSteadyHeartbeats batch)
         {
-            written += batch.WorkerIds.Length;
+            writtenCount += batch.WorkerIds.Length;
             replication.Apply(batch);
         }
 
-        written.Should().Be(Workers);
+        writtenCount.Should().Be(WorkerCount);
     }
 
     [Fact]
-    public void LivenessMonitor_FindsAWorkerThatWasSilentForTheTimeout()
+    public void LivenessMonitor_WorkerSilentForTheTimeout_MarksTheWorkerUnhealthy()
     {
-        var monitor = MonitorWithOneWorker();
+        var monitor = CreateMonitorWithOneWorker();
 
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
         var command = AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(2));
@@ -107,7 +107,7 @@ public sealed class ScheduledTaskTests
     [Fact]
     public void LivenessMonitor_MarksAWorkerDownOnlyAfterTheFullTimeout()
     {
-        var monitor = MonitorWithOneWorker();
+        var monitor = CreateMonitorWithOneWorker();
         replication.Apply(AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31))!);
         replication.Become(status => status with { Term = 2 });
 
@@ -121,21 +121,21 @@ public sealed class ScheduledTaskTests
     }
 
     [Fact]
-    public void LivenessMonitor_SilentWorkersDoNotHideSilentRerankers()
+    public void LivenessMonitor_SilentWorkerAndSilentReranker_MarksBoth()
     {
-        var monitor = MonitorWithOneWorker();
+        var monitor = CreateMonitorWithOneWorker();
         replication.Apply(new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", "")));
 
-        var found = new List<Command?> { AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31)), AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(1)) };
+        var commands = new List<Command?> { AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31)), AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(1)) };
 
-        found.Should().ContainSingle(command => command is MarkWorkersUnhealthy)
+        commands.Should().ContainSingle(command => command is MarkWorkersUnhealthy)
             .And.ContainSingle(command => command is MarkRerankersSilent, "workers and rerankers are checked in turn");
     }
 
     [Fact]
     public void LivenessMonitor_InANewTerm_RestartsTheTimeout()
     {
-        var monitor = MonitorWithOneWorker();
+        var monitor = CreateMonitorWithOneWorker();
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(25));
 
         replication.Become(status => status with { Term = 2 });
@@ -147,68 +147,68 @@ public sealed class ScheduledTaskTests
     [Fact]
     public void LivenessMonitor_AfterAProcessPause_RestartsTheTimeout()
     {
-        var monitor = MonitorWithOneWorker();
+        var monitor = CreateMonitorWithOneWorker();
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(5));
 
         time.Advance(TimeSpan.FromMinutes(10));
 
-        monitor.Next().Should().BeNull("no heartbeat could arrive while the process was paused");
+        monitor.GetNextCommand().Should().BeNull("no heartbeat could arrive while the process was paused");
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31)).Should().BeOfType<MarkWorkersUnhealthy>();
     }
 
     [Fact]
     public void LivenessMonitor_AfterAWallClockJump_RestartsTheTimeout()
     {
-        var monitor = MonitorWithOneWorker();
+        var monitor = CreateMonitorWithOneWorker();
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(5));
 
-        time.SetWall(TimeSpan.FromHours(1));
+        time.ShiftWallClock(TimeSpan.FromHours(1));
 
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
     }
 
     [Fact]
-    public void LivenessMonitor_AfterAWallClockThatWasAheadIsSetBack_StillFindsSilentWorkers()
+    public void LivenessMonitor_AfterTheWallClockIsSetBack_StillFindsSilentWorkers()
     {
-        time.SetWall(TimeSpan.FromHours(1));
-        var monitor = MonitorWithOneWorker();
+        time.ShiftWallClock(TimeSpan.FromHours(1));
+        var monitor = CreateMonitorWithOneWorker();
 
-        time.SetWall(TimeSpan.FromHours(-1));
+        time.ShiftWallClock(TimeSpan.FromHours(-1));
 
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
-        var found = AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(6));
-        found.Should().BeOfType<MarkWorkersUnhealthy>();
-        replication.Apply(found!);
+        var command = AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(6));
+        command.Should().BeOfType<MarkWorkersUnhealthy>();
+        replication.Apply(command!);
         replication.Current.Workers[1].Healthy.Should().BeFalse();
     }
 
     [Fact]
     public void LivenessMonitor_OnAFollower_DoesNothing()
     {
-        var monitor = MonitorWithOneWorker();
+        var monitor = CreateMonitorWithOneWorker();
         replication.Become(status => status with { Role = RaftRole.Follower });
 
         AdvanceUntilCommand(monitor, TimeSpan.FromMinutes(2)).Should().BeNull();
     }
 
-    private LivenessMonitor MonitorWithOneWorker()
+    private LivenessMonitor CreateMonitorWithOneWorker()
     {
         replication.Apply(new RegisterWorker(
             "a:1", "a:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
         replication.Apply(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
         replication.Current.Workers[1].Healthy.Should().BeTrue();
         var monitor = new LivenessMonitor(replication, time);
-        monitor.Next().Should().BeNull();
+        monitor.GetNextCommand().Should().BeNull();
         return monitor;
     }
 
-    // Polls the watch once per simulated second, and returns its first command.
+    // Polls the monitor once per simulated second, and returns its first command.
     private Command? AdvanceUntilCommand(LivenessMonitor monitor, TimeSpan duration)
     {
         for (var second = 0; second < duration.TotalSeconds; second++)
         {
             time.Advance(TimeSpan.FromSeconds(1));
-            if (monitor.Next() is { } command)
+            if (monitor.GetNextCommand() is { } command)
             {
                 return command;
             }

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 public sealed class SchedulerLoopTests
 {
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly SettableTimeProvider time = new(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
 
@@ -21,26 +21,26 @@ public sealed class SchedulerLoopTests
         var replication = new InMemoryReplicationHost(time);
         replication.Apply(new RegisterWorker("w:1", "w:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
         replication.Apply(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
-        var broken = new BrokenTask();
-        using var loop = new SchedulerLoop([broken, new LivenessMonitor(replication, time)], replication, time, NullLogger<SchedulerLoop>.Instance);
+        var failingTask = new FailingTask();
+        using var loop = new SchedulerLoop([failingTask, new LivenessMonitor(replication, time)], replication, time, NullLogger<SchedulerLoop>.Instance);
 
-        for (var elapsed = TimeSpan.Zero; elapsed < TimeSpan.FromSeconds(32); elapsed += Period)
+        for (var elapsed = TimeSpan.Zero; elapsed < TimeSpan.FromSeconds(32); elapsed += PollInterval)
         {
             await loop.RunTasksAsync(CancellationToken.None);
-            time.Advance(Period);
+            time.Advance(PollInterval);
         }
 
         replication.Current.Workers[1].Healthy.Should().BeFalse();
-        broken.Calls.Should().BeInRange(5, 15, "a failing task is retried with backoff");
+        failingTask.CallCount.Should().BeInRange(5, 15, "a failing task is retried with backoff");
     }
 
-    private sealed class BrokenTask : IScheduledTask
+    private sealed class FailingTask : IScheduledTask
     {
-        public int Calls { get; private set; }
+        public int CallCount { get; private set; }
 
-        public Command? Next()
+        public Command? GetNextCommand()
         {
-            Calls++;
+            CallCount++;
             throw new InvalidOperationException("broken on purpose");
         }
     }

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 public sealed class ServingMonitorTests
 {
     private readonly FakeTimeProvider time = new();
-    private readonly RecordedLog<ServingMonitor> log = new();
+    private readonly RecordingLogger<ServingMonitor> log = new();
 
     [Fact]
-    public void Next_OnANodeWithoutAMajority_LogsOnceAndThenRarely()
+    public void Next_OnANodeWithoutAMajority_WarnsAtLongIntervalsAndLogsTheRecovery()
     {
         var replication = new InMemoryReplicationHost(time);
         var monitor = new ServingMonitor(replication, time, log.Factory);
@@ -34,7 +34,7 @@ public sealed class ServingMonitorTests
     {
         for (var elapsed = TimeSpan.Zero; elapsed < duration; elapsed += TimeSpan.FromSeconds(1))
         {
-            monitor.Next().Should().BeNull("the watch only logs and proposes no command");
+            monitor.GetNextCommand().Should().BeNull("the monitor only logs and proposes no command");
             time.Advance(TimeSpan.FromSeconds(1));
         }
     }

@@ -20,21 +20,21 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Find_APastRevision_ReturnsThatState()
+    public void Find_PastRevision_ReturnsTheArchivedState()
     {
-        var pastRevision = Pause("one");
-        Pause("two");
+        var pastRevision = PauseSchedulingAndArchive("one");
+        PauseSchedulingAndArchive("two");
 
         archive.Find(replication.Current, pastRevision)!.Pauses.Single().Reason.ToString().Should().Be("one");
         archive.Find(replication.Current, replication.Current.Revision).Should().BeSameAs(replication.Current);
         archive.Find(replication.Current, replication.Current.Revision + 1).Should().BeNull();
-        archive.Oldest(replication.Current).Should().Be(pastRevision);
+        archive.GetOldestRevision(replication.Current).Should().Be(pastRevision);
     }
 
     [Fact]
-    public void Find_BetweenTwoStates_ReturnsTheEarlierState()
+    public void Find_RevisionThatWasNotArchived_ReturnsTheNearestEarlierState()
     {
-        var pastRevision = Pause("one");
+        var pastRevision = PauseSchedulingAndArchive("one");
         replication.Apply(new RecordHeartbeat(9, WorkerLoad.None, [], [], [], []));
         replication.Apply(new PauseScheduling(SchedulingKind.Drain, "two"));
         replication.Apply(new PauseScheduling(SchedulingKind.Drain, "three"));
@@ -43,33 +43,33 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Find_OutsideTheArchivedRange_ReturnsNothing()
+    public void Find_RevisionOlderThanTheArchive_ReturnsNull()
     {
-        var first = Pause("first");
+        var firstRevision = PauseSchedulingAndArchive("first");
         for (var i = 0; i < 200; i++)
         {
-            Pause($"again {i}");
+            PauseSchedulingAndArchive($"again {i}");
         }
 
-        archive.Find(replication.Current, first).Should().BeNull();
-        archive.Oldest(replication.Current).Should().BeGreaterThan(first);
+        archive.Find(replication.Current, firstRevision).Should().BeNull();
+        archive.GetOldestRevision(replication.Current).Should().BeGreaterThan(firstRevision);
     }
 
     [Fact]
     public void Next_CalledTooSoon_ArchivesNoNewState()
     {
-        var pastRevision = Pause("one");
+        var pastRevision = PauseSchedulingAndArchive("one");
         replication.Apply(new PauseScheduling(SchedulingKind.Drain, "two"));
-        archive.Next();
+        archive.GetNextCommand();
 
         archive.Find(replication.Current with { Revision = long.MaxValue }, long.MaxValue - 1)!.Revision.Should().Be(pastRevision);
     }
 
-    private long Pause(string reason)
+    private long PauseSchedulingAndArchive(string reason)
     {
         replication.Apply(new PauseScheduling(SchedulingKind.Drain, reason)).IsAccepted.Should().BeTrue();
         time.Advance(TimeSpan.FromSeconds(1));
-        archive.Next().Should().BeNull();
+        archive.GetNextCommand().Should().BeNull();
         return replication.Current.Revision;
     }
 }

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Testing.Abuse;
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
 /// <summary>
-/// While some clients abuse HTTP, the server stays up and serves the others. <c>security-figures.sh</c> measures the
-/// cost in memory and time.
+/// Tests that the server keeps serving other clients while some clients abuse the HTTP protocol. The script
+/// <c>security-figures.sh</c> measures how much memory and time each attack costs the server.
 /// </summary>
 [Collection(NonParallelCollection.Name)]
 public sealed class AbuseTests : IAsyncLifetime
@@ -18,7 +18,7 @@ public sealed class AbuseTests : IAsyncLifetime
 
     private RunningServer server = null!;
 
-    public static TheoryData<string> Attacks => [.. Attack.All.Select(attack => attack.Name)];
+    public static TheoryData<string> AttackNames => [.. Attack.All.Select(attack => attack.Name)];
 
     public async Task InitializeAsync() =>
         server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
@@ -26,28 +26,28 @@ public sealed class AbuseTests : IAsyncLifetime
     public async Task DisposeAsync() => await server.DisposeAsync();
 
     [Theory]
-    [MemberData(nameof(Attacks))]
+    [MemberData(nameof(AttackNames))]
     public async Task Server_UnderAttack_ServesOtherClients(string name)
     {
         var attack = Attack.All.Single(candidate => candidate.Name == name);
         var target = attack.ListenerKind == "http" ? server.Http : server.Grpc;
         using var http = new HttpClient { BaseAddress = server.Http };
 
-        var attacks = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => attack.TryAsync(target, AttackTimeLimit)));
+        var attacks = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => attack.RunWithTimeLimitAsync(target, AttackTimeLimit)));
         do
         {
-            await ShouldServeAsync(http);
+            await AssertServerRespondsAsync(http);
         }
         while (!attacks.IsCompleted);
 
         await attacks;
-        await ShouldServeAsync(http);
+        await AssertServerRespondsAsync(http);
     }
 
     [Fact]
-    public async Task Connection_ThatFloods_IsClosedAndNewConnectionsFromItsAddressAreDelayed()
+    public async Task PingFlood_FromOneAddress_ClosesTheConnectionAndDelaysNewConnections()
     {
-        var existingConnection = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
+        var existingConnection = await RawHttp2Connection.ConnectAsync(server.Grpc, CancellationToken.None);
         await existingConnection.FlushAsync(CancellationToken.None);
 
         for (var i = 0; i < 3; i++)
@@ -55,17 +55,17 @@ public sealed class AbuseTests : IAsyncLifetime
             await FluentActions.Awaiting(FloodAsync).Should().ThrowAsync<IOException>("the server closes the connection");
         }
 
-        await using var newConnection = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
+        await using var newConnection = await RawHttp2Connection.ConnectAsync(server.Grpc, CancellationToken.None);
         await newConnection.FlushAsync(CancellationToken.None);
-        (await newConnection.IsAnsweredAsync(TimeSpan.FromMilliseconds(300))).Should().BeFalse("a new connection is delayed");
-        (await existingConnection.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue("an existing connection is not delayed");
-        (await newConnection.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue();
+        (await newConnection.ReceivesDataAsync(TimeSpan.FromMilliseconds(300))).Should().BeFalse("a new connection is delayed");
+        (await existingConnection.ReceivesDataAsync(TimeSpan.FromSeconds(20))).Should().BeTrue("an existing connection is not delayed");
+        (await newConnection.ReceivesDataAsync(TimeSpan.FromSeconds(20))).Should().BeTrue();
         await existingConnection.DisposeAsync();
         await server.Placement.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(20));
     }
 
     [Fact]
-    public async Task Message_LargerThanAllowed_IsRefusedWithAStatus()
+    public async Task Message_LargerThanAllowed_FailsWithResourceExhausted()
     {
         var request = new CreateCollectionRequest { Name = new string('x', 5 * 1024 * 1024), Dimension = 4 };
 
@@ -78,27 +78,27 @@ public sealed class AbuseTests : IAsyncLifetime
     // Sends more pings than the socket buffers can hold.
     private async Task FloodAsync()
     {
-        await using var connection = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
+        await using var connection = await RawHttp2Connection.ConnectAsync(server.Grpc, CancellationToken.None);
         for (var i = 0L; i < 2_000_000; i++)
         {
-            connection.Frame(FrameType.Ping, 0, 0, BitConverter.GetBytes(i));
-            await connection.FlushWhenLargeAsync(CancellationToken.None);
+            connection.WriteFrame(FrameType.Ping, 0, 0, BitConverter.GetBytes(i));
+            await connection.FlushIfFullAsync(CancellationToken.None);
         }
     }
 
-    // A stalled machine may miss one deadline, so the call is retried. A blocked server would miss the deadline of
-    // every retry.
-    private async Task ShouldServeAsync(HttpClient http)
+    // The call is retried, because a slow test machine may miss a single deadline. If the server were blocked, every
+    // retry would time out too.
+    private async Task AssertServerRespondsAsync(HttpClient http)
     {
-        for (var triesLeft = 2; !await IsServedAsync(); triesLeft--)
+        for (var retriesLeft = 2; !await TryCallAsync(); retriesLeft--)
         {
-            triesLeft.Should().BePositive("other clients must be served");
+            retriesLeft.Should().BePositive("other clients must be served");
         }
 
         (await http.GetStringAsync(new Uri("/healthz", UriKind.Relative))).Should().Be("ok\n");
     }
 
-    private async Task<bool> IsServedAsync()
+    private async Task<bool> TryCallAsync()
     {
         try
         {

@@ -12,128 +12,128 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 /// </summary>
 public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<SecureServer>
 {
-    private const string Placement = "/vectron.placementdriver.v1.PlacementService/";
-    private const string Peer = "/vectron.placementdriver.peer.v1.PeerService/";
-    private const string Admin = "/vectron.placementdriver.admin.v1.";
+    private const string PlacementPrefix = "/vectron.placementdriver.v1.PlacementService/";
+    private const string PeerPrefix = "/vectron.placementdriver.peer.v1.PeerService/";
+    private const string AdminPrefix = "/vectron.placementdriver.admin.v1.";
 
     // w: worker, g: gateway, o: operator, p: peer, *: anyone, even without credentials.
     private static readonly Dictionary<string, string> AllowedRoles = new(StringComparer.Ordinal)
     {
-        [Placement + "GetWorker"] = "wgo",
-        [Placement + "RegisterWorker"] = "w",
-        [Placement + "Heartbeat"] = "w",
-        [Placement + "ListWorkers"] = "wgo",
-        [Placement + "Rebalance"] = "o",
-        [Placement + "CreateCollection"] = "go",
-        [Placement + "ListCollections"] = "wgo",
-        [Placement + "DeleteCollection"] = "go",
-        [Placement + "GetCollectionStatus"] = "wgo",
-        [Placement + "GetLeader"] = "wgo",
-        [Placement + "RegisterReranker"] = "w",
-        [Placement + "RerankerHeartbeat"] = "w",
-        [Placement + "ListRerankers"] = "wgo",
-        [Placement + "GetReranker"] = "wgo",
-        [Placement + "ListWorkersForCollection"] = "wgo",
-        [Placement + "DrainWorker"] = "o",
-        [Placement + "RemoveWorker"] = "o",
-        [Admin + "MemberService/ReadmitMember"] = "o",
-        [Admin + "MemberService/AddMember"] = "o",
-        [Admin + "MemberService/RemoveMember"] = "o",
-        [Admin + "MemberService/TransferLeadership"] = "o",
-        [Admin + "WatchService/Watch"] = "wgo",
-        [Admin + "BackupService/TakeBackup"] = "o",
-        [Admin + "BackupService/BeginRestore"] = "o",
-        [Admin + "ImportService/ImportCluster"] = "o",
-        [Admin + "BackupService/AddRestorePart"] = "o",
-        [Admin + "BackupService/FinishRestore"] = "o",
-        [Admin + "BackupService/AbandonRestore"] = "o",
-        [Admin + "ClusterService/GetClusterStatus"] = "o",
-        [Admin + "ClusterService/GetSettings"] = "o",
-        [Admin + "ClusterService/UpdateSettings"] = "o",
-        [Admin + "ClusterService/GetSettingsHistory"] = "o",
-        [Admin + "WorkerService/UndrainWorker"] = "o",
-        [Admin + "WorkerService/SetMaintenance"] = "o",
-        [Admin + "WorkerService/DeclareDiskLost"] = "o",
-        [Admin + "WorkerService/DescribeWorkers"] = "o",
-        [Admin + "WorkerService/DescribeCopies"] = "o",
-        [Admin + "WorkerService/MarkCopies"] = "o",
-        [Admin + "WorkerService/ConfirmCopies"] = "o",
-        [Admin + "CollectionService/CreateCustomCollection"] = "o",
-        [Admin + "CollectionService/SetDeleteProtection"] = "o",
-        [Admin + "OperationsService/MoveReplica"] = "o",
-        [Admin + "OperationsService/CancelMove"] = "o",
-        [Admin + "OperationsService/ExplainShard"] = "o",
-        [Admin + "OperationsService/PlanMoves"] = "o",
-        [Admin + "OperationsService/ApplyPlan"] = "o",
-        [Admin + "OperationsService/CanStop"] = "o",
-        [Admin + "OperationsService/GetProgress"] = "o",
-        [Admin + "OperationsService/GetHistory"] = "o",
-        [Admin + "OperationsService/PauseScheduling"] = "o",
-        [Admin + "OperationsService/ResumeScheduling"] = "o",
-        [Admin + "OperationsService/GetScheduling"] = "o",
-        [Admin + "OperationsService/DeclareRestore"] = "o",
-        [Admin + "OperationsService/LeaveFreeze"] = "o",
-        [Admin + "DryRunService/DryRun"] = "o",
-        [Admin + "CollectionService/GetPlacement"] = "o",
-        [Admin + "CollectionService/SetPlacement"] = "o",
-        [Peer + "Hello"] = "p",
-        [Peer + "PreVote"] = "p",
-        [Peer + "Vote"] = "p",
-        [Peer + "AppendEntries"] = "p",
-        [Peer + "StreamEntries"] = "p",
-        [Peer + "InstallSnapshot"] = "p",
-        [Peer + "Resign"] = "p",
-        [Peer + "StandForElection"] = "p",
-        [Peer + "Synchronize"] = "p",
-        [Peer + "ReadIndex"] = "p",
-        [Peer + "Propose"] = "p",
-        [Peer + "Describe"] = "p",
-        [Peer + "CompareState"] = "p",
-        [Peer + "AskTerm"] = "p",
+        [PlacementPrefix + "GetWorker"] = "wgo",
+        [PlacementPrefix + "RegisterWorker"] = "w",
+        [PlacementPrefix + "Heartbeat"] = "w",
+        [PlacementPrefix + "ListWorkers"] = "wgo",
+        [PlacementPrefix + "Rebalance"] = "o",
+        [PlacementPrefix + "CreateCollection"] = "go",
+        [PlacementPrefix + "ListCollections"] = "wgo",
+        [PlacementPrefix + "DeleteCollection"] = "go",
+        [PlacementPrefix + "GetCollectionStatus"] = "wgo",
+        [PlacementPrefix + "GetLeader"] = "wgo",
+        [PlacementPrefix + "RegisterReranker"] = "w",
+        [PlacementPrefix + "RerankerHeartbeat"] = "w",
+        [PlacementPrefix + "ListRerankers"] = "wgo",
+        [PlacementPrefix + "GetReranker"] = "wgo",
+        [PlacementPrefix + "ListWorkersForCollection"] = "wgo",
+        [PlacementPrefix + "DrainWorker"] = "o",
+        [PlacementPrefix + "RemoveWorker"] = "o",
+        [AdminPrefix + "MemberService/ReadmitMember"] = "o",
+        [AdminPrefix + "MemberService/AddMember"] = "o",
+        [AdminPrefix + "MemberService/RemoveMember"] = "o",
+        [AdminPrefix + "MemberService/TransferLeadership"] = "o",
+        [AdminPrefix + "WatchService/Watch"] = "wgo",
+        [AdminPrefix + "BackupService/TakeBackup"] = "o",
+        [AdminPrefix + "BackupService/BeginRestore"] = "o",
+        [AdminPrefix + "ImportService/ImportCluster"] = "o",
+        [AdminPrefix + "BackupService/AddRestorePart"] = "o",
+        [AdminPrefix + "BackupService/FinishRestore"] = "o",
+        [AdminPrefix + "BackupService/AbandonRestore"] = "o",
+        [AdminPrefix + "ClusterService/GetClusterStatus"] = "o",
+        [AdminPrefix + "ClusterService/GetSettings"] = "o",
+        [AdminPrefix + "ClusterService/UpdateSettings"] = "o",
+        [AdminPrefix + "ClusterService/GetSettingsHistory"] = "o",
+        [AdminPrefix + "WorkerService/UndrainWorker"] = "o",
+        [AdminPrefix + "WorkerService/SetMaintenance"] = "o",
+        [AdminPrefix + "WorkerService/DeclareDiskLost"] = "o",
+        [AdminPrefix + "WorkerService/DescribeWorkers"] = "o",
+        [AdminPrefix + "WorkerService/DescribeCopies"] = "o",
+        [AdminPrefix + "WorkerService/MarkCopies"] = "o",
+        [AdminPrefix + "WorkerService/ConfirmCopies"] = "o",
+        [AdminPrefix + "CollectionService/CreateCustomCollection"] = "o",
+        [AdminPrefix + "CollectionService/SetDeleteProtection"] = "o",
+        [AdminPrefix + "OperationsService/MoveReplica"] = "o",
+        [AdminPrefix + "OperationsService/CancelMove"] = "o",
+        [AdminPrefix + "OperationsService/ExplainShard"] = "o",
+        [AdminPrefix + "OperationsService/PlanMoves"] = "o",
+        [AdminPrefix + "OperationsService/ApplyPlan"] = "o",
+        [AdminPrefix + "OperationsService/CanStop"] = "o",
+        [AdminPrefix + "OperationsService/GetProgress"] = "o",
+        [AdminPrefix + "OperationsService/GetHistory"] = "o",
+        [AdminPrefix + "OperationsService/PauseScheduling"] = "o",
+        [AdminPrefix + "OperationsService/ResumeScheduling"] = "o",
+        [AdminPrefix + "OperationsService/GetScheduling"] = "o",
+        [AdminPrefix + "OperationsService/DeclareRestore"] = "o",
+        [AdminPrefix + "OperationsService/LeaveFreeze"] = "o",
+        [AdminPrefix + "DryRunService/DryRun"] = "o",
+        [AdminPrefix + "CollectionService/GetPlacement"] = "o",
+        [AdminPrefix + "CollectionService/SetPlacement"] = "o",
+        [PeerPrefix + "Hello"] = "p",
+        [PeerPrefix + "PreVote"] = "p",
+        [PeerPrefix + "Vote"] = "p",
+        [PeerPrefix + "AppendEntries"] = "p",
+        [PeerPrefix + "StreamEntries"] = "p",
+        [PeerPrefix + "InstallSnapshot"] = "p",
+        [PeerPrefix + "Resign"] = "p",
+        [PeerPrefix + "StandForElection"] = "p",
+        [PeerPrefix + "Synchronize"] = "p",
+        [PeerPrefix + "ReadIndex"] = "p",
+        [PeerPrefix + "Propose"] = "p",
+        [PeerPrefix + "Describe"] = "p",
+        [PeerPrefix + "CompareState"] = "p",
+        [PeerPrefix + "AskTerm"] = "p",
         ["/grpc.health.v1.Health/Check"] = "*",
         ["/grpc.health.v1.Health/Watch"] = "*",
         ["/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"] = "wgo",
         ["/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"] = "wgo",
     };
 
-    private static readonly Dictionary<string, MethodType> Calls = Services().SelectMany(service => service.Methods)
-        .ToDictionary(method => $"/{method.Service.FullName}/{method.Name}", TypeOf);
+    private static readonly Dictionary<string, MethodType> MethodTypesByPath = GetServices().SelectMany(service => service.Methods)
+        .ToDictionary(method => $"/{method.Service.FullName}/{method.Name}", GetMethodType);
 
     public static TheoryData<string, string> CallsAndCallers
     {
         get
         {
-            var cells = new TheoryData<string, string>();
-            foreach (var call in Calls.Keys)
+            var testCases = new TheoryData<string, string>();
+            foreach (var call in MethodTypesByPath.Keys)
             {
                 foreach (var caller in SecureServer.AllCallers)
                 {
-                    cells.Add(call, caller);
+                    testCases.Add(call, caller);
                 }
             }
 
-            return cells;
+            return testCases;
         }
     }
 
     [Fact]
     public void Policy_CoversEveryCall()
     {
-        Calls.Keys.Where(call => AccessPolicy.OfCall(call) is null).Should().BeEmpty(
+        MethodTypesByPath.Keys.Where(call => AccessPolicy.FindMethodRule(call) is null).Should().BeEmpty(
             "with TLS, a call without a rule is refused for all callers: add it to AccessPolicy and to this table");
-        Calls.Keys.Should().BeEquivalentTo(AllowedRoles.Keys, "the table in this test must list every call");
+        MethodTypesByPath.Keys.Should().BeEquivalentTo(AllowedRoles.Keys, "the table in this test must list every call");
     }
 
     [Theory]
     [MemberData(nameof(CallsAndCallers))]
-    public async Task Call_ByEachCaller_IsAllowedAsTheTableSays(string call, string caller)
+    public async Task Call_ByEachCaller_IsAllowedOnlyForTheListedRoles(string call, string caller)
     {
-        var role = caller.Split(' ')[0] is "worker" or "gateway" or "operator" or "peer" ? caller[..1] : "";
-        var isAllowed = AllowedRoles[call] is var roles && (roles == "*" || (role.Length > 0 && roles.Contains(role, StringComparison.Ordinal)));
+        var roleLetter = caller.Split(' ')[0] is "worker" or "gateway" or "operator" or "peer" ? caller[..1] : "";
+        var isAllowed = AllowedRoles[call] is var roles && (roles == "*" || (roleLetter.Length > 0 && roles.Contains(roleLetter, StringComparison.Ordinal)));
         // The Raft listener does not accept tokens. Peers must authenticate with a certificate in the handshake.
-        var isPeerCall = call.StartsWith(Peer, StringComparison.Ordinal);
+        var isPeerCall = call.StartsWith(PeerPrefix, StringComparison.Ordinal);
 
-        var status = await server.CallAsync(caller, call, Calls[call]);
+        var status = await server.CallAsync(caller, call, MethodTypesByPath[call]);
 
         if (isAllowed)
         {
@@ -146,7 +146,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         }
         else
         {
-            status.StatusCode.Should().Be(role.Length > 0 ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, status.Detail);
+            status.StatusCode.Should().Be(roleLetter.Length > 0 ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, status.Detail);
         }
     }
 
@@ -158,11 +158,11 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     [InlineData("peer")]
     public async Task Call_WithAnUnusualSpellingOfItsPath_NeverReachesAHandler(string caller)
     {
-        using var client = new HttpClient(server.HandlerOf(caller)) { Timeout = TimeSpan.FromSeconds(20) };
+        using var client = new HttpClient(server.CreateHandler(caller)) { Timeout = TimeSpan.FromSeconds(20) };
         var violations = new List<string>();
-        foreach (var (call, roles) in AllowedRoles.Where(entry => caller == "peer" || !entry.Key.StartsWith(Peer, StringComparison.Ordinal)))
+        foreach (var (call, roles) in AllowedRoles.Where(entry => caller == "peer" || !entry.Key.StartsWith(PeerPrefix, StringComparison.Ordinal)))
         {
-            var listener = call.StartsWith(Peer, StringComparison.Ordinal) ? server.Server.Raft : server.Server.Grpc;
+            var listener = call.StartsWith(PeerPrefix, StringComparison.Ordinal) ? server.Server.Raft : server.Server.Grpc;
             var isAllowed = roles == "*" || (caller != "none" && roles.Contains(caller[0], StringComparison.Ordinal));
             foreach (var (spelling, rewrite) in RawPathCall.UnusualSpellings)
             {
@@ -178,7 +178,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         violations.Should().BeEmpty();
     }
 
-    private static MethodType TypeOf(MethodDescriptor method) => (method.IsClientStreaming, method.IsServerStreaming) switch
+    private static MethodType GetMethodType(MethodDescriptor method) => (method.IsClientStreaming, method.IsServerStreaming) switch
     {
         (false, false) => MethodType.Unary,
         (false, true) => MethodType.ServerStreaming,
@@ -186,11 +186,11 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         _ => MethodType.DuplexStreaming,
     };
 
-    private static IEnumerable<ServiceDescriptor> Services() =>
+    private static IEnumerable<ServiceDescriptor> GetServices() =>
         new[] { typeof(PlacementService), typeof(Grpc.Health.V1.Health), typeof(Grpc.Reflection.V1Alpha.ServerReflection) }
             .SelectMany(type => type.Assembly.GetTypes())
             .Select(type => type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static)?.GetValue(null))
             .OfType<ServiceDescriptor>()
-            .Where(service => service.File.Package != "vectron.worker.v1") // Workers serve it, not the driver.
+            .Where(service => service.File.Package != "vectron.worker.v1") // Workers implement this package, not the driver.
             .DistinctBy(service => service.FullName);
 }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>The client library reports unusable TLS and token files before the first call.</summary>
+/// <summary>Tests that the client library reports unusable TLS and token files before the first call.</summary>
 public sealed class ClientFileTests : IAsyncLifetime
 {
     private readonly TestAuthority authority = TestAuthority.Create();
@@ -15,8 +15,8 @@ public sealed class ClientFileTests : IAsyncLifetime
     [Theory]
     [InlineData("")]
     [InlineData("not a certificate\n")]
-    public void NewClient_WithAnInvalidCaFile_NamesTheFile(string content) =>
-        ClientCreation(new ClientSecurity { CaFile = authority.Write("empty.pem", content) })
+    public void Constructor_InvalidCaFile_ThrowsWithTheFileName(string content) =>
+        CreateClientAction(new ClientSecurity { CaFile = authority.WriteFile("empty.pem", content) })
             .Should().Throw<ArgumentException>().WithMessage("*empty.pem holds no certificate in PEM form");
 
     [Theory]
@@ -25,17 +25,17 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("first\nsecond\n")]
     [InlineData("two words")]
     [InlineData("tökén")]
-    public void NewClient_WithAnInvalidTokenFile_NamesTheFile(string content) =>
-        ClientCreation(new ClientSecurity { CaFile = authority.File, TokenFile = authority.Write("some.token", content) })
+    public void Constructor_InvalidTokenFile_ThrowsWithTheFileName(string content) =>
+        CreateClientAction(new ClientSecurity { CaFile = authority.CertificatePath, TokenFile = authority.WriteFile("some.token", content) })
             .Should().Throw<ArgumentException>().WithMessage("*some.token must hold one token*");
 
     [Fact]
-    public void NewClient_WithTheKeyOfAnotherCertificate_NamesBothFiles()
+    public void Constructor_KeyOfAnotherCertificate_ThrowsWithBothFileNames()
     {
-        var (certificate, _) = authority.Issue("anna", "vectron://1/operator/anna");
-        var (_, key) = authority.Issue("bert", "vectron://1/operator/bert");
+        var (certificate, _) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna");
+        var (_, key) = authority.IssueCertificateFiles("bert", "vectron://1/operator/bert");
 
-        ClientCreation(new ClientSecurity { CaFile = authority.File, CertificateFile = certificate, KeyFile = key })
+        CreateClientAction(new ClientSecurity { CaFile = authority.CertificatePath, CertificateFile = certificate, KeyFile = key })
             .Should().Throw<ArgumentException>().WithMessage("*bert.key does not hold the unencrypted private key of *anna.pem: *");
     }
 
@@ -44,20 +44,20 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("certificate")]
     [InlineData("key")]
     [InlineData("token")]
-    public void NewClient_WithAMissingFile_NamesTheFileAndNoDotNetType(string fileKind)
+    public void Constructor_MissingFile_ThrowsWithTheFileNameButNoClassName(string fileKind)
     {
-        var (certificate, key) = authority.Issue("anna", "vectron://1/operator/anna");
+        var (certificate, key) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna");
         var missingFile = Path.Combine(authority.Directory, "gone");
 
-        ClientCreation(new ClientSecurity
+        CreateClientAction(new ClientSecurity
         {
-            CaFile = fileKind == "ca" ? missingFile : authority.File,
+            CaFile = fileKind == "ca" ? missingFile : authority.CertificatePath,
             CertificateFile = fileKind == "certificate" ? missingFile : certificate,
             KeyFile = fileKind == "key" ? missingFile : key,
             TokenFile = fileKind == "token" ? missingFile : null,
         }).Should().Throw<ArgumentException>().Which.Message.Should().Contain(missingFile).And.NotContain(nameof(ClientSecurity));
     }
 
-    private static Func<PlacementDriverClient> ClientCreation(ClientSecurity security) =>
+    private static Func<PlacementDriverClient> CreateClientAction(ClientSecurity security) =>
         () => new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = ["localhost:6001"], Security = security });
 }

@@ -5,16 +5,16 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>The client library against a server with TLS.</summary>
+/// <summary>Tests the client library against a server that uses TLS.</summary>
 public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<SecureServer>
 {
     [Fact]
-    public async Task Call_WithACertificate_IsAnswered()
+    public async Task Call_WithACertificate_Succeeds()
     {
-        var (certificate, key) = server.Authority.Issue("anna", "vectron://1/operator/anna");
-        await using var client = Connect(new ClientSecurity
+        var (certificate, key) = server.Authority.IssueCertificateFiles("anna", "vectron://1/operator/anna");
+        await using var client = CreateClient(new ClientSecurity
         {
-            CaFile = server.Authority.File,
+            CaFile = server.Authority.CertificatePath,
             CertificateFile = certificate,
             KeyFile = key,
         });
@@ -23,21 +23,21 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Call_WithATokenFile_IsAnswered()
+    public async Task Call_WithATokenFile_Succeeds()
     {
-        await using var client = Connect(new ClientSecurity
+        await using var client = CreateClient(new ClientSecurity
         {
-            CaFile = server.Authority.File,
-            TokenFile = server.Authority.Write("operator.token", SecureServer.TokenOf("operator") + "\n"),
+            CaFile = server.Authority.CertificatePath,
+            TokenFile = server.Authority.WriteFile("operator.token", SecureServer.GetToken("operator") + "\n"),
         });
 
         (await client.RebalanceAsync(new RebalanceRequest())).Node.Should().Be(server.Server.Grpc.Authority);
     }
 
     [Fact]
-    public async Task Call_WithoutIdentity_IsRefusedAtOnce()
+    public async Task Call_WithoutCredentials_FailsWithoutRetrying()
     {
-        await using var client = Connect(new ClientSecurity { CaFile = server.Authority.File });
+        await using var client = CreateClient(new ClientSecurity { CaFile = server.Authority.CertificatePath });
 
         var call = () => client.RebalanceAsync(new RebalanceRequest());
 
@@ -49,7 +49,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Call_ToADriverOfAnotherAuthority_FailsWithoutRetrying()
+    public async Task Call_ToADriverWithAnUntrustedCertificate_FailsWithoutRetrying()
     {
         await using var otherAuthority = TestAuthority.Create();
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
@@ -57,7 +57,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
             Addresses = [server.Server.Grpc.Authority],
             CallTimeout = TimeSpan.FromMinutes(5),
             AttemptTimeout = TimeSpan.FromMinutes(1),
-            Security = new ClientSecurity { CaFile = otherAuthority.File },
+            Security = new ClientSecurity { CaFile = otherAuthority.CertificatePath },
         });
 
         var call = () => client.ListCollectionsAsync(new ListCollectionsRequest());
@@ -68,7 +68,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Call_WithTlsToAPlainTextDriver_FailsAtOnceAndSaysSo()
+    public async Task Call_WithTlsToAPlainTextDriver_ReportsTheMismatchWithoutRetrying()
     {
         await using var plainTextServer = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
@@ -76,7 +76,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
             Addresses = [plainTextServer.Grpc.Authority],
             CallTimeout = TimeSpan.FromMinutes(5),
             AttemptTimeout = TimeSpan.FromMinutes(1),
-            Security = new ClientSecurity { CaFile = server.Authority.File },
+            Security = new ClientSecurity { CaFile = server.Authority.CertificatePath },
         });
 
         var call = () => client.ListCollectionsAsync(new ListCollectionsRequest());
@@ -87,7 +87,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Call_InPlainTextToATlsDriver_FailsAtOnceAndSaysSo()
+    public async Task Call_InPlainTextToATlsDriver_ReportsTheMismatchWithoutRetrying()
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
         {
@@ -108,37 +108,37 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     {
         using var browser = new HttpClient();
 
-        using var answer = await browser.GetAsync(new Uri($"http://{server.Server.Http.Authority}/healthz"));
+        using var response = await browser.GetAsync(new Uri($"http://{server.Server.Http.Authority}/healthz"));
 
-        answer.StatusCode.Should().Be(System.Net.HttpStatusCode.BadRequest);
-        (await answer.Content.ReadAsStringAsync()).Should().Be("this address speaks TLS: use https\n");
+        response.StatusCode.Should().Be(System.Net.HttpStatusCode.BadRequest);
+        (await response.Content.ReadAsStringAsync()).Should().Be("this address speaks TLS: use https\n");
     }
 
     [Theory]
     [InlineData("ca", "missing.pem", "missing.pem")]
     [InlineData("token", "missing.token", "missing.token")]
     [InlineData("certificate", "missing.pem", "CertificateFile and KeyFile must be set together")]
-    public void Client_WithUnusableFiles_FailsAndNamesTheFiles(string what, string path, string expected)
+    public void Constructor_UnusableFiles_ThrowsWithTheFileNames(string fileKind, string path, string expected)
     {
         var security = new ClientSecurity
         {
-            CaFile = what == "ca" ? path : server.Authority.File,
-            CertificateFile = what == "certificate" ? path : null,
-            TokenFile = what == "token" ? path : null,
+            CaFile = fileKind == "ca" ? path : server.Authority.CertificatePath,
+            CertificateFile = fileKind == "certificate" ? path : null,
+            TokenFile = fileKind == "token" ? path : null,
         };
 
-        FluentActions.Invoking(() => Connect(security)).Should().Throw<ArgumentException>().WithMessage($"*{expected}*");
+        FluentActions.Invoking(() => CreateClient(security)).Should().Throw<ArgumentException>().WithMessage($"*{expected}*");
     }
 
     [Fact]
-    public void Client_WithSecurityAndAPlainAddress_IsRefused() =>
+    public void Constructor_SecurityOptionsWithAnHttpAddress_Throws() =>
         FluentActions.Invoking(() => new PlacementDriverClient(new PlacementDriverClientOptions
         {
             Addresses = ["http://localhost:6001"],
-            Security = new ClientSecurity { CaFile = server.Authority.File },
+            Security = new ClientSecurity { CaFile = server.Authority.CertificatePath },
         })).Should().Throw<ArgumentException>().WithMessage("*'http://localhost:6001' without TLS, but Security is set*");
 
-    private PlacementDriverClient Connect(ClientSecurity security) => new(new PlacementDriverClientOptions
+    private PlacementDriverClient CreateClient(ClientSecurity security) => new(new PlacementDriverClientOptions
     {
         Addresses = [server.Server.Grpc.Authority],
         Security = security,

@@ -7,10 +7,10 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Which certificate, key and token files are accepted, at startup and on reload.</summary>
+/// <summary>Tests which certificate, key and token files are accepted, at startup and on reload.</summary>
 public sealed class CredentialsTests : IAsyncLifetime
 {
-    private static readonly string Hash = new('a', 64);
+    private static readonly string TokenHash = new('a', 64);
 
     private TestAuthority authority = null!;
 
@@ -23,12 +23,12 @@ public sealed class CredentialsTests : IAsyncLifetime
     public async Task DisposeAsync() => await authority.DisposeAsync();
 
     [Fact]
-    public void Open_WithoutTls_ReturnsNoCredentials() => Credentials.Open(Options() with { Tls = null }).Should().BeNull();
+    public void Open_WithoutTls_ReturnsNoCredentials() => Credentials.Open(CreateOptions() with { Tls = null }).Should().BeNull();
 
     [Fact]
-    public void Refresh_OfUnchangedFiles_ChangesNothing()
+    public void Refresh_UnchangedFiles_ChangesNothing()
     {
-        var credentials = Open();
+        var credentials = OpenCredentials();
         var before = credentials.Current;
 
         credentials.Refresh().Should().BeFalse();
@@ -37,12 +37,12 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Refresh_OfNewFiles_LoadsAllOfThem()
+    public void Refresh_ChangedFiles_LoadsTheNewCertificateAndTokens()
     {
-        var credentials = Open();
+        var credentials = OpenCredentials();
         var before = credentials.Current;
-        Issue();
-        authority.Write("tokens", $"operator anna {Hash}\n");
+        IssueNodeCertificate();
+        authority.WriteFile("tokens", $"operator anna {TokenHash}\n");
 
         credentials.Refresh().Should().BeTrue();
 
@@ -55,9 +55,9 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Fact]
     public void Refresh_ServerOnlyCertificate_KeepsTheOldCredentials()
     {
-        var credentials = Open();
+        var credentials = OpenCredentials();
         var before = credentials.Current;
-        IssueForServersOnly();
+        IssueServerOnlyCertificate();
 
         credentials.Invoking(subject => subject.Refresh()).Should().Throw<CredentialException>().WithMessage("*node.pem cannot be used*serverAuth and clientAuth");
 
@@ -67,25 +67,25 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Fact]
     public void Open_ServerOnlyCertificate_IsRefusedExceptForASingleNode()
     {
-        var singleNode = Options();
-        var oneOfThree = singleNode with { InitialMembers = [.. Enumerable.Range(1, 3).Select(id => new Member((ulong)id, new HostPort("localhost", id)))] };
-        IssueForServersOnly();
+        var singleNodeOptions = CreateOptions();
+        var threeNodeOptions = singleNodeOptions with { InitialMembers = [.. Enumerable.Range(1, 3).Select(id => new Member((ulong)id, new HostPort("localhost", id)))] };
+        IssueServerOnlyCertificate();
 
-        FluentActions.Invoking(() => Credentials.Open(oneOfThree)).Should().Throw<CredentialException>().WithMessage("*serverAuth and clientAuth");
-        var credentials = Credentials.Open(singleNode)!;
-        IssueForServersOnly();
+        FluentActions.Invoking(() => Credentials.Open(threeNodeOptions)).Should().Throw<CredentialException>().WithMessage("*serverAuth and clientAuth");
+        var credentials = Credentials.Open(singleNodeOptions)!;
+        IssueServerOnlyCertificate();
         credentials.Refresh().Should().BeTrue();
     }
 
     [Theory]
-    [InlineData("elsewhere.test", "nistP256", "does not name the host localhost")]
+    [InlineData("elsewhere.test", "nistP256", "does not cover the host localhost")]
     [InlineData("localhost", "secp256k1", "a TLS handshake with it fails")]
     public void Refresh_CertificateThatWouldBreakConnections_KeepsTheOldCredentials(string host, string curve, string reason)
     {
-        var credentials = Open();
+        var credentials = OpenCredentials();
         var before = credentials.Current;
-        using var signed = authority.Sign("vectron://1/peer/1", host: host, curve: ECCurve.CreateFromFriendlyName(curve));
-        WriteNodeCertificate(signed);
+        using var certificate = authority.IssueCertificate("vectron://1/peer/1", host: host, curve: ECCurve.CreateFromFriendlyName(curve));
+        WriteNodeCertificate(certificate);
 
         credentials.Invoking(subject => subject.Refresh()).Should().Throw<CredentialException>().WithMessage($"*{reason}*");
 
@@ -95,18 +95,18 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Fact]
     public void Refresh_CertificateThatDoesNotMatchItsKey_KeepsTheOldCredentialsAndThrowsOnce()
     {
-        var credentials = Open();
+        var credentials = OpenCredentials();
         var before = credentials.Current;
-        authority.Issue("other", "vectron://1/peer/1");
-        authority.Write("node.pem", File.ReadAllText(Path.Combine(authority.Directory, "other.pem")));
-        authority.Write("tokens", $"operator anna {Hash}\n");
+        authority.IssueCertificateFiles("other", "vectron://1/peer/1");
+        authority.WriteFile("node.pem", File.ReadAllText(Path.Combine(authority.Directory, "other.pem")));
+        authority.WriteFile("tokens", $"operator anna {TokenHash}\n");
 
         credentials.Invoking(current => current.Refresh()).Should().Throw<CredentialException>()
             .Which.Message.Should().Contain("node.key does not hold the unencrypted private key of").And.Contain("node.pem");
         credentials.Refresh().Should().BeFalse();
         credentials.Current.Should().BeSameAs(before);
 
-        Issue();
+        IssueNodeCertificate();
         credentials.Refresh().Should().BeTrue();
         credentials.Current.Tokens.Count.Should().Be(1);
     }
@@ -114,7 +114,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Fact]
     public void Refresh_MissingFile_KeepsTheOldCredentials()
     {
-        var credentials = Open();
+        var credentials = OpenCredentials();
         var before = credentials.Current;
         File.Delete(Path.Combine(authority.Directory, "ca.pem"));
 
@@ -124,14 +124,14 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("vectron://1/peer/2", "node.pem is for peer/2, must be for vectron://1/peer/1")]
-    [InlineData("vectron://1/operator/anna", "node.pem is for operator/anna, must be for vectron://1/peer/1")]
+    [InlineData("vectron://1/peer/2", "node.pem is for peer/2, but must be for vectron://1/peer/1")]
+    [InlineData("vectron://1/operator/anna", "node.pem is for operator/anna, but must be for vectron://1/peer/1")]
     [InlineData("vectron://9/peer/1", "node.pem cannot be used: the certificate 'CN=vectron test' * in cluster 9, but this is cluster 1")]
     [InlineData(null, "node.pem cannot be used: * has 0 subject alternative names of the form *")]
     public void Open_WithACertificateForAnotherIdentity_IsRefused(string? uri, string expected)
     {
-        var options = Options();
-        authority.Issue("node", uri);
+        var options = CreateOptions();
+        authority.IssueCertificateFiles("node", uri);
 
         FluentActions.Invoking(() => Credentials.Open(options)).Should().Throw<CredentialException>().WithMessage("*" + expected);
     }
@@ -139,8 +139,8 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Fact]
     public void Open_WithAnExpiredCertificate_IsRefused()
     {
-        var options = Options();
-        authority.Issue("node", "vectron://1/peer/1", DateTimeOffset.UtcNow.AddDays(-1));
+        var options = CreateOptions();
+        authority.IssueCertificateFiles("node", "vectron://1/peer/1", DateTimeOffset.UtcNow.AddDays(-1));
 
         FluentActions.Invoking(() => Credentials.Open(options)).Should().Throw<CredentialException>()
             .WithMessage("*node.pem cannot be used: * is valid from * to * only");
@@ -152,17 +152,17 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData(30, 10, null, 10)]
     [InlineData(3, 10, 20, 10)]
     [InlineData(3, 10, 5, 5)]
-    public async Task CertificateEnd_IsTheEarliestExpiryInTheChain(int authorityDays, int certificateDays, int? renewedDays, int expectedDays)
+    public async Task CertificateExpiry_IsTheEarliestExpiryInTheChain(int authorityDays, int certificateDays, int? renewedAuthorityDays, int expectedDays)
     {
         await authority.DisposeAsync();
         var now = DateTimeOffset.UtcNow;
         authority = TestAuthority.Create(now.AddDays(authorityDays));
-        var options = Options();
-        var renewed = renewedDays is { } days ? authority.Renew(now.AddDays(days)) : "";
-        authority.Write("ca.pem", authority.Pem + "\n" + renewed);
-        authority.Issue("node", "vectron://1/peer/1", now.AddDays(certificateDays));
+        var options = CreateOptions();
+        var renewedAuthorityPem = renewedAuthorityDays is { } days ? authority.Renew(now.AddDays(days)) : "";
+        authority.WriteFile("ca.pem", authority.CertificatePem + "\n" + renewedAuthorityPem);
+        authority.IssueCertificateFiles("node", "vectron://1/peer/1", now.AddDays(certificateDays));
 
-        Credentials.Open(options)!.Current.Tls.CertificateEnd.Should().BeCloseTo(now.AddDays(expectedDays), TimeSpan.FromSeconds(2));
+        Credentials.Open(options)!.Current.Tls.CertificateExpiry.Should().BeCloseTo(now.AddDays(expectedDays), TimeSpan.FromSeconds(2));
     }
 
     [Theory]
@@ -170,10 +170,10 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("ca.pem", "", "ca.pem holds no certificate in PEM form")]
     [InlineData("node.key", "nothing", "node.key does not hold the unencrypted private key of *")]
     [InlineData("tokens", "operator anna", "tokens line 1 must be ROLE NAME SHA256 *")]
-    public void Open_WithAnUnusableFile_NamesTheFile(string file, string content, string expected)
+    public void Open_WithAnUnusableFile_ThrowsWithTheFileName(string file, string content, string expected)
     {
-        var options = Options();
-        authority.Write(file, content);
+        var options = CreateOptions();
+        authority.WriteFile(file, content);
 
         FluentActions.Invoking(() => Credentials.Open(options)).Should().Throw<CredentialException>().WithMessage("*" + expected);
     }
@@ -185,7 +185,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("operator anna abc")]
     [InlineData("operator anna HASH more")]
     [InlineData("# comment\noperator anna zz")]
-    public void Tokens_MalformedLine_IsRefusedWithoutEchoingTheHash(string text)
+    public void ParseTokens_MalformedLine_IsRefusedWithoutEchoingTheHash(string text)
     {
         var secret = new string('b', 64);
 
@@ -193,11 +193,11 @@ public sealed class CredentialsTests : IAsyncLifetime
             .Should().Throw<CredentialException>().Which.Message.Should().StartWith("tokens line").And.NotContain(secret);
     }
 
-    // An empty token file is left behind when the command that generates the token fails.
+    // If the command that generates a token fails, it leaves an empty file, which an operator might hash by mistake.
     [Theory]
     [InlineData("")]
     [InlineData("\n")]
-    public void Tokens_HashOfAnEmptyToken_IsRefused(string content)
+    public void ParseTokens_HashOfAnEmptyToken_IsRefused(string content)
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)));
 
@@ -206,19 +206,19 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Tokens_GivenTwice_AreRefused() =>
-        FluentActions.Invoking(() => TokenList.Parse("tokens", $"operator anna {Hash}\nworker w:1 {Hash.ToUpperInvariant()}"))
+    public void ParseTokens_DuplicateHash_IsRefused() =>
+        FluentActions.Invoking(() => TokenList.Parse("tokens", $"operator anna {TokenHash}\nworker w:1 {TokenHash.ToUpperInvariant()}"))
             .Should().Throw<CredentialException>().WithMessage("tokens line 2 repeats *");
 
     [Theory]
     [InlineData("vectron://1/worker/w1.test:9191", 1, "worker/w1.test:9191")]
     [InlineData("vectron://18446744073709551615/gateway/edge", ulong.MaxValue, "gateway/edge")]
     [InlineData("vectron://1/worker/[::1]:9191", 1, "worker/[::1]:9191")]
-    public void Name_WellFormed_IsParsed(string uri, ulong cluster, string expected)
+    public void ParseIdentity_WellFormedUri_Succeeds(string uri, ulong expectedClusterId, string expected)
     {
-        Identity.TryParse(uri, out var found, out var identity).Should().BeTrue();
+        Identity.TryParse(uri, out var clusterId, out var identity).Should().BeTrue();
 
-        found.Should().Be(cluster);
+        clusterId.Should().Be(expectedClusterId);
         identity!.ToString().Should().Be(expected);
     }
 
@@ -232,27 +232,27 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("vectron://1/anyone/a")]
     [InlineData("vectron://1/worker, gateway/a")]
     [InlineData("vectron://1/worker/a%2fb")]
-    public void Name_Malformed_IsNotParsed(string uri) => Identity.TryParse(uri, out _, out _).Should().BeFalse();
+    public void ParseIdentity_MalformedUri_Fails(string uri) => Identity.TryParse(uri, out _, out _).Should().BeFalse();
 
-    private Credentials Open() => Credentials.Open(Options())!;
+    private Credentials OpenCredentials() => Credentials.Open(CreateOptions())!;
 
-    private void Issue() => authority.Issue("node", "vectron://1/peer/1");
+    private void IssueNodeCertificate() => authority.IssueCertificateFiles("node", "vectron://1/peer/1");
 
-    private void IssueForServersOnly()
+    private void IssueServerOnlyCertificate()
     {
-        using var signed = authority.Sign("vectron://1/peer/1", usages: [CertificateValidator.Server]);
-        WriteNodeCertificate(signed);
+        using var certificate = authority.IssueCertificate("vectron://1/peer/1", usages: [CertificateValidator.ServerAuthentication]);
+        WriteNodeCertificate(certificate);
     }
 
-    private void WriteNodeCertificate(X509Certificate2 signed)
+    private void WriteNodeCertificate(X509Certificate2 certificate)
     {
-        authority.Write("node.key", signed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
-        authority.Write("node.pem", signed.ExportCertificatePem());
+        authority.WriteFile("node.key", certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        authority.WriteFile("node.pem", certificate.ExportCertificatePem());
     }
 
-    private PlacementDriverOptions Options()
+    private PlacementDriverOptions CreateOptions()
     {
-        Issue();
+        IssueNodeCertificate();
         var address = new HostPort("localhost", 1);
         return new PlacementDriverOptions
         {
@@ -265,10 +265,10 @@ public sealed class CredentialsTests : IAsyncLifetime
             ClusterId = 1,
             InitialMembers = [new Member(1, address)],
             DataDirectory = "unused",
-            Tls = new TlsFiles(PathOf("node.pem"), PathOf("node.key"), PathOf("ca.pem")),
-            AuthTokensFile = authority.Write("tokens", "# none yet\n"),
+            Tls = new TlsFiles(GetFilePath("node.pem"), GetFilePath("node.key"), GetFilePath("ca.pem")),
+            AuthTokensFile = authority.WriteFile("tokens", "# none yet\n"),
         };
     }
 
-    private string PathOf(string name) => Path.Combine(authority.Directory, name);
+    private string GetFilePath(string name) => Path.Combine(authority.Directory, name);
 }

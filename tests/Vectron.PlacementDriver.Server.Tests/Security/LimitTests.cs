@@ -9,34 +9,34 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Rate and connection limits affect only the callers that exceed them.</summary>
+/// <summary>Tests that rate and connection limits affect only the callers that exceed them.</summary>
 public sealed class LimitTests
 {
     [Fact]
-    public async Task Calls_OfOneIdentityBeyondItsRate_AreRefusedAndOthersAreNot()
+    public async Task RateLimit_ExceededByOneIdentity_RefusesOnlyThatIdentity()
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(
             authority, new InMemoryReplicationHost(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
 
-        var overLimitWorker = await CallAsync(authority, server, "vectron://1/worker/w1.test:9191", 50);
-        var other = await CallAsync(authority, server, "vectron://1/worker/w2.test:9191", 1);
-        var gateway = await CallAsync(authority, server, "vectron://1/gateway/edge", 50);
+        var overLimitStatuses = await SendCallsAsync(authority, server, "vectron://1/worker/w1.test:9191", 50);
+        var otherWorkerStatuses = await SendCallsAsync(authority, server, "vectron://1/worker/w2.test:9191", 1);
+        var gatewayStatuses = await SendCallsAsync(authority, server, "vectron://1/gateway/edge", 50);
 
-        overLimitWorker.Should().Contain(StatusCode.OK).And.Contain(StatusCode.ResourceExhausted);
-        overLimitWorker.Should().OnlyContain(status => status == StatusCode.OK || status == StatusCode.ResourceExhausted);
-        other.Should().Equal(StatusCode.OK);
-        gateway.Should().OnlyContain(status => status == StatusCode.OK);
+        overLimitStatuses.Should().Contain(StatusCode.OK).And.Contain(StatusCode.ResourceExhausted);
+        overLimitStatuses.Should().OnlyContain(status => status == StatusCode.OK || status == StatusCode.ResourceExhausted);
+        otherWorkerStatuses.Should().Equal(StatusCode.OK);
+        gatewayStatuses.Should().OnlyContain(status => status == StatusCode.OK);
     }
 
     [Fact]
-    public async Task Calls_OfAnonymousCallersBeyondTheRate_AreRefusedToo()
+    public async Task RateLimit_ExceededByAnAnonymousCaller_RefusesTheExcessCalls()
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(
             authority, new InMemoryReplicationHost(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
 
-        (await CallAsync(authority, server, uri: null, 50)).Should().Contain(StatusCode.ResourceExhausted)
+        (await SendCallsAsync(authority, server, identityUri: null, 50)).Should().Contain(StatusCode.ResourceExhausted)
             .And.OnlyContain(status => status == StatusCode.Unauthenticated || status == StatusCode.ResourceExhausted);
     }
 
@@ -45,20 +45,20 @@ public sealed class LimitTests
     {
         const int maxConnections = 10;
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null, options => options with { MaxConnections = maxConnections });
         var sockets = Enumerable.Range(0, 2 * maxConnections).Select(_ => new TcpClient()).ToList();
         try
         {
-            var closed = 0;
+            var closedCount = 0;
             for (var i = 0; i < sockets.Count; i++)
             {
                 var target = i % 2 == 0 ? server.Grpc : server.Http;
                 await sockets[i].ConnectAsync(target.Host, target.Port);
-                _ = ReadAsync(sockets[i]).ContinueWith(
-                    read => read.Result == 0 ? Interlocked.Increment(ref closed) : 0, TaskScheduler.Default);
+                _ = ReadOneByteAsync(sockets[i]).ContinueWith(
+                    read => read.Result == 0 ? Interlocked.Increment(ref closedCount) : 0, TaskScheduler.Default);
             }
 
-            await Eventually.TrueAsync(() => Volatile.Read(ref closed) >= maxConnections);
+            await Eventually.TrueAsync(() => Volatile.Read(ref closedCount) >= maxConnections);
         }
         finally
         {
@@ -67,16 +67,16 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public async Task HealthCheck_AfterManyOtherCallsFromItsAddress_IsAllowed()
+    public async Task HealthCheck_FromAnAddressThatExceededItsRateLimit_IsAllowed()
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(
             authority, new InMemoryReplicationHost(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
-        var limits = server.Services.GetRequiredService<RateLimits>();
+        var limiter = server.Services.GetRequiredService<CallerRateLimiter>();
 
-        Enumerable.Range(0, 20).Select(_ => limits.TryAcquire(identity: null, IPAddress.Loopback, isOpen: false)).Should().Contain(false);
+        Enumerable.Range(0, 20).Select(_ => limiter.TryAcquire(identity: null, IPAddress.Loopback, allowsAnonymous: false)).Should().Contain(false);
 
-        limits.TryAcquire(identity: null, IPAddress.Loopback, isOpen: true).Should().BeTrue();
+        limiter.TryAcquire(identity: null, IPAddress.Loopback, allowsAnonymous: true).Should().BeTrue();
     }
 
     [Fact]
@@ -85,19 +85,19 @@ public sealed class LimitTests
         const int maxConnections = 10;
         const int attempts = 30;
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null, options => options with { MaxConnections = maxConnections });
         var sockets = Enumerable.Range(0, attempts).Select(_ => new TcpClient()).ToList();
         try
         {
-            var closed = 0;
+            var closedCount = 0;
             foreach (var socket in sockets)
             {
                 await socket.ConnectAsync(server.Grpc.Host, server.Grpc.Port);
-                _ = ReadAsync(socket).ContinueWith(
-                    read => read.Result == 0 ? Interlocked.Increment(ref closed) : 0, TaskScheduler.Default);
+                _ = ReadOneByteAsync(socket).ContinueWith(
+                    read => read.Result == 0 ? Interlocked.Increment(ref closedCount) : 0, TaskScheduler.Default);
             }
 
-            await Eventually.TrueAsync(() => Volatile.Read(ref closed) >= attempts - maxConnections);
+            await Eventually.TrueAsync(() => Volatile.Read(ref closedCount) >= attempts - maxConnections);
         }
         finally
         {
@@ -105,7 +105,7 @@ public sealed class LimitTests
         }
     }
 
-    private static async Task<int> ReadAsync(TcpClient socket)
+    private static async Task<int> ReadOneByteAsync(TcpClient socket)
     {
         try
         {
@@ -117,11 +117,11 @@ public sealed class LimitTests
         }
     }
 
-    private static async Task<StatusCode[]> CallAsync(TestAuthority authority, RunningServer server, string? uri, int count)
+    private static async Task<StatusCode[]> SendCallsAsync(TestAuthority authority, RunningServer server, string? identityUri, int count)
     {
         using var channel = GrpcChannel.ForAddress(server.Grpc, new GrpcChannelOptions
         {
-            HttpHandler = authority.Handler(uri is null ? null : authority.Sign(uri)),
+            HttpHandler = authority.CreateHttpHandler(identityUri is null ? null : authority.IssueCertificate(identityUri)),
             DisposeHttpClient = true,
         });
         var client = new PlacementService.PlacementServiceClient(channel);

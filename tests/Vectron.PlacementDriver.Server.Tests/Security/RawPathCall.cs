@@ -8,23 +8,23 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 /// <summary>Sends empty gRPC requests without normalizing the path, unlike a regular gRPC client.</summary>
 internal static class RawPathCall
 {
-    /// <summary>Spellings of a path that routing or the web server might treat as the path itself.</summary>
+    /// <summary>Alternative spellings that the router or web server might treat as the original path.</summary>
     public static readonly Dictionary<string, Func<string, string>> UnusualSpellings = new()
     {
         ["lower case"] = path => path.ToLowerInvariant(),
         ["upper case"] = path => path.ToUpperInvariant(),
-        ["other case of the method"] = path => path.LastIndexOf('/') + 1 is var name
-            ? path[..name] + char.ToLowerInvariant(path[name]) + path[(name + 1)..]
+        ["lower-case first letter of the method"] = path => path.LastIndexOf('/') + 1 is var methodStart
+            ? path[..methodStart] + char.ToLowerInvariant(path[methodStart]) + path[(methodStart + 1)..]
             : path,
         ["trailing slash"] = path => path + "/",
-        ["double slash in front"] = path => "/" + path,
+        ["leading double slash"] = path => "/" + path,
         ["double slash inside"] = path => path.Insert(path.LastIndexOf('/'), "/"),
         ["percent-encoding"] = path => path[..^1] + Uri.HexEscape(path[^1]),
         ["dot segment"] = path => "/x/.." + path,
         ["query"] = path => path + "?a=b",
     };
 
-    /// <summary>Returns the status of a call, or null if the call was not refused at once.</summary>
+    /// <summary>Returns the status of a call, or null if the call was not refused immediately.</summary>
     public static async Task<StatusCode?> SendAsync(HttpClient client, Uri listener, string path)
     {
         using var request = new HttpRequestMessage(

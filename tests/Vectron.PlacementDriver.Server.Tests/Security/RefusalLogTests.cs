@@ -9,25 +9,25 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 public sealed class RefusalLogTests : IDisposable
 {
     private readonly FakeTimeProvider time = new();
-    private readonly RecordedLog<RefusalLog> log = new();
-    private readonly RefusalLog refusals;
+    private readonly RecordingLogger<RefusalLog> log = new();
+    private readonly RefusalLog refusalLog;
 
-    public RefusalLogTests() => refusals = new RefusalLog(time, log);
+    public RefusalLogTests() => refusalLog = new RefusalLog(time, log);
 
-    public void Dispose() => refusals.Dispose();
+    public void Dispose() => refusalLog.Dispose();
 
     [Fact]
-    public void Call_AfterAnotherAddressTriedManyPaths_IsStillLogged()
+    public void Refusal_AfterAnotherAddressTriedManyPaths_IsStillLogged()
     {
         for (var path = 0; path < 1_000; path++)
         {
-            refusals.Call(From("192.0.2.1"), $"/invented/{path}", "nobody");
+            refusalLog.CallRefused(CreateEndPoint("192.0.2.1"), $"/invented/{path}", "nobody");
         }
 
-        refusals.Call(From("192.0.2.2"), "/a/B", "expired");
-        refusals.Peer(From("192.0.2.3"), "expired");
-        refusals.Node(2, "expired");
-        refusals.Flood(From("192.0.2.1"));
+        refusalLog.CallRefused(CreateEndPoint("192.0.2.2"), "/a/B", "expired");
+        refusalLog.PeerRefused(CreateEndPoint("192.0.2.3"), "expired");
+        refusalLog.NodeRefused(2, "expired");
+        refusalLog.Flood(CreateEndPoint("192.0.2.1"));
 
         log.Lines.Should().HaveCountLessThan(50);
         log.Lines.TakeLast(4).Select(line => line.Message).Should().Equal(
@@ -38,44 +38,44 @@ public sealed class RefusalLogTests : IDisposable
     }
 
     [Fact]
-    public void Call_SuppressedRefusals_AreCountedAtTheEndOfTheMinute()
+    public void SuppressedRefusals_AfterAMinute_AreLoggedAsACount()
     {
         for (var path = 0; path < 30; path++)
         {
-            refusals.Call(From("192.0.2.1"), $"/invented/{path}", "nobody");
+            refusalLog.CallRefused(CreateEndPoint("192.0.2.1"), $"/invented/{path}", "nobody");
         }
 
-        var logged = log.Lines.Count;
+        var loggedCount = log.Lines.Count;
         time.Advance(TimeSpan.FromMinutes(1));
 
-        log.Lines.Skip(logged).Should().ContainSingle().Which.Message.Should().Be(
-            $"{30 - logged} more refusals of 192.0.2.1 within a minute were left out of this log");
+        log.Lines.Skip(loggedCount).Should().ContainSingle().Which.Message.Should().Be(
+            $"{30 - loggedCount} more refusals of 192.0.2.1 in the last minute were not logged");
     }
 
     [Fact]
-    public void Call_FromVeryManyAddresses_DoesNotFloodTheLog()
+    public void Refusals_FromThousandsOfAddresses_DoNotFloodTheLog()
     {
         for (var address = 0; address < 10_000; address++)
         {
-            refusals.Call(From($"10.0.{address / 250}.{address % 250}"), "/a/B", "nobody");
+            refusalLog.CallRefused(CreateEndPoint($"10.0.{address / 250}.{address % 250}"), "/a/B", "nobody");
         }
 
-        refusals.Node(2, "expired");
+        refusalLog.NodeRefused(2, "expired");
 
         log.Lines.Should().HaveCountLessThan(500);
         log.Lines[^1].Message.Should().StartWith("The server at the address of node 2");
     }
 
     [Fact]
-    public void Call_Repeated_IsLoggedOnceAMinute()
+    public void Refusal_Repeated_IsLoggedOnceAMinute()
     {
-        refusals.Call(From("192.0.2.1"), "/a/B", "nobody");
-        refusals.Call(From("192.0.2.1"), "/a/B", "nobody");
+        refusalLog.CallRefused(CreateEndPoint("192.0.2.1"), "/a/B", "nobody");
+        refusalLog.CallRefused(CreateEndPoint("192.0.2.1"), "/a/B", "nobody");
         time.Advance(TimeSpan.FromMinutes(1));
-        refusals.Call(From("192.0.2.1"), "/a/B", "nobody");
+        refusalLog.CallRefused(CreateEndPoint("192.0.2.1"), "/a/B", "nobody");
 
         log.Lines.Should().HaveCount(2);
     }
 
-    private static IPEndPoint From(string address) => new(IPAddress.Parse(address), 12345);
+    private static IPEndPoint CreateEndPoint(string address) => new(IPAddress.Parse(address), 12345);
 }

@@ -8,10 +8,10 @@ using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>The errors that refused callers get, and the endpoints that need no credentials.</summary>
+/// <summary>Tests the errors returned to refused callers, and the endpoints that need no credentials.</summary>
 public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServer>
 {
-    private const string ListWorkers = "/vectron.placementdriver.v1.PlacementService/ListWorkers";
+    private const string ListWorkersPath = "/vectron.placementdriver.v1.PlacementService/ListWorkers";
 
     [Theory]
     [InlineData("none", "neither a client certificate nor a bearer token was presented")]
@@ -22,18 +22,18 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [InlineData("no name", "* has 0 subject alternative names of the form vectron://CLUSTER_ID/ROLE/NAME *, but must have exactly one")]
     [InlineData("two names", "* has 2 subject alternative names of the form *, but must have exactly one")]
     [InlineData("wrong cluster", "* is for vectron://2/operator/anna in cluster 2, but this is cluster 1")]
-    public async Task Unauthenticated_SaysWhatIsWrong(string caller, string reason)
+    public async Task Call_WithMissingOrInvalidCredentials_FailsAsUnauthenticatedWithTheReason(string caller, string reason)
     {
-        var status = await server.CallAsync(caller, ListWorkers, MethodType.Unary);
+        var status = await server.CallAsync(caller, ListWorkersPath, MethodType.Unary);
 
         status.StatusCode.Should().Be(StatusCode.Unauthenticated);
         status.Detail.Should().Match(reason);
     }
 
     [Fact]
-    public async Task PermissionDenied_NamesTheCallerAndTheRequiredRole()
+    public async Task Call_WithTheWrongRole_IsDeniedAndNamesTheCallerAndRequiredRole()
     {
-        var status = await server.CallAsync("gateway", ListWorkers.Replace("ListWorkers", "DrainWorker", StringComparison.Ordinal), MethodType.Unary);
+        var status = await server.CallAsync("gateway", ListWorkersPath.Replace("ListWorkers", "DrainWorker", StringComparison.Ordinal), MethodType.Unary);
 
         status.Should().Be(new Status(
             StatusCode.PermissionDenied,
@@ -44,8 +44,8 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [Fact]
     public async Task Refusal_PercentEncodesOnlyWhatTheProtocolRequires()
     {
-        using var client = new HttpClient(server.HandlerOf("none"));
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(server.Server.Grpc, ListWorkers)) { Version = HttpVersion.Version20 };
+        using var client = new HttpClient(server.CreateHandler("none"));
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(server.Server.Grpc, ListWorkersPath)) { Version = HttpVersion.Version20 };
 
         using var response = await client.SendAsync(request);
 
@@ -74,24 +74,24 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [InlineData("/debug/state", "Basic gateway", 403)]
     [InlineData("/debug/state", "Basic operator", 200)]
     [InlineData("/nothing", "", 404)]
-    public async Task HttpPath_WithOrWithoutToken_AnswersAsThePolicySays(string path, string credentials, int expected)
+    public async Task HttpRequest_WithOrWithoutToken_ReturnsTheStatusThatThePolicyRequires(string path, string credentials, int expectedStatusCode)
     {
         await Vectron.PlacementDriver.Testing.Eventually.TrueAsync(() => server.Replication.Current.Identity is not null);
-        using var client = new HttpClient(server.Authority.Handler(own: null));
+        using var client = new HttpClient(server.Authority.CreateHttpHandler(clientCertificate: null));
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server.Server.Http, path));
         request.Headers.Authorization = credentials.Split(' ') switch
         {
-            ["Bearer", var role] => new AuthenticationHeaderValue("Bearer", SecureServer.TokenOf(role)),
+            ["Bearer", var role] => new AuthenticationHeaderValue("Bearer", SecureServer.GetToken(role)),
             ["Basic", "nobody"] => new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes("anybody:"))),
             ["Basic", var role] => new AuthenticationHeaderValue(
-                "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes("prometheus:" + SecureServer.TokenOf(role)))),
+                "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes("prometheus:" + SecureServer.GetToken(role)))),
             [var scheme, var rest] => new AuthenticationHeaderValue(scheme, rest),
             _ => null,
         };
 
         using var response = await client.SendAsync(request);
 
-        ((int)response.StatusCode).Should().Be(expected);
+        ((int)response.StatusCode).Should().Be(expectedStatusCode);
         if (response.StatusCode == HttpStatusCode.Unauthorized)
         {
             response.Headers.WwwAuthenticate.Should().ContainSingle(challenge => challenge.Scheme == "Basic");

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Certificates, authorities and tokens change while calls are made.</summary>
+/// <summary>Tests the rotation and expiry of certificates while calls are in progress.</summary>
 public sealed class RotationTests : IAsyncLifetime
 {
     private TestAuthority authority = null!;
@@ -29,16 +29,16 @@ public sealed class RotationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task NewCertificate_UnderLoad_IsPresentedToAllAndNoCallFails()
+    public async Task NewServerCertificate_UnderLoad_IsPresentedToAllClientsAndNoCallFails()
     {
         var seenSerials = new ConcurrentDictionary<int, string>();
         using var stop = new CancellationTokenSource();
-        var callers = Enumerable.Range(0, 4).Select(i => CallUntilAsync(i, seenSerials, stop.Token)).ToList();
+        var callers = Enumerable.Range(0, 4).Select(i => CallUntilCancelledAsync(i, seenSerials, stop.Token)).ToList();
         await Eventually.TrueAsync(() => seenSerials.Count == callers.Count);
 
         for (var round = 0; round < 3; round++)
         {
-            var (path, _) = authority.Issue("node-1", "vectron://1/peer/1");
+            var (path, _) = authority.IssueCertificateFiles("node-1", "vectron://1/peer/1");
             var serial = X509CertificateLoader.LoadCertificateFromFile(path).SerialNumber;
 
             // The server closes existing connections gracefully, so each caller reconnects and sees the new
@@ -47,21 +47,21 @@ public sealed class RotationTests : IAsyncLifetime
         }
 
         await stop.CancelAsync();
-        var calls = await Task.WhenAll(callers);
-        calls.Should().OnlyContain(count => count > 0);
+        var callCounts = await Task.WhenAll(callers);
+        callCounts.Should().OnlyContain(count => count > 0);
     }
 
     [Fact]
-    public async Task Stream_OpenedUnderTheOldCredentials_EndsWithinAMinute()
+    public async Task Stream_OpenedBeforeACertificateRotation_EndsWithinAMinute()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplicationHost(time), options => options, time);
-        using var certificate = authority.Sign("vectron://1/gateway/edge");
+        using var certificate = authority.IssueCertificate("vectron://1/gateway/edge");
         using var channel = GrpcChannel.ForAddress(
-            serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
+            serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.CreateHttpHandler(certificate), DisposeHttpClient = true });
         using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
         (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
-        authority.Issue("node-1", "vectron://1/peer/1");
+        authority.IssueCertificateFiles("node-1", "vectron://1/peer/1");
         var streamEnded = ReadToEndAsync(watch.ResponseStream);
 
         streamEnded.IsCompleted.Should().BeFalse();
@@ -79,36 +79,36 @@ public sealed class RotationTests : IAsyncLifetime
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplicationHost(time), options => options, time);
-        using var oldCertificate = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
-        using var renewed = authority.Sign("vectron://1/gateway/edge");
-        var (current, connections) = (oldCertificate, 0);
-        var handler = authority.Handler(own: null, _ => Interlocked.Increment(ref connections));
-        handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => Volatile.Read(ref current);
+        using var oldCertificate = authority.IssueCertificate("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
+        using var renewedCertificate = authority.IssueCertificate("vectron://1/gateway/edge");
+        var (currentCertificate, connectionCount) = (oldCertificate, 0);
+        var handler = authority.CreateHttpHandler(clientCertificate: null, _ => Interlocked.Increment(ref connectionCount));
+        handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => Volatile.Read(ref currentCertificate);
         using var channel = GrpcChannel.ForAddress(serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
         var client = new PlacementService.PlacementServiceClient(channel);
         await client.ListCollectionsAsync(new ListCollectionsRequest());
-        Volatile.Write(ref current, renewed);
+        Volatile.Write(ref currentCertificate, renewedCertificate);
 
         time.Advance(TimeSpan.FromMinutes(9));
-        for (var calls = 0; calls < 5_000 && Volatile.Read(ref connections) < 2; calls++)
+        for (var calls = 0; calls < 5_000 && Volatile.Read(ref connectionCount) < 2; calls++)
         {
             await client.ListCollectionsAsync(new ListCollectionsRequest());
         }
 
-        connections.Should().Be(2);
+        connectionCount.Should().Be(2);
         time.Advance(TimeSpan.FromMinutes(2));
 
         await client.ListCollectionsAsync(new ListCollectionsRequest());
     }
 
     [Fact]
-    public async Task Stream_OfAClientWhoseCertificateExpires_IsCutOff()
+    public async Task Stream_WhenTheClientCertificateExpires_IsClosed()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplicationHost(time), options => options, time);
-        using var certificate = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
+        using var certificate = authority.IssueCertificate("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
         using var channel = GrpcChannel.ForAddress(
-            serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
+            serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.CreateHttpHandler(certificate), DisposeHttpClient = true });
         using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
         (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
         var streamEnded = ReadToEndAsync(watch.ResponseStream);
@@ -131,12 +131,12 @@ public sealed class RotationTests : IAsyncLifetime
         }
     }
 
-    private async Task<int> CallUntilAsync(int caller, ConcurrentDictionary<int, string> seenSerials, CancellationToken stop)
+    private async Task<int> CallUntilCancelledAsync(int callerIndex, ConcurrentDictionary<int, string> seenSerials, CancellationToken stop)
     {
-        using var certificate = authority.Sign("vectron://1/gateway/edge");
+        using var certificate = authority.IssueCertificate("vectron://1/gateway/edge");
         using var channel = GrpcChannel.ForAddress(server.Grpc, new GrpcChannelOptions
         {
-            HttpHandler = authority.Handler(certificate, presented => seenSerials[caller] = presented.SerialNumber),
+            HttpHandler = authority.CreateHttpHandler(certificate, presented => seenSerials[callerIndex] = presented.SerialNumber),
             DisposeHttpClient = true,
         });
         var client = new PlacementService.PlacementServiceClient(channel);

@@ -15,9 +15,9 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 public sealed class SecureServer : IAsyncLifetime
 {
     /// <summary>The Raft address in the worker's identity.</summary>
-    public const string WorkerAddress = "w1.test:9191";
+    public const string WorkerRaftAddress = "w1.test:9191";
 
-    /// <summary>All caller names that <see cref="Connect(string, Uri)"/> accepts.</summary>
+    /// <summary>All caller names that <see cref="GetChannel(string, Uri)"/> accepts.</summary>
     public static readonly string[] AllCallers =
     [
         "none", "wrong authority", "expired", "server only", "no name", "two names", "wrong cluster", "unknown token",
@@ -57,45 +57,45 @@ public sealed class SecureServer : IAsyncLifetime
     internal static Task<RunningServer> StartAsync(
         TestAuthority authority,
         InMemoryReplicationHost replication,
-        Func<PlacementDriverOptions, PlacementDriverOptions> adjust,
+        Func<PlacementDriverOptions, PlacementDriverOptions> configureOptions,
         TimeProvider? time = null)
     {
-        var (certificate, key) = authority.Issue("node-1", "vectron://1/peer/1");
-        var tokens = authority.Write("tokens", string.Join('\n', RolesWithTokens
-            .Select(role => $"{role} {(role == "worker" ? WorkerAddress : "tokened")} {Hash(TokenOf(role))}")));
+        var (certificate, key) = authority.IssueCertificateFiles("node-1", "vectron://1/peer/1");
+        var tokens = authority.WriteFile("tokens", string.Join('\n', RolesWithTokens
+            .Select(role => $"{role} {(role == "worker" ? WorkerRaftAddress : "tokened")} {HashToken(GetToken(role))}")));
         return RunningServer.StartAsync(
             replication,
             time ?? TimeProvider.System,
             endpoints => endpoints.MapGrpcService<FakePeerService>(),
-            options => adjust(options with
+            options => configureOptions(options with
             {
-                Tls = new TlsFiles(certificate, key, authority.File),
+                Tls = new TlsFiles(certificate, key, authority.CertificatePath),
                 AuthTokensFile = tokens,
                 WorkerRateLimit = 100_000,
             }));
     }
 
-    public static string TokenOf(string role) => $"token-of-the-{role}-0123456789abcdef";
+    public static string GetToken(string role) => $"token-of-the-{role}-0123456789abcdef";
 
     /// <summary>Sends an empty request to a method, given by its full name, and returns the status.</summary>
     public async Task<Status> CallAsync(string caller, string method, MethodType type)
     {
         var listener = method.StartsWith("/vectron.placementdriver.peer.", StringComparison.Ordinal) ? Server.Raft : Server.Grpc;
-        return await CallAsync(Connect(caller, listener), method, type);
+        return await CallAsync(GetChannel(caller, listener), method, type);
     }
 
-    /// <summary>Returns the caller's channel, which all its calls share.</summary>
-    public GrpcChannel Connect(string caller, Uri listener)
+    /// <summary>Returns the caller's channel to a listener. The channel is created once and then reused.</summary>
+    public GrpcChannel GetChannel(string caller, Uri listener)
     {
         var key = $"{caller} {listener}";
         if (!channels.TryGetValue(key, out var channel))
         {
             channels[key] = channel = GrpcChannel.ForAddress(listener, new GrpcChannelOptions
             {
-                HttpHandler = Authority.Handler(CertificateOf(caller)),
+                HttpHandler = Authority.CreateHttpHandler(CreateCertificate(caller)),
                 DisposeHttpClient = true,
                 Credentials = caller.EndsWith("token", StringComparison.Ordinal)
-                    ? ChannelCredentials.Create(ChannelCredentials.SecureSsl, WithToken(TokenOf(caller.Split(' ')[0])))
+                    ? ChannelCredentials.Create(ChannelCredentials.SecureSsl, CreateTokenCredentials(GetToken(caller.Split(' ')[0])))
                     : null,
             });
         }
@@ -103,37 +103,37 @@ public sealed class SecureServer : IAsyncLifetime
         return channel;
     }
 
-    /// <summary>An HTTP handler that presents the caller's certificate, if it has one.</summary>
-    public HttpMessageHandler HandlerOf(string caller) => Authority.Handler(CertificateOf(caller));
+    /// <summary>Creates an HTTP handler that presents the caller's certificate, if the caller has one.</summary>
+    public HttpMessageHandler CreateHandler(string caller) => Authority.CreateHttpHandler(CreateCertificate(caller));
 
-    private X509Certificate2? CertificateOf(string caller) => caller switch
+    private X509Certificate2? CreateCertificate(string caller) => caller switch
     {
-        "wrong authority" => otherAuthority.Sign("vectron://1/operator/anna"),
-        "expired" => Authority.Sign("vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(-1)),
-        "server only" => Authority.Sign("vectron://1/operator/anna", usages: [new Oid("1.3.6.1.5.5.7.3.1")]),
-        "no name" => Authority.Sign(uri: null),
-        "two names" => Authority.Sign("vectron://1/worker/a", alsoUri: "vectron://1/operator/anna"),
-        "wrong cluster" => Authority.Sign("vectron://2/operator/anna"),
-        "worker" => Authority.Sign($"vectron://1/worker/{WorkerAddress}"),
-        "gateway" => Authority.Sign("vectron://1/gateway/edge"),
-        "operator" => Authority.Sign("vectron://1/operator/anna"),
-        "peer" => Authority.Sign("vectron://1/peer/2"),
+        "wrong authority" => otherAuthority.IssueCertificate("vectron://1/operator/anna"),
+        "expired" => Authority.IssueCertificate("vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(-1)),
+        "server only" => Authority.IssueCertificate("vectron://1/operator/anna", usages: [new Oid("1.3.6.1.5.5.7.3.1")]),
+        "no name" => Authority.IssueCertificate(uri: null),
+        "two names" => Authority.IssueCertificate("vectron://1/worker/a", secondUri: "vectron://1/operator/anna"),
+        "wrong cluster" => Authority.IssueCertificate("vectron://2/operator/anna"),
+        "worker" => Authority.IssueCertificate($"vectron://1/worker/{WorkerRaftAddress}"),
+        "gateway" => Authority.IssueCertificate("vectron://1/gateway/edge"),
+        "operator" => Authority.IssueCertificate("vectron://1/operator/anna"),
+        "peer" => Authority.IssueCertificate("vectron://1/peer/2"),
         _ => null,
     };
 
-    private static CallCredentials WithToken(string token) => CallCredentials.FromInterceptor((_, metadata) =>
+    private static CallCredentials CreateTokenCredentials(string token) => CallCredentials.FromInterceptor((_, metadata) =>
     {
         metadata.Add("authorization", $"Bearer {token}");
         return Task.CompletedTask;
     });
 
-    private static string Hash(string token) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+    private static string HashToken(string token) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 
     private static async Task<Status> CallAsync(GrpcChannel channel, string name, MethodType type)
     {
         var slash = name.LastIndexOf('/');
-        var bytes = Marshallers.Create(content => content, content => content);
-        var method = new Method<byte[], byte[]>(type, name[1..slash], name[(slash + 1)..], bytes, bytes);
+        var marshaller = Marshallers.Create(content => content, content => content);
+        var method = new Method<byte[], byte[]>(type, name[1..slash], name[(slash + 1)..], marshaller, marshaller);
         var options = new CallOptions(deadline: DateTime.UtcNow.AddMinutes(1));
         var invoker = channel.CreateCallInvoker();
         try

@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 public sealed class SecurityMetricsTests(SecureServer server) : IClassFixture<SecureServer>
 {
     [Fact]
-    public async Task Metrics_CountRefusalsAndShowTheCertificateExpiry()
+    public async Task Metrics_AfterARefusedCall_IncludeTheRefusalAndTheCertificateExpiry()
     {
         await server.CallAsync("none", "/vectron.placementdriver.v1.PlacementService/ListWorkers", MethodType.Unary);
-        using var client = new HttpClient(server.Authority.Handler(own: null));
-        client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", SecureServer.TokenOf("gateway"));
+        using var client = new HttpClient(server.Authority.CreateHttpHandler(clientCertificate: null));
+        client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", SecureServer.GetToken("gateway"));
 
         var metrics = await client.GetStringAsync(new Uri(server.Server.Http, "/metrics"));
 

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>A worker's credentials are valid only for the Raft address that they name.</summary>
+/// <summary>Tests that a worker's credentials are valid only for the Raft address that they contain.</summary>
 public sealed class WorkerBindingTests : IAsyncLifetime
 {
     private readonly SecureServer server = new();
@@ -17,47 +17,47 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [InlineData("worker token")]
     public async Task Worker_WithItsOwnAddress_RegistersAndSendsHeartbeats(string caller)
     {
-        var worker = Client(caller);
+        var client = CreateClient(caller);
 
-        var registered = await worker.RegisterWorkerAsync(Registration(SecureServer.WorkerAddress));
-        var heartbeat = await worker.HeartbeatAsync(new HeartbeatRequest { WorkerId = registered.WorkerId });
+        var registration = await client.RegisterWorkerAsync(CreateRegisterRequest(SecureServer.WorkerRaftAddress));
+        var heartbeat = await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = registration.WorkerId });
 
         heartbeat.Ok.Should().BeTrue();
     }
 
     [Fact]
-    public async Task RegisterWorker_OfAnotherAddress_IsDenied()
+    public async Task RegisterWorker_WithAnotherRaftAddress_IsDenied()
     {
-        var call = () => Client("worker").RegisterWorkerAsync(Registration("w2.test:9191")).ResponseAsync;
+        var call = () => CreateClient("worker").RegisterWorkerAsync(CreateRegisterRequest("w2.test:9191")).ResponseAsync;
 
         (await call.Should().ThrowAsync<RpcException>()).Which.Status.Should().Be(new Status(
             StatusCode.PermissionDenied,
-            "worker/w1.test:9191 may not act for raft_address 'w2.test:9191': only for itself"));
+            "worker/w1.test:9191 may not act for raft_address 'w2.test:9191': a worker may act only for itself"));
         server.Replication.Current.Workers.Should().BeEmpty();
     }
 
     [Theory]
     [InlineData("w2.test:9090")]
     [InlineData("W2.test:9090")]
-    public async Task RegisterWorker_UnderAnotherWorkersGrpcAddress_IsDenied(string address)
+    public async Task RegisterWorker_WithAnotherWorkersGrpcAddress_IsDenied(string address)
     {
-        var other = Register("w2.test:9090", "w2.test:9191");
+        var otherWorkerId = AddWorkerToState("w2.test:9090", "w2.test:9191");
 
-        var call = () => Client("worker").RegisterWorkerAsync(Registration(SecureServer.WorkerAddress, address)).ResponseAsync;
+        var call = () => CreateClient("worker").RegisterWorkerAsync(CreateRegisterRequest(SecureServer.WorkerRaftAddress, address)).ResponseAsync;
 
         (await call.Should().ThrowAsync<RpcException>()).Which.Status.Should().Be(new Status(
             StatusCode.PermissionDenied,
-            $"worker/w1.test:9191 may not register grpc_address '{address}': it belongs to worker '{other}' at raft_address 'w2.test:9191'"));
+            $"worker/w1.test:9191 may not register grpc_address '{address}': it belongs to worker '{otherWorkerId}' at raft_address 'w2.test:9191'"));
         server.Replication.Current.Workers.Should().ContainSingle();
     }
 
     [Fact]
     public async Task RegisterWorker_WithAChangedGrpcAddress_IsAccepted()
     {
-        var worker = Client("worker");
-        var before = await worker.RegisterWorkerAsync(Registration(SecureServer.WorkerAddress));
+        var client = CreateClient("worker");
+        var before = await client.RegisterWorkerAsync(CreateRegisterRequest(SecureServer.WorkerRaftAddress));
 
-        var after = await worker.RegisterWorkerAsync(Registration(SecureServer.WorkerAddress, "10.0.0.7:9090"));
+        var after = await client.RegisterWorkerAsync(CreateRegisterRequest(SecureServer.WorkerRaftAddress, "10.0.0.7:9090"));
 
         after.WorkerId.Should().Be(before.WorkerId);
         server.Replication.Current.Workers.Values.Should().ContainSingle().Which.GrpcAddress.Should().Be("10.0.0.7:9090");
@@ -66,48 +66,49 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [Fact]
     public async Task RegisterWorker_WithAGrpcAddressOnItsOwnHost_IsAcceptedEvenIfAnotherWorkerUsesIt()
     {
-        Register("w1.test:9090", "w2.test:9191");
+        AddWorkerToState("w1.test:9090", "w2.test:9191");
 
-        (await Client("worker").RegisterWorkerAsync(Registration(SecureServer.WorkerAddress))).Success.Should().BeTrue();
+        (await CreateClient("worker").RegisterWorkerAsync(CreateRegisterRequest(SecureServer.WorkerRaftAddress))).Success.Should().BeTrue();
     }
 
-    // An address that no credential names, such as a container's IP address, may later be reassigned to another worker.
+    // Some addresses, such as a container's IP address, are not part of any credentials. Such an address may later be
+    // reassigned to another worker.
     [Fact]
     public async Task RegisterWorker_WithAnotherWorkersIpAddress_IsAcceptedOnceThatWorkerIsDown()
     {
-        var other = Register("10.0.0.7:9090", "w2.test:9191");
-        var call = () => Client("worker").RegisterWorkerAsync(Registration(SecureServer.WorkerAddress, "10.0.0.7:9090")).ResponseAsync;
+        var otherWorkerId = AddWorkerToState("10.0.0.7:9090", "w2.test:9191");
+        var call = () => CreateClient("worker").RegisterWorkerAsync(CreateRegisterRequest(SecureServer.WorkerRaftAddress, "10.0.0.7:9090")).ResponseAsync;
 
         (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
-        var now = server.Replication.Current;
-        server.Replication.Restore(now with
+        var state = server.Replication.Current;
+        server.Replication.Restore(state with
         {
-            Workers = now.Workers.SetItems([KeyValuePair.Create(other, now.Workers[other] with { DownSinceUnixMs = now.ClockUnixMs })]),
+            Workers = state.Workers.SetItems([KeyValuePair.Create(otherWorkerId, state.Workers[otherWorkerId] with { DownSinceUnixMs = state.ClockUnixMs })]),
         });
         (await call()).Success.Should().BeTrue();
     }
 
     [Fact]
-    public async Task Heartbeat_OfAnotherWorkersId_IsDeniedAndChangesNothing()
+    public async Task Heartbeat_WithAnotherWorkersId_IsDeniedAndChangesNothing()
     {
-        var other = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
+        var otherWorker = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
             "w2.test:9090", "w2.test:9191", [], new(0, 0, 0), new("", "", ""), ""));
-        var before = server.Replication.Current.Workers[other.Id];
+        var before = server.Replication.Current.Workers[otherWorker.Id];
 
-        var call = () => Client("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{other.Id}" }).ResponseAsync;
+        var call = () => CreateClient("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{otherWorker.Id}" }).ResponseAsync;
 
         (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
-        server.Replication.Current.Workers[other.Id].Should().BeSameAs(before);
+        server.Replication.Current.Workers[otherWorker.Id].Should().BeSameAs(before);
     }
 
     [Fact]
-    public async Task Heartbeat_OfAForgottenWorkersId_IsDeniedToOthers()
+    public async Task Heartbeat_WithTheIdOfAnotherWorkerThatWasRemoved_IsDenied()
     {
-        var other = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
+        var otherWorker = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
             "w2.test:9090", "w2.test:9191", [], new(0, 0, 0), new("", "", ""), ""));
-        server.Replication.Apply(new Domain.Workers.Lifecycle.RemoveWorker(other.Id)).IsAccepted.Should().BeTrue();
+        server.Replication.Apply(new Domain.Workers.Lifecycle.RemoveWorker(otherWorker.Id)).IsAccepted.Should().BeTrue();
 
-        var call = () => Client("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{other.Id}" }).ResponseAsync;
+        var call = () => CreateClient("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{otherWorker.Id}" }).ResponseAsync;
 
         (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
     }
@@ -115,27 +116,27 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [Fact]
     public async Task Reranker_MayRegisterOnlyItsOwnAddress()
     {
-        var registration = await Client("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = SecureServer.WorkerAddress });
-        var heartbeat = await Client("worker").RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = registration.RerankerId });
-        var other = () => Client("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = "r2.test:9090" }).ResponseAsync;
+        var registration = await CreateClient("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = SecureServer.WorkerRaftAddress });
+        var heartbeat = await CreateClient("worker").RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = registration.RerankerId });
+        var registerOtherAddress = () => CreateClient("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = "r2.test:9090" }).ResponseAsync;
 
         heartbeat.Ok.Should().BeTrue();
-        (await other.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
+        (await registerOtherAddress.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
     }
 
     [Fact]
-    public async Task Heartbeat_WithAnUnknownId_IsAnsweredNotOkInsteadOfDenied()
+    public async Task Heartbeat_WithAnUnknownId_ReturnsNotOkInsteadOfPermissionDenied()
     {
-        var answer = await Client("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = "77" });
+        var response = await CreateClient("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = "77" });
 
-        answer.Ok.Should().BeFalse();
+        response.Ok.Should().BeFalse();
     }
 
-    private static RegisterWorkerRequest Registration(string raftAddress, string grpcAddress = "w1.test:9090") =>
+    private static RegisterWorkerRequest CreateRegisterRequest(string raftAddress, string grpcAddress = "w1.test:9090") =>
         new() { GrpcAddress = grpcAddress, RaftAddress = raftAddress };
 
-    private ulong Register(string grpcAddress, string raftAddress) => server.Replication.Apply(
+    private ulong AddWorkerToState(string grpcAddress, string raftAddress) => server.Replication.Apply(
         new Domain.Workers.Lifecycle.RegisterWorker(grpcAddress, raftAddress, [], new(0, 0, 0), new("", "", ""), "")).Id;
 
-    private PlacementService.PlacementServiceClient Client(string caller) => new(server.Connect(caller, server.Server.Grpc));
+    private PlacementService.PlacementServiceClient CreateClient(string caller) => new(server.GetChannel(caller, server.Server.Grpc));
 }

@@ -18,7 +18,7 @@ public sealed class CommandLineTests
     [InlineData("-data-dir=a:b", "a:b")]
     [InlineData("-data-dir a -data-dir b", "b")]
     [InlineData("-insecure -data-dir x", "x")]
-    public void Parse_AValue_IsReadLikeGosFlagPackage(string args, string expected)
+    public void Parse_FlagWithAValue_FollowsGoFlagSyntax(string args, string expected)
     {
         var commandLine = CommandLine.Parse(args.Split(' '));
 
@@ -27,7 +27,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void Parse_TwoDashesAlone_EndTheFlags()
+    public void Parse_DoubleDash_EndsFlagParsing()
     {
         CommandLine.Parse(["-data-dir", "x", "--"]).Should().BeEquivalentTo(new { Error = (string?)null, Operands = Array.Empty<string>() });
         CommandLine.Parse(["-insecure", "--", "2", "-x"], takesOperands: true).Operands.Should().Equal("2", "-x");
@@ -61,15 +61,15 @@ public sealed class CommandLineTests
     [InlineData("-h", true, false)]
     [InlineData("-version", false, true)]
     [InlineData("--version", false, true)]
-    public void Parse_HelpOrVersionFlag_IsRecognized(string args, bool help, bool version)
+    public void Parse_HelpOrVersionFlag_IsRecognized(string args, bool expectsHelp, bool expectsVersion)
     {
         var commandLine = CommandLine.Parse([args]);
 
-        (commandLine.WantsHelp, commandLine.WantsVersion).Should().Be((help, version));
+        (commandLine.IsHelpRequested, commandLine.IsVersionRequested).Should().Be((expectsHelp, expectsVersion));
     }
 
     [Fact]
-    public void HelpText_ListsFlagVariableAndKeyOfEverySetting()
+    public void HelpText_ForEverySetting_ListsTheFlagEnvironmentVariableAndJsonKey()
     {
         var help = HelpText.Render();
 

@@ -9,30 +9,30 @@ public sealed partial class DeploymentManualTests
     [Theory]
     [InlineData(0, "pd{0}.example.com", "pd{0}.example.com")]
     [InlineData(1, "vectron-pd-{0}.vectron-pd", "vectron-pd-{0}.vectron-pd.search.svc")]
-    public void Settings_OfEachNode_AreReadWithoutErrorOrWarning(int file, string raftHost, string grpcHost)
+    public void Settings_OfEachNode_AreReadWithoutErrorOrWarning(int yamlBlockIndex, string raftHostFormat, string grpcHostFormat)
     {
-        var yaml = File.ReadAllText(Path.Combine(ManualTests.Root(), "docs", "hosts.md")).Split("```yaml")[file + 1];
+        var yaml = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docs", "hosts.md")).Split("```yaml")[yamlBlockIndex + 1];
         foreach (var node in new[] { "1", "2", "3" })
         {
-            var variables = Variable().Matches(yaml).ToDictionary(
+            var variables = EnvironmentVariableRegex().Matches(yaml).ToDictionary(
                 match => match.Groups[1].Value,
-                match => NodeNumber().Replace(match.Groups[2].Value, node).Replace("$(NAMESPACE)", "search", StringComparison.Ordinal));
+                match => NodeNumberPlaceholderRegex().Replace(match.Groups[2].Value, node).Replace("$(NAMESPACE)", "search", StringComparison.Ordinal));
             var errors = new SettingErrors();
 
-            var options = SettingsReading.Read(errors, "", string.Join(' ', variables.Select(variable => $"{variable.Key}={variable.Value}")));
+            var options = TestSettingsReader.Read(errors, "", string.Join(' ', variables.Select(variable => $"{variable.Key}={variable.Value}")));
 
             errors.Any.Should().BeFalse(errors.ToString());
-            errors.Warnings.Concat(IgnoredSettings.InEnvironment(variables)).Should().BeEmpty();
+            errors.Warnings.Concat(IgnoredSettings.FindInEnvironment(variables)).Should().BeEmpty();
             options.InitialMembers.Should().HaveCount(3);
-            options.RaftAdvertised.Host.Should().Be(raftHost.Replace("{0}", node, StringComparison.Ordinal));
-            options.GrpcAdvertised.Host.Should().Be(grpcHost.Replace("{0}", node, StringComparison.Ordinal));
+            options.RaftAdvertised.Host.Should().Be(raftHostFormat.Replace("{0}", node, StringComparison.Ordinal));
+            options.GrpcAdvertised.Host.Should().Be(grpcHostFormat.Replace("{0}", node, StringComparison.Ordinal));
             options.BackupDirectory.Should().Be("/backups");
         }
     }
 
     [GeneratedRegex("""(VECTRON_\w+)(?:, value)?: "([^"]*)""")]
-    private static partial Regex Variable();
+    private static partial Regex EnvironmentVariableRegex();
 
     [GeneratedRegex(@"\$\{NODE[^}]*\}|\$\(NODE\)")]
-    private static partial Regex NodeNumber();
+    private static partial Regex NodeNumberPlaceholderRegex();
 }

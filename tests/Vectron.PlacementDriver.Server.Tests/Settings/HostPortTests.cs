@@ -14,12 +14,12 @@ public sealed class HostPortTests
     [InlineData("0.0.0.0:6001", "0.0.0.0:6001", true, false)]
     [InlineData(":6001", ":6001", true, false)]
     public void TryParse_ValidAddress_NormalizesItAndDetectsWildcardAndLoopback(
-        string text, string normalized, bool wildcard, bool loopback)
+        string text, string normalized, bool isWildcard, bool isLoopback)
     {
         HostPort.TryParse(text, out var address).Should().BeTrue();
 
         address!.ToString().Should().Be(normalized);
-        (address.IsWildcard, address.IsLoopback).Should().Be((wildcard, loopback));
+        (address.IsWildcard, address.IsLoopback).Should().Be((isWildcard, isLoopback));
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class HostPortTests
     [InlineData("-:1")]
     [InlineData("..:1")]
     [InlineData("a..b:1")]
-    public void TryParse_AnythingElse_Fails(string text) => HostPort.TryParse(text, out _).Should().BeFalse();
+    public void TryParse_InvalidAddress_Fails(string text) => HostPort.TryParse(text, out _).Should().BeFalse();
 
     [Theory]
     [InlineData("localhost:1", "localhost:1", true)]

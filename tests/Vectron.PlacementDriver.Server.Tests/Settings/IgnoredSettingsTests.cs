@@ -19,9 +19,9 @@ public sealed class IgnoredSettingsTests
     [InlineData("VECTRON_PD_ELECTION_TIMEOUT_MIX", "did you mean VECTRON_PD_ELECTION_TIMEOUT_MIN?")]
     [InlineData("VECTRON_PD_PORT", "-help lists every setting")]
     [InlineData("VECTRON_PD_COLOUR", "-help lists every setting")]
-    public void InEnvironment_MisspeltVariable_IsNamedWithoutItsValue(string name, string hint) =>
-        IgnoredSettings.InEnvironment(new Dictionary<string, string> { [name] = "secret" })
-            .Should().Equal($"variable {SettingErrors.Show(name)} is not a setting and is ignored; {hint}");
+    public void InEnvironment_MisspelledVariable_WarnsWithoutShowingTheValue(string name, string hint) =>
+        IgnoredSettings.FindInEnvironment(new Dictionary<string, string> { [name] = "secret" })
+            .Should().Equal($"variable {SettingErrors.Quote(name)} is not a setting and is ignored; {hint}");
 
     [Theory]
     [InlineData("VECTRON_PD_SERVICE_HOST", "10.0.0.1")]
@@ -40,7 +40,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("PLACEMENT_DRIVER", "pd1:6001")]
     [InlineData("PATH", "/bin")]
     public void InEnvironment_ValidSettingOrUnrelatedVariable_GivesNoWarning(string name, string value) =>
-        IgnoredSettings.InEnvironment(new Dictionary<string, string> { [name] = value }).Should().BeEmpty();
+        IgnoredSettings.FindInEnvironment(new Dictionary<string, string> { [name] = value }).Should().BeEmpty();
 
     [Theory]
     [InlineData("""{"PlacmentDriver": {"DataDir": "d"}}""", "\"PlacmentDriver\" in appsettings.json is ignored; did you mean PlacementDriver?")]
@@ -50,20 +50,20 @@ public sealed class IgnoredSettingsTests
     [InlineData(
         """{"PlacementDriver": {"InitialMembers": ["1:a:7001"]}}""",
         "PlacementDriver:InitialMembers in appsettings.json is ignored: it must be one value, written as for -initial-members")]
-    public void InFile_IgnoredSection_IsNamed(string json, string warning) => InFile(json).Should().Equal(warning);
+    public void InFile_IgnoredSection_WarnsWithTheSectionName(string json, string warning) => GetFileWarnings(json).Should().Equal(warning);
 
     [Theory]
     [InlineData("""{"PlacementDriver": {}}""")]
     [InlineData("""{"$schema": "s", "placementdriver": {"datadir": "d"}}""")]
-    public void InFile_OnlyValidSettings_GivesNoWarning(string json) => InFile(json).Should().BeEmpty();
+    public void InFile_OnlyValidSettings_GivesNoWarning(string json) => GetFileWarnings(json).Should().BeEmpty();
 
     [Fact]
-    public void Read_MisspeltKey_IsAnErrorThatSuggestsTheCorrectName() =>
-        SettingsReading.Read(appSettings: """{"DataDirectory": "d"}""").Errors.Should().EndWith("there is no such setting; did you mean DataDir?");
+    public void Read_MisspelledKey_IsAnErrorThatSuggestsTheCorrectName() =>
+        TestSettingsReader.Read(appSettings: """{"DataDirectory": "d"}""").Errors.Should().EndWith("there is no such setting; did you mean DataDir?");
 
-    private static string[] InFile(string json)
+    private static string[] GetFileWarnings(string json)
     {
         using var stream = new MemoryStream(Encoding.UTF8.GetBytes(json));
-        return [.. IgnoredSettings.InFile(new ConfigurationBuilder().AddJsonStream(stream).Build())];
+        return [.. IgnoredSettings.FindInFile(new ConfigurationBuilder().AddJsonStream(stream).Build())];
     }
 }

@@ -3,15 +3,15 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
-/// <summary>Checks that the tables of the manual name every setting and exit code.</summary>
+/// <summary>Checks that the tables in the manual list every setting and exit code.</summary>
 public sealed class ManualTests
 {
-    private const string Configuration = "configuration.md";
-    private const string Operations = "operations.md";
+    private const string ConfigurationPage = "configuration.md";
+    private const string OperationsPage = "operations.md";
 
     public static TheoryData<string> Flags => [.. NodeSettings.All.Select(setting => setting.Flag)];
 
-    public static TheoryData<string> ClusterSettings => [.. SettingCatalog.All.Select(setting => setting.Name)];
+    public static TheoryData<string> ClusterSettingNames => [.. SettingCatalog.All.Select(setting => setting.Name)];
 
     public static TheoryData<int> ExitCodes => [.. Enum.GetValues<ServerExitCode>().Select(code => (int)code)];
 
@@ -20,32 +20,32 @@ public sealed class ManualTests
     public void FlagTable_EverySetting_HasItsNamesAndDefault(string flag)
     {
         var setting = NodeSettings.Find(flag)!;
-        var fallback = setting.Default.Length == 0 ? "" : $"`{setting.Default}`";
+        var expectedDefault = setting.Default.Length == 0 ? "" : $"`{setting.Default}`";
 
-        Rows(Configuration).Should().ContainSingle(cells => cells[0] == $"`-{flag}`").Which.Take(4).Should().Equal(
-            $"`-{flag}`", $"`{setting.Variable}`", $"`{setting.Key}`", fallback);
+        ReadTableRows(ConfigurationPage).Should().ContainSingle(cells => cells[0] == $"`-{flag}`").Which.Take(4).Should().Equal(
+            $"`-{flag}`", $"`{setting.Variable}`", $"`{setting.Key}`", expectedDefault);
     }
 
     [Theory]
-    [MemberData(nameof(ClusterSettings))]
+    [MemberData(nameof(ClusterSettingNames))]
     public void ClusterSettingTable_EverySetting_HasItsDefaultAndBounds(string name)
     {
         var setting = SettingCatalog.Find(name)!;
 
-        Rows(Configuration).Should().ContainSingle(cells => cells[0] == $"`{name}`").Which.Skip(1).Take(3).Should().Equal(
+        ReadTableRows(ConfigurationPage).Should().ContainSingle(cells => cells[0] == $"`{name}`").Which.Skip(1).Take(3).Should().Equal(
             $"{setting.Read(new Domain.Settings.ClusterSettings())}", $"{setting.Lowest}", $"{setting.Highest}");
     }
 
     [Theory]
     [MemberData(nameof(ExitCodes))]
     public void ExitCodeTable_EveryCode_IsExplained(int code) =>
-        Rows(Operations).Should().ContainSingle(cells => cells[0] == $"{code}").Which[1].Should().NotBeEmpty();
+        ReadTableRows(OperationsPage).Should().ContainSingle(cells => cells[0] == $"{code}").Which[1].Should().NotBeEmpty();
 
-    private static IEnumerable<string[]> Rows(string page) => File.ReadLines(Path.Combine(Root(), "docs", page))
+    private static IEnumerable<string[]> ReadTableRows(string page) => File.ReadLines(Path.Combine(FindRepositoryRoot(), "docs", page))
         .Where(line => line.StartsWith("| ", StringComparison.Ordinal))
         .Select(line => line.Trim().Trim('|').Split('|', StringSplitOptions.TrimEntries));
 
-    internal static string Root()
+    internal static string FindRepositoryRoot()
     {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {

@@ -12,7 +12,7 @@ public sealed class OptionsReaderTests
     [Fact]
     public void Read_NoSettings_GivesTheDocumentedDefaults()
     {
-        var (options, errors) = SettingsReading.Read();
+        var (options, errors) = TestSettingsReader.Read();
 
         errors.Should().BeEmpty();
         options.Should().BeEquivalentTo(new
@@ -36,7 +36,7 @@ public sealed class OptionsReaderTests
     [InlineData("-raft-addr 127.0.0.1:7009 -advertise-raft-addr localhost:7001", 7001)]
     public void Read_WithoutMembers_GivesASingleNodeCluster(string flags, int port)
     {
-        var (options, errors) = SettingsReading.Read(flags);
+        var (options, errors) = TestSettingsReader.Read(flags);
 
         errors.Should().BeEmpty();
         options.InitialMembers.Should().Equal(new Member(1, new HostPort("localhost", port)));
@@ -49,12 +49,12 @@ public sealed class OptionsReaderTests
     [InlineData("", "VECTRON_PD_DATA_DIR=b", "{\"DataDir\": \"c\"}", "b")]
     [InlineData("-data-dir a", "VECTRON_PD_DATA_DIR=b", "{\"DataDir\": \"c\"}", "a")]
     public void Read_SeveralSources_UsesTheOneWithTheHighestPrecedence(string flags, string environment, string appSettings, string expected) =>
-        SettingsReading.Read(flags, environment, appSettings).Options.DataDirectory.Should().Be(expected);
+        TestSettingsReader.Read(flags, environment, appSettings).Options.DataDirectory.Should().Be(expected);
 
     [Fact]
-    public void Read_EverySetting_EndsUpInTheOptions()
+    public void Read_AllFlagsSet_PopulatesTheOptions()
     {
-        var (options, errors) = SettingsReading.Read(
+        var (options, errors) = TestSettingsReader.Read(
             ThreeNodeFlags + " -node-id 2 -cluster-id 7 -grpc-addr :6002 -http-addr none -data-dir d -log-level warn "
             + "-log-format json -advertise-grpc-addr PD2:6002 -advertise-raft-addr pd2:7001 -election-timeout-min 700ms "
             + "-election-timeout-max 2s -heartbeat-interval 90 -snapshot-interval 500 -max-queue 9 -shutdown-timeout 1m "
@@ -90,7 +90,7 @@ public sealed class OptionsReaderTests
             OtlpEndpoint = new Uri("http://collector:4317"),
             TracePercent = 20,
         });
-        options.Seed.Should().Be(new ClusterSettings
+        options.InitialClusterSettings.Should().Be(new ClusterSettings
         {
             ShardsPerCollection = 4,
             ReplicationFactor = 5,
@@ -140,8 +140,8 @@ public sealed class OptionsReaderTests
     [InlineData("-initial-members 1:localhost:7001,2:localhost:7002", "has 2 members; 1, 3 and 5 are supported")]
     [InlineData("-initial-members 1:a:1,2:b:1,3:c:1,4:d:1", "has 4 members; 1, 3 and 5 are supported")]
     [InlineData("-initial-members 1:a:1,2:b:1,3:c:1,4:d:1,5:e:1,6:f:1,7:g:1", "has 7 members; 1, 3 and 5 are supported")]
-    [InlineData("-initial-members 1:localhost:7001,1:localhost:7002,3:localhost:7003", "names id 1 2 times")]
-    [InlineData("-initial-members 1:localhost:7001,2:localhost:7001,3:localhost:7003", "names address localhost:7001 2 times")]
+    [InlineData("-initial-members 1:localhost:7001,1:localhost:7002,3:localhost:7003", "has 2 entries with id 1")]
+    [InlineData("-initial-members 1:localhost:7001,2:localhost:7001,3:localhost:7003", "has 2 entries with address localhost:7001")]
     [InlineData("-initial-members 1:0.0.0.0:7001", "is a wildcard, which other nodes cannot dial")]
     [InlineData("-node-id 2", "-node-id = \"2\": is not in -initial-members, which has 1")]
     [InlineData("-raft-addr localhost:7009 -initial-members 1:localhost:7001", "listens on a different port than this node's entry")]
@@ -149,10 +149,10 @@ public sealed class OptionsReaderTests
     [InlineData("-advertise-raft-addr 0.0.0.0:7001", "is a wildcard")]
     [InlineData("-advertise-grpc-addr [::]:6001", "-advertise-grpc-addr = \"[::]:6001\": is a wildcard")]
     [InlineData("-grpc-addr 0.0.0.0:6001 -insecure", "set the address for clients with -advertise-grpc-addr")]
-    [InlineData("-grpc-addr pd1:6001", "-grpc-addr = \"pd1:6001\": listens beyond this machine in plain text")]
-    [InlineData("-raft-addr 10.0.0.1:7001", "-raft-addr = \"10.0.0.1:7001\": listens beyond this machine in plain text")]
-    [InlineData("-http-addr :8001", "-http-addr = \":8001\": listens beyond this machine in plain text")]
-    [InlineData("-tls-cert c.pem -tls-key c.key", "-tls-ca = \"\": must be given too: TLS needs -tls-cert, -tls-key, -tls-ca")]
+    [InlineData("-grpc-addr pd1:6001", "-grpc-addr = \"pd1:6001\": accepts plain text from other machines")]
+    [InlineData("-raft-addr 10.0.0.1:7001", "-raft-addr = \"10.0.0.1:7001\": accepts plain text from other machines")]
+    [InlineData("-http-addr :8001", "-http-addr = \":8001\": accepts plain text from other machines")]
+    [InlineData("-tls-cert c.pem -tls-key c.key", "-tls-ca = \"\": must also be set: TLS needs -tls-cert, -tls-key, -tls-ca")]
     [InlineData("-auth-tokens t", "-auth-tokens = \"t\": needs -tls-cert, -tls-key and -tls-ca")]
     [InlineData("-unhealthy-after 30s -down-after 20s", "-down-after = \"20s\": must be at least -unhealthy-after = \"30s\"")]
     [InlineData("-max-streams 9", "must be a whole number from 10 to 100000")]
@@ -162,8 +162,8 @@ public sealed class OptionsReaderTests
     [InlineData("-http-addr localhost:6001", "clashes with -grpc-addr = \"localhost:6001\"")]
     [InlineData("-initial-members 1:pd1:7001,2:pd2:7001,3:pd3:7001", "only this machine can reach it, but the other nodes dial pd1:7001")]
     [InlineData("-initial-members 1:localhost:7001,2:pd2:7001,3:pd3:7001", "is a loopback address, which nodes on other machines cannot reach")]
-    public void Read_InvalidSetting_NamesKeyValueAndRule(string flags, string expected) =>
-        SettingsReading.Read(flags).Errors.Should().Contain(expected);
+    public void Read_InvalidSetting_ReportsTheNameValueAndViolatedRule(string flags, string expected) =>
+        TestSettingsReader.Read(flags).Errors.Should().Contain(expected);
 
     [Theory]
     [InlineData("1\r", "= \"1\\r\": must be a whole number")]
@@ -172,12 +172,12 @@ public sealed class OptionsReaderTests
     [InlineData("\"1\"", "= \"\\\"1\\\"\": must be")]
     [InlineData("1\u00a0", "= \"1\\u00a0\": must be")]
     public void Read_ValueWithInvisibleCharacters_EscapesTheCharacters(string value, string expected) =>
-        SettingsReading.Read("-node-id=" + value).Errors.Should().Contain("-node-id " + expected);
+        TestSettingsReader.Read("-node-id=" + value).Errors.Should().Contain("-node-id " + expected);
 
     [Fact]
     public void Read_ValuesWithWindowsLineEndings_AreTrimmed()
     {
-        var (options, errors) = SettingsReading.Read(
+        var (options, errors) = TestSettingsReader.Read(
             environment: "VECTRON_PD_CLUSTER_ID=7\r VECTRON_PD_INSECURE=true\r VECTRON_PD_DOWN_AFTER=20m\r VECTRON_PD_GRPC_ADDR=localhost:6002\r",
             appSettings: "{\"MaxQueue\": \" 9 \", \"LogLevel\": \"Warn \"}");
 
@@ -186,7 +186,7 @@ public sealed class OptionsReaderTests
     }
 
     [Fact]
-    public void Read_PathWithAWindowsLineEnding_NamesTheCause() => SettingsReading.Read(environment: "VECTRON_PD_DATA_DIR=data\r")
+    public void Read_PathWithAWindowsLineEnding_ReportsTheControlCharacter() => TestSettingsReader.Read(environment: "VECTRON_PD_DATA_DIR=data\r")
         .Errors.Should().Contain("\"data\\r\": must be a path without control characters");
 
     [Theory]
@@ -197,7 +197,7 @@ public sealed class OptionsReaderTests
     [InlineData("2000000us", 2_000)]
     [InlineData("2000000µs", 2_000)]
     [InlineData("3000", 3_000)]
-    public void TryParse_ADuration_ReadsItAsGoDoes(string text, long milliseconds)
+    public void TryParse_ValidDuration_FollowsGoSyntax(string text, long milliseconds)
     {
         GoDuration.TryParse(text, out var duration).Should().BeTrue();
         duration.Should().Be(TimeSpan.FromMilliseconds(milliseconds));
@@ -216,9 +216,9 @@ public sealed class OptionsReaderTests
         GoDuration.TryParse(text, out _).Should().BeFalse();
 
     [Fact]
-    public void Read_SeveralInvalidSettings_NamesAllAtOnce()
+    public void Read_SeveralInvalidSettings_ReportsAllErrorsTogether()
     {
-        var (_, errors) = SettingsReading.Read(
+        var (_, errors) = TestSettingsReader.Read(
             "-node-id 0 -max-queue x", "VECTRON_PD_LOG_LEVEL=loud", "{\"ReplicationFactor\": 4, \"Tpyo\": 1}");
 
         errors.Should().StartWith("5 settings are wrong:")
@@ -237,9 +237,9 @@ public sealed class OptionsReaderTests
     [InlineData("-grpc-addr :6001 -advertise-grpc-addr pd1:6001 -insecure=true")]
     [InlineData("-http-addr :8001 -raft-addr pd1:7001 -initial-members 1:pd1:7001 -grpc-addr pd1:6001 -tls-cert c -tls-key k -tls-ca a")]
     public void Read_CompatibleSettings_AreAccepted(string flags) =>
-        SettingsReading.Read(flags).Errors.Should().BeEmpty();
+        TestSettingsReader.Read(flags).Errors.Should().BeEmpty();
 
     [Fact]
     public void Read_UnhealthyAfterLongerThanTheDefaultDownAfter_IsAccepted() =>
-        SettingsReading.Read("-unhealthy-after 1h").Options.Seed.UnhealthyAfterMs.Should().Be(3_600_000);
+        TestSettingsReader.Read("-unhealthy-after 1h").Options.InitialClusterSettings.UnhealthyAfterMs.Should().Be(3_600_000);
 }

@@ -12,42 +12,42 @@ public sealed class LoadSheddingTests : ServiceFixture
     public async Task Writes_UnderOverload_AreRefusedWithAReasonWhileReadsAreServed()
     {
         await AddWorkersAsync(1);
-        Overload();
+        SimulateWriteOverload();
 
-        var refused = await FailureOf(Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }));
+        var status = await GetFailureStatusAsync(Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }));
 
-        refused.StatusCode.Should().Be(StatusCode.ResourceExhausted);
-        refused.Detail.Should().StartWith("512 writes are in progress and this node completes 20 per second");
-        (await FailureOf(Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 })))
+        status.StatusCode.Should().Be(StatusCode.ResourceExhausted);
+        status.Detail.Should().StartWith("512 writes are in progress and this node completes 20 per second");
+        (await GetFailureStatusAsync(Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 })))
             .StatusCode.Should().Be(StatusCode.ResourceExhausted);
         (await Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().ContainSingle();
     }
 
     [Fact]
-    public void EveryPlacementCall_HasALimiter()
+    public void Limiters_CoverEveryPlacementCallButNotAdminCalls()
     {
         var limiters = new AdmissionLimiters(Time);
 
         foreach (var method in PlacementService.Descriptor.Methods)
         {
-            limiters.Find($"/vectron.placementdriver.v1.PlacementService/{method.Name}").Should().NotBeNull();
+            limiters.FindRule($"/vectron.placementdriver.v1.PlacementService/{method.Name}").Should().NotBeNull();
         }
 
-        limiters.Find("/vectron.placementdriver.admin.v1.ClusterService/UpdateSettings").Should().BeNull();
+        limiters.FindRule("/vectron.placementdriver.admin.v1.ClusterService/UpdateSettings").Should().BeNull();
     }
 
-    private void Overload()
+    private void SimulateWriteOverload()
     {
-        var writes = Server.Services.GetRequiredService<AdmissionLimiters>().All.Single(limiter => limiter.What == "writes");
+        var writeLimiter = Server.Services.GetRequiredService<AdmissionLimiters>().All.Single(limiter => limiter.CallKind == "writes");
         for (var i = 0; i < 2 * AdmissionLimiter.MinLimit; i++)
         {
-            writes.Enter();
+            writeLimiter.Enter();
         }
 
         for (var tick = 0; tick < 12; tick++)
         {
             Time.Advance(TimeSpan.FromMilliseconds(50));
-            writes.Leave(Time.GetTimestamp());
+            writeLimiter.Exit(Time.GetTimestamp());
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
 public sealed class StateMessagesTests
 {
-    private static readonly Shard ChangingShard = new()
+    private static readonly Shard ShardWithUnpublishedEpoch = new()
     {
         Id = 3,
         Collection = "docs",
@@ -24,17 +24,17 @@ public sealed class StateMessagesTests
     };
 
     [Fact]
-    public void RouteOf_ShardWhoseLeaderLacksTheNewestEpoch_UsesThePublishedEpoch()
+    public void RouteView_ShardWithAnUnpublishedEpoch_UsesThePublishedEpoch()
     {
-        var route = StateMessages.RouteOf(new Domain.Shards.ShardStatus(ChangingShard, Leader: null, Targets: [], IsReady: true));
+        var route = StateMessages.ToRouteView(new Domain.Shards.ShardStatus(ShardWithUnpublishedEpoch, Leader: null, Targets: [], IsReady: true));
 
         (route.Epoch, string.Join(' ', route.Replicas)).Should().Be((4, "1 2 3"));
     }
 
     [Fact]
-    public void Of_SameShard_ShowsOperatorsTheNewestEpoch()
+    public void OperatorView_ShardWithAnUnpublishedEpoch_UsesTheNewestEpoch()
     {
-        var view = StateMessages.Of(ChangingShard);
+        var view = StateMessages.Of(ShardWithUnpublishedEpoch);
 
         (view.Epoch, string.Join(' ', view.Replicas)).Should().Be((5, "1 2 4"));
     }

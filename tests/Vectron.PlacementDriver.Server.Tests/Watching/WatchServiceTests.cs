@@ -15,18 +15,18 @@ namespace Vectron.PlacementDriver.Server.Tests.Watching;
 public sealed class WatchServiceTests : ServiceFixture
 {
     [Fact]
-    public async Task Watch_FromTheBeginning_SendsAPictureThenEachChange()
+    public async Task Watch_FromTheBeginning_SendsASnapshotThenEachChange()
     {
-        await using var watch = Watch(new WatchRequest());
+        await using var watch = StartWatch(new WatchRequest());
         var view = new WatcherView();
-        await view.ApplyUntilAsync(watch, () => view.Pictures == 1);
+        await view.ApplyUntilAsync(watch, () => view.SnapshotCount == 1);
 
-        Enroll(1);
+        AddWorker(1);
         Apply(new CreateCollection("docs", 4, Distance.Dot));
 
         await view.ApplyUntilAsync(watch, () => view.Revision == Replication.Current.Revision);
-        view.Pictures.Should().Be(1);
-        view.Changes.Should().Be(3);
+        view.SnapshotCount.Should().Be(1);
+        view.ChangeCount.Should().Be(3);
         view.Workers[1].State.Should().Be("ready");
         view.Collections.Keys.Should().Equal("docs");
         view.Shards.Values.Should().OnlyContain(shard => shard.Collection == "docs" && shard.PlacementReason.Length > 0);
@@ -35,9 +35,9 @@ public sealed class WatchServiceTests : ServiceFixture
     [Fact]
     public async Task Watch_DrainAndUndrain_ReportsBothChanges()
     {
-        Enroll(1);
-        Enroll(2);
-        await using var watch = Watch(new WatchRequest());
+        AddWorker(1);
+        AddWorker(2);
+        await using var watch = StartWatch(new WatchRequest());
         var view = new WatcherView();
 
         Apply(new DrainWorker(1));
@@ -51,13 +51,13 @@ public sealed class WatchServiceTests : ServiceFixture
     [Fact]
     public async Task Watch_FromARevision_SendsOnlyNewerChanges()
     {
-        Enroll(1);
-        var (revision, uid) = (Replication.Current.Revision, Replication.Current.Identity!.Uid);
-        Enroll(2);
+        AddWorker(1);
+        var (revision, clusterUid) = (Replication.Current.Revision, Replication.Current.Identity!.Uid);
+        AddWorker(2);
 
-        await using var watch = Watch(new WatchRequest { AfterRevision = revision, ClusterUid = uid });
+        await using var watch = StartWatch(new WatchRequest { AfterRevision = revision, ClusterUid = clusterUid });
 
-        var first = await watch.NextAsync();
+        var first = await watch.ReadNextAsync();
         first.Step.Should().Be(WatchStep.Changes);
         first.FromRevision.Should().Be(revision);
         first.State.Workers.Select(worker => worker.WorkerId).Should().Equal(2);
@@ -66,104 +66,104 @@ public sealed class WatchServiceTests : ServiceFixture
     [Theory]
     [InlineData(1, "another")]
     [InlineData(1_000_000, "")]
-    public async Task Watch_FromAnUnknownRevision_SendsAPicture(long revision, string uid)
+    public async Task Watch_FromAnUnknownRevision_SendsASnapshot(long revision, string clusterUid)
     {
-        Enroll(1);
+        AddWorker(1);
 
-        await using var watch = Watch(new WatchRequest
+        await using var watch = StartWatch(new WatchRequest
         {
             AfterRevision = revision,
-            ClusterUid = uid.Length > 0 ? uid : Replication.Current.Identity!.Uid,
+            ClusterUid = clusterUid.Length > 0 ? clusterUid : Replication.Current.Identity!.Uid,
         });
 
-        (await watch.NextAsync()).Step.Should().Be(WatchStep.Picture);
+        (await watch.ReadNextAsync()).Step.Should().Be(WatchStep.Picture);
     }
 
     [Fact]
-    public async Task Watch_OfRoutes_OmitsWhatGatewaysDoNotNeed()
+    public async Task WatchRoutes_OmitsDataThatGatewaysDoNotNeed()
     {
-        Enroll(1);
-        await using var watch = Watch(new WatchRequest { Kind = WatchKind.Routes });
+        AddWorker(1);
+        await using var watch = StartWatch(new WatchRequest { Kind = WatchKind.Routes });
         var view = new WatcherView();
-        await view.ApplyUntilAsync(watch, () => view.Pictures == 1);
+        await view.ApplyUntilAsync(watch, () => view.SnapshotCount == 1);
         view.Workers[1].Should().Be(new WorkerView { WorkerId = 1, GrpcAddress = "w1:1", Serving = true });
 
         Apply(new RecordHeartbeat(1, WorkerLoad.None with { VectorCount = 8 }, [], [], [], []));
         Apply(new CreateCollection("docs", 4, Distance.Dot));
 
-        await view.ApplyUntilAsync(watch, () => view.Changes == 1);
+        await view.ApplyUntilAsync(watch, () => view.ChangeCount == 1);
         view.Revision.Should().Be(Replication.Current.Revision, "the heartbeat produced no message");
         view.Shards.Values.Should().OnlyContain(shard => shard.PlacementReason.Length == 0);
     }
 
     [Fact]
-    public async Task Watch_OfRoutes_ReportsTheSameReplicaAsGetWorker()
+    public async Task WatchRoutes_ReportsTheSameReplicaAsGetWorker()
     {
-        for (ulong number = 1; number <= 3; number++)
+        for (ulong workerId = 1; workerId <= 3; workerId++)
         {
-            Enroll(number);
+            AddWorker(workerId);
         }
 
         Apply(new CreateCollection("docs", 4, Distance.Dot));
-        await LeadAsync(2);
-        await using var watch = Watch(new WatchRequest { Kind = WatchKind.Routes });
+        await ReportLeadershipAsync(2);
+        await using var watch = StartWatch(new WatchRequest { Kind = WatchKind.Routes });
         var view = new WatcherView();
-        await ShouldMatchGetWorkerAsync(routesToLeader: true);
+        await AssertMatchesGetWorkerAsync(shouldRouteToLeader: true);
 
         // This changes only the worker's record, not the shards.
         Apply(new MarkHungReplicas([new HungReplicas(2, [.. Replication.Current.Shards.Keys])]));
-        await ShouldMatchGetWorkerAsync(routesToLeader: false);
+        await AssertMatchesGetWorkerAsync(shouldRouteToLeader: false);
 
         Apply(new MarkHungReplicas([new HungReplicas(2, [])]));
-        await ShouldMatchGetWorkerAsync(routesToLeader: true);
+        await AssertMatchesGetWorkerAsync(shouldRouteToLeader: true);
 
-        async Task ShouldMatchGetWorkerAsync(bool routesToLeader)
+        async Task AssertMatchesGetWorkerAsync(bool shouldRouteToLeader)
         {
             await view.ApplyUntilAsync(
-                watch, () => view.Shards.Count > 0 && view.Shards.Values.All(shard => shard.LeaderId == 2 == routesToLeader));
+                watch, () => view.Shards.Count > 0 && view.Shards.Values.All(shard => shard.LeaderId == 2 == shouldRouteToLeader));
             var lookup = await Client.GetWorkerAsync(new Protocol.V1.GetWorkerRequest { Collection = "docs" });
             lookup.GrpcAddress.Should().Be(view.Workers[view.Shards[view.Shards.Keys.Min()].LeaderId].GrpcAddress);
         }
     }
 
     [Fact]
-    public async Task Watch_OfEverything_IncludesMovesUnlikeAWatchOfRoutes()
+    public async Task Watch_DuringAMove_IncludesTheMoveInTheFullViewButNotInRoutes()
     {
-        for (ulong number = 1; number <= 4; number++)
+        for (ulong workerId = 1; workerId <= 4; workerId++)
         {
-            Enroll(number);
+            AddWorker(workerId);
         }
 
         Apply(new CreateCollection("docs", 4, Distance.Dot));
-        await using var watch = Watch(new WatchRequest());
-        var (all, gateway) = (new WatcherView(), new WatcherView());
-        await all.ApplyUntilAsync(watch, () => all.Pictures == 1);
-        all.Shards.Values.Should().OnlyContain(shard => shard.Move == null);
+        await using var watch = StartWatch(new WatchRequest());
+        var (fullView, routesView) = (new WatcherView(), new WatcherView());
+        await fullView.ApplyUntilAsync(watch, () => fullView.SnapshotCount == 1);
+        fullView.Shards.Values.Should().OnlyContain(shard => shard.Move == null);
 
-        await LeadAsync(2);
+        await ReportLeadershipAsync(2);
         Apply(new DrainWorker(1));
-        MovePlan.Next(Replication.Current).Moves.Should().NotBeEmpty();
-        Apply(new StartMoves(MovePlan.Next(Replication.Current).Moves));
+        MovePlan.CreateForNextMoves(Replication.Current).Moves.Should().NotBeEmpty();
+        Apply(new StartMoves(MovePlan.CreateForNextMoves(Replication.Current).Moves));
 
-        await all.ApplyUntilAsync(watch, () => all.Shards.Values.Any(shard => shard.Move != null));
-        var moving = all.Shards.Values.Where(shard => shard.Move != null).ToList();
-        moving.Should().NotBeEmpty();
-        moving.Select(shard => shard.Move).Should().OnlyContain(move =>
+        await fullView.ApplyUntilAsync(watch, () => fullView.Shards.Values.Any(shard => shard.Move != null));
+        var movingShards = fullView.Shards.Values.Where(shard => shard.Move != null).ToList();
+        movingShards.Should().NotBeEmpty();
+        movingShards.Select(shard => shard.Move).Should().OnlyContain(move =>
             move.Kind == "drain" && move.Phase == "starting" && move.SourceWorkerId == 1 && move.TargetWorkerId != 0 && move.Reason != "");
-        await using var routes = Watch(new WatchRequest { Kind = WatchKind.Routes });
-        await gateway.ApplyUntilAsync(routes, () => gateway.Pictures == 1);
-        gateway.Shards.Values.Should().OnlyContain(shard => shard.Move == null);
+        await using var routesWatch = StartWatch(new WatchRequest { Kind = WatchKind.Routes });
+        await routesView.ApplyUntilAsync(routesWatch, () => routesView.SnapshotCount == 1);
+        routesView.Shards.Values.Should().OnlyContain(shard => shard.Move == null);
     }
 
     [Fact]
-    public async Task Watch_OfAssignments_SendsTheListWheneverItChanges()
+    public async Task WatchAssignments_WhenAssignmentsChange_SendsTheNewList()
     {
-        Enroll(1);
-        await using var watch = Watch(new WatchRequest { Kind = WatchKind.Assignments, WorkerId = 1 });
-        var first = await watch.NextAsync();
+        AddWorker(1);
+        await using var watch = StartWatch(new WatchRequest { Kind = WatchKind.Assignments, WorkerId = 1 });
+        var first = await watch.ReadNextAsync();
 
         Apply(new CreateCollection("docs", 4, Distance.Dot));
-        var second = await watch.NextAsync();
+        var second = await watch.ReadNextAsync();
 
         first.State.Assignments.List.Should().Be("[]");
         second.Step.Should().Be(WatchStep.Changes);
@@ -173,22 +173,22 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_OfAWorkerThatIsUnknown_IsNotFound()
+    public async Task WatchAssignments_UnknownWorker_FailsWithNotFound()
     {
-        await using var watch = Watch(new WatchRequest { Kind = WatchKind.Assignments, WorkerId = 9 });
+        await using var watch = StartWatch(new WatchRequest { Kind = WatchKind.Assignments, WorkerId = 9 });
 
-        (await FluentActions.Awaiting(watch.NextAsync).Should().ThrowAsync<RpcException>())
+        (await FluentActions.Awaiting(watch.ReadNextAsync).Should().ThrowAsync<RpcException>())
             .Which.StatusCode.Should().Be(StatusCode.NotFound);
     }
 
     [Fact]
-    public async Task Watch_WithoutChanges_SendsProgress()
+    public async Task Watch_WithoutChanges_SendsAProgressMessage()
     {
-        await using var watch = Watch(new WatchRequest { ProgressIntervalMs = 500 });
-        (await watch.NextAsync()).Step.Should().Be(WatchStep.Picture);
+        await using var watch = StartWatch(new WatchRequest { ProgressIntervalMs = 500 });
+        (await watch.ReadNextAsync()).Step.Should().Be(WatchStep.Picture);
 
-        // The stream starts its timer only after it has sent the picture, so keep advancing the clock.
-        var next = watch.NextAsync();
+        // The stream starts its timer only after it has sent the snapshot, so keep advancing the clock.
+        var next = watch.ReadNextAsync();
         while (!next.IsCompleted)
         {
             Time.Advance(TimeSpan.FromMilliseconds(500));
@@ -204,40 +204,40 @@ public sealed class WatchServiceTests : ServiceFixture
     [InlineData(WatchKind.Routes, "", 1UL, 0, "worker_id 1 must be 0: routes are not filtered by worker")]
     [InlineData(WatchKind.Assignments, "", 0UL, 0, "assignments are watched for one worker: worker_id must be at least 1, and collection must be empty")]
     [InlineData(WatchKind.Everything, "", 0UL, 99, "progress_interval_ms 99 must be 0 or from 100 to 60000")]
-    public async Task Watch_InvalidRequest_IsRefused(WatchKind kind, string collection, ulong worker, int interval, string expectedError)
+    public async Task Watch_InvalidRequest_IsRefused(WatchKind kind, string collection, ulong workerId, int intervalMs, string expectedError)
     {
-        await using var watch = Watch(new WatchRequest
+        await using var watch = StartWatch(new WatchRequest
         {
             Kind = kind,
             Collection = collection,
-            WorkerId = worker,
-            ProgressIntervalMs = interval,
+            WorkerId = workerId,
+            ProgressIntervalMs = intervalMs,
         });
 
-        (await FluentActions.Awaiting(watch.NextAsync).Should().ThrowAsync<RpcException>())
+        (await FluentActions.Awaiting(watch.ReadNextAsync).Should().ThrowAsync<RpcException>())
             .Which.Status.Should().Be(new Status(StatusCode.InvalidArgument, expectedError));
     }
 
     [Fact]
     public async Task Watch_WhenTheNodeStops_EndsWithoutDelayingTheShutdown()
     {
-        await using var watch = Watch(new WatchRequest());
-        (await watch.NextAsync()).Step.Should().Be(WatchStep.Picture);
+        await using var watch = StartWatch(new WatchRequest());
+        (await watch.ReadNextAsync()).Step.Should().Be(WatchStep.Picture);
 
-        var stop = Server.StopAsync();
+        var stopTask = Server.StopAsync();
 
-        (await FluentActions.Awaiting(watch.NextAsync).Should().ThrowAsync<RpcException>())
+        (await FluentActions.Awaiting(watch.ReadNextAsync).Should().ThrowAsync<RpcException>())
             .Which.Status.Should().Be(new Status(StatusCode.Unavailable, "this node is stopping: call another node"));
-        await stop;
+        await stopTask;
     }
 
-    private WatchStream Watch(WatchRequest request) => new(Server.Grpc, request);
+    private WatchStream StartWatch(WatchRequest request) => new(Server.Grpc, request);
 
-    private void Enroll(ulong number)
+    private void AddWorker(ulong workerId)
     {
         Apply(new RegisterWorker(
-            $"w{number}:1", $"w{number}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
-        Apply(new RecordHeartbeat(number, WorkerLoad.None, [], [], [], []));
+            $"w{workerId}:1", $"w{workerId}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
+        Apply(new RecordHeartbeat(workerId, WorkerLoad.None, [], [], [], []));
     }
 
     private void Apply(Command command) => Replication.Apply(command).IsAccepted.Should().BeTrue();

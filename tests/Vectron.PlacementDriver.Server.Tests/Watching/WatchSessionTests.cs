@@ -18,109 +18,112 @@ namespace Vectron.PlacementDriver.Server.Tests.Watching;
 public sealed class WatchSessionTests
 {
     private const int FeedCapacity = 30;
-    private const int Seeds = 6;
-    private const int Rounds = 3;
-    private const int Steps = 8;
+    private const int SeedCount = 6;
+    private const int RoundCount = 3;
+    private const int StepsPerRound = 8;
 
-    // More changes than the feed keeps.
+    // Large enough to overflow the feed.
     private const int CommandsWhileStalled = 120;
 
-    /// <summary>Reads random histories at random speeds. At every revision, the watcher's view must equal the state.</summary>
+    /// <summary>
+    /// Applies random commands while the watcher alternately reads and stalls. At every revision, the watcher's view
+    /// must equal the state.
+    /// </summary>
     [Theory]
     [InlineData(WatchKind.Everything, "", 0UL)]
     [InlineData(WatchKind.Everything, "b", 0UL)]
     [InlineData(WatchKind.Everything, "", 2UL)]
     [InlineData(WatchKind.Routes, "", 0UL)]
     [InlineData(WatchKind.Routes, "a", 0UL)]
-    public async Task Watch_OfAnyHistoryAtAnySpeed_MatchesTheStateAtEachRevision(WatchKind kind, string collection, ulong worker)
+    public async Task Watch_RandomCommandsAndStalls_MatchesTheStateAtEachRevision(WatchKind kind, string collection, ulong workerId)
     {
-        var view = new WatchView(kind, collection, worker);
-        var (pictures, changes) = (0, 0);
-        for (var seed = 1; seed <= Seeds; seed++)
+        var view = new WatchView(kind, collection, workerId);
+        var (snapshotCount, changeCount) = (0, 0);
+        for (var seed = 1; seed <= SeedCount; seed++)
         {
-            var folded = await WatchAsync(view, new Random(seed));
-            pictures += folded.Pictures;
-            changes += folded.Changes;
+            var watcherView = await WatchRandomHistoryAsync(view, new Random(seed));
+            snapshotCount += watcherView.SnapshotCount;
+            changeCount += watcherView.ChangeCount;
         }
 
-        changes.Should().BePositive();
-        pictures.Should().BeGreaterThan(Seeds, "a watcher that falls behind gets a new picture");
+        changeCount.Should().BePositive();
+        snapshotCount.Should().BeGreaterThan(SeedCount, "a watcher that falls behind gets a new snapshot");
     }
 
     [Fact]
-    public async Task Watch_OfAStateThatWasReplaced_RestartsWithAPicture()
+    public async Task Watch_AfterTheStateIsRestored_SendsANewSnapshot()
     {
         var replication = new InMemoryReplicationHost(new FakeTimeProvider());
-        var reader = new PacedWriter();
+        var writer = new StallableStreamWriter();
         using var cancellation = new CancellationTokenSource();
-        var session = Start(replication, new WatchView(WatchKind.Everything), reader, cancellation.Token);
-        reader.Read();
-        await Eventually.TrueAsync(() => reader.Count == 1);
+        var session = StartSession(replication, new WatchView(WatchKind.Everything), writer, cancellation.Token);
+        writer.Resume();
+        await Eventually.TrueAsync(() => writer.MessageCount == 1);
 
         replication.Restore(PlacementSnapshot.Empty with { Revision = 7, AppliedIndex = 9 });
 
-        await Eventually.TrueAsync(() => reader.Count == 2);
-        reader.DequeueAll().Select(response => (response.Step, response.Revision)).Should().Equal(
+        await Eventually.TrueAsync(() => writer.MessageCount == 2);
+        writer.DequeueAll().Select(response => (response.Step, response.Revision)).Should().Equal(
             (WatchStep.Picture, 0), (WatchStep.Picture, 7));
         await CancelSessionAsync(session, cancellation);
     }
 
-    private static async Task<WatcherView> WatchAsync(WatchView view, Random random)
+    private static async Task<WatcherView> WatchRandomHistoryAsync(WatchView view, Random random)
     {
         var replication = new InMemoryReplicationHost(new FakeTimeProvider());
-        var expected = new Dictionary<long, Lazy<string>>();
-        replication.Observe((snapshot, _) => expected[snapshot.Revision] = new Lazy<string>(() => ExpectedView(view, snapshot)));
-        var reader = new PacedWriter();
+        var expectedByRevision = new Dictionary<long, Lazy<string>>();
+        replication.Observe((snapshot, _) => expectedByRevision[snapshot.Revision] = new Lazy<string>(() => BuildExpectedView(view, snapshot)));
+        var writer = new StallableStreamWriter();
         using var cancellation = new CancellationTokenSource();
-        var session = Start(replication, view, reader, cancellation.Token);
-        var folded = new WatcherView();
-        for (var round = 0; round < Rounds; round++)
+        var session = StartSession(replication, view, writer, cancellation.Token);
+        var watcherView = new WatcherView();
+        for (var round = 0; round < RoundCount; round++)
         {
-            reader.Read();
-            for (var step = 0; step < Steps; step++)
+            writer.Resume();
+            for (var step = 0; step < StepsPerRound; step++)
             {
-                Apply(replication, random, random.Next(1, 6));
-                await CatchUpAsync(reader, folded, expected, replication);
+                ApplyRandomCommands(replication, random, random.Next(1, 6));
+                await CatchUpAsync(writer, watcherView, expectedByRevision, replication);
             }
 
-            reader.Stall();
-            Apply(replication, random, CommandsWhileStalled);
+            writer.Stall();
+            ApplyRandomCommands(replication, random, CommandsWhileStalled);
         }
 
-        reader.Read();
-        await CatchUpAsync(reader, folded, expected, replication);
+        writer.Resume();
+        await CatchUpAsync(writer, watcherView, expectedByRevision, replication);
         await CancelSessionAsync(session, cancellation);
-        return folded;
+        return watcherView;
     }
 
-    private static void Apply(InMemoryReplicationHost replication, Random random, int commands)
+    private static void ApplyRandomCommands(InMemoryReplicationHost replication, Random random, int count)
     {
-        for (var i = 0; i < commands; i++)
+        for (var i = 0; i < count; i++)
         {
-            replication.Apply(Next(random, replication.Current));
+            replication.Apply(CreateRandomCommand(random, replication.Current));
         }
     }
 
     private static Task CatchUpAsync(
-        PacedWriter reader, WatcherView folded, Dictionary<long, Lazy<string>> expected, InMemoryReplicationHost replication) =>
+        StallableStreamWriter writer, WatcherView watcherView, Dictionary<long, Lazy<string>> expectedByRevision, InMemoryReplicationHost replication) =>
         Eventually.TrueAsync(() =>
         {
-            foreach (var response in reader.DequeueAll())
+            foreach (var response in writer.DequeueAll())
             {
-                if (folded.ApplyMessage(response))
+                if (watcherView.ApplyMessage(response))
                 {
-                    folded.ToString().Should().Be(expected[folded.Revision].Value, "at revision {0}", folded.Revision);
+                    watcherView.ToString().Should().Be(expectedByRevision[watcherView.Revision].Value, "at revision {0}", watcherView.Revision);
                 }
             }
 
-            return folded.Pictures > 0 && folded.ToString() == expected[replication.Current.Revision].Value;
+            return watcherView.SnapshotCount > 0 && watcherView.ToString() == expectedByRevision[replication.Current.Revision].Value;
         });
 
-    private static Task Start(InMemoryReplicationHost replication, WatchView view, PacedWriter reader, CancellationToken cancellationToken)
+    private static Task StartSession(InMemoryReplicationHost replication, WatchView view, StallableStreamWriter writer, CancellationToken cancellationToken)
     {
-        var clock = new ProgressClock(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
+        var clock = new ProgressConfirmer(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
         var feed = new WatchFeed(replication, FeedCapacity);
-        return Task.Run(() => new WatchSession(feed, view, clock, 1, reader).RunAsync(null, cancellationToken), CancellationToken.None);
+        return Task.Run(() => new WatchSession(feed, view, clock, 1, writer).RunAsync(null, cancellationToken), CancellationToken.None);
     }
 
     private static async Task CancelSessionAsync(Task session, CancellationTokenSource cancellation)
@@ -129,13 +132,13 @@ public sealed class WatchSessionTests
         await FluentActions.Awaiting(() => session).Should().ThrowAsync<OperationCanceledException>();
     }
 
-    private static string ExpectedView(WatchView view, PlacementSnapshot snapshot)
+    private static string BuildExpectedView(WatchView view, PlacementSnapshot snapshot)
     {
-        var folded = new WatcherView();
-        var parts = view.Picture(snapshot).ToArray();
+        var watcherView = new WatcherView();
+        var parts = view.GetSnapshotParts(snapshot).ToArray();
         for (var i = 0; i < parts.Length; i++)
         {
-            folded.ApplyMessage(new WatchResponse
+            watcherView.ApplyMessage(new WatchResponse
             {
                 Step = WatchStep.Picture,
                 First = i == 0,
@@ -144,32 +147,32 @@ public sealed class WatchSessionTests
             });
         }
 
-        return folded.ToString();
+        return watcherView.ToString();
     }
 
-    private static Command Next(Random random, PlacementSnapshot state)
+    private static Command CreateRandomCommand(Random random, PlacementSnapshot state)
     {
-        var number = random.Next(1, 6);
-        var name = $"{(char)('a' + random.Next(3))}";
+        var workerId = random.Next(1, 6);
+        var collectionName = $"{(char)('a' + random.Next(3))}";
 
         // Register unknown workers first, because a heartbeat from an unassigned id could freeze the cluster.
-        return (state.Workers.ContainsKey((ulong)number) ? random.Next(14) : 0) switch
+        return (state.Workers.ContainsKey((ulong)workerId) ? random.Next(14) : 0) switch
         {
             0 => new RegisterWorker(
-                $"w{number}-{random.Next(2)}:1", $"w{number}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""),
-            1 => new CreateCollection(name, 4, Distance.Dot),
-            2 => new DeleteCollection(name),
+                $"w{workerId}-{random.Next(2)}:1", $"w{workerId}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""),
+            1 => new CreateCollection(collectionName, 4, Distance.Dot),
+            2 => new DeleteCollection(collectionName),
             3 => new UpdateSettings([new SettingValue("shards_per_collection", random.Next(1, 5))]),
             4 => new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, state.ClockUnixMs + random.Next(60_000), 0)),
             5 => new UpdateSettings([new SettingValue("trust_replicas", random.Next(2))]),
-            6 => new MarkHungReplicas([new HungReplicas((ulong)number, [.. state.Workers[(ulong)number].Shards.Where(_ => random.Next(2) == 0)])]),
-            7 => new DrainWorker((ulong)number),
-            8 => new StartMoves(MovePlan.Next(state).Moves),
-            _ => RandomHeartbeat(state, (ulong)number, random),
+            6 => new MarkHungReplicas([new HungReplicas((ulong)workerId, [.. state.Workers[(ulong)workerId].Shards.Where(_ => random.Next(2) == 0)])]),
+            7 => new DrainWorker((ulong)workerId),
+            8 => new StartMoves(MovePlan.CreateForNextMoves(state).Moves),
+            _ => CreateRandomHeartbeat(state, (ulong)workerId, random),
         };
     }
 
-    private static RecordHeartbeat RandomHeartbeat(PlacementSnapshot state, ulong id, Random random)
+    private static RecordHeartbeat CreateRandomHeartbeat(PlacementSnapshot state, ulong id, Random random)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];
         var leaders = shards.Select(shard => new Domain.Workers.Heartbeats.ShardLeaderReport(

@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
-/// <summary>A watch over a real connection.</summary>
+/// <summary>The client side of a Watch call over a real gRPC connection.</summary>
 internal sealed class WatchStream : IAsyncDisposable
 {
-    private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
     private readonly GrpcChannel channel;
     private readonly AsyncServerStreamingCall<WatchResponse> call;
@@ -18,10 +18,10 @@ internal sealed class WatchStream : IAsyncDisposable
         call = new WatchService.WatchServiceClient(channel).Watch(request);
     }
 
-    /// <summary>The next message.</summary>
-    public async Task<WatchResponse> NextAsync()
+    /// <summary>Reads the next message from the stream.</summary>
+    public async Task<WatchResponse> ReadNextAsync()
     {
-        using var timeout = new CancellationTokenSource(WaitLimit);
+        using var timeout = new CancellationTokenSource(ReadTimeout);
         (await call.ResponseStream.MoveNext(timeout.Token)).Should().BeTrue("the stream is still open");
         return call.ResponseStream.Current;
     }

@@ -2,10 +2,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
-/// <summary>The state that a watcher builds from the messages of a stream. Also checks their order.</summary>
+/// <summary>
+/// Rebuilds the cluster state from the messages of a watch stream, and checks that they arrive in order. The stream
+/// carries full snapshots (<see cref="WatchStep.Picture"/>) and incremental changes.
+/// </summary>
 internal sealed class WatcherView
 {
-    private StateView pending = new();
+    private StateView pendingSnapshot = new();
     private long pendingRevision;
 
     public SortedDictionary<ulong, WorkerView> Workers { get; private set; } = [];
@@ -16,9 +19,9 @@ internal sealed class WatcherView
 
     public long Revision { get; private set; } = -1;
 
-    public int Pictures { get; private set; }
+    public int SnapshotCount { get; private set; }
 
-    public int Changes { get; private set; }
+    public int ChangeCount { get; private set; }
 
     /// <summary>Applies a message, and returns whether it completed a revision.</summary>
     public bool ApplyMessage(WatchResponse response)
@@ -26,12 +29,12 @@ internal sealed class WatcherView
         switch (response.Step)
         {
             case WatchStep.Picture:
-                return ApplyPart(response);
+                return ApplySnapshotPart(response);
             case WatchStep.Changes:
                 response.FromRevision.Should().Be(Revision, "changes start at the stream's current revision");
                 response.Revision.Should().BeGreaterThan(Revision);
                 Apply(response.State);
-                Changes++;
+                ChangeCount++;
                 break;
             default:
                 response.Revision.Should().BeGreaterThanOrEqualTo(Revision);
@@ -47,22 +50,22 @@ internal sealed class WatcherView
     {
         while (!condition())
         {
-            ApplyMessage(await stream.NextAsync());
+            ApplyMessage(await stream.ReadNextAsync());
         }
     }
 
     /// <summary>The state as text, without the fields that heartbeats update.</summary>
     public override string ToString() => string.Join('\n', Workers.Values.Select(WithoutHeartbeatData).Concat<object>(Collections.Values).Concat(Shards.Values));
 
-    private bool ApplyPart(WatchResponse response)
+    private bool ApplySnapshotPart(WatchResponse response)
     {
         if (response.First)
         {
-            (pending, pendingRevision) = (new StateView(), response.Revision);
+            (pendingSnapshot, pendingRevision) = (new StateView(), response.Revision);
         }
 
-        response.Revision.Should().Be(pendingRevision, "all parts belong to the same revision");
-        pending.MergeFrom(response.State);
+        response.Revision.Should().Be(pendingRevision, "all parts of a snapshot belong to the same revision");
+        pendingSnapshot.MergeFrom(response.State);
         if (!response.Last)
         {
             return false;
@@ -71,8 +74,8 @@ internal sealed class WatcherView
         Workers = [];
         Collections = new(StringComparer.Ordinal);
         Shards = [];
-        Apply(pending);
-        Pictures++;
+        Apply(pendingSnapshot);
+        SnapshotCount++;
         Revision = response.Revision;
         return true;
     }

@@ -16,11 +16,11 @@ public sealed class CommandLineTests
     [InlineData("replay f --route anywhere", "anywhere")]
     [InlineData("replay f --lookups 0", "--lookups must be 1")]
     [InlineData("replay", "Required argument missing")]
-    public void Parse_WrongValue_NamesOptionAndBound(string line, string expected)
+    public void Parse_InvalidValue_ReportsTheOptionAndItsAllowedValues(string commandLine, string expected)
     {
-        var parsed = Root().Parse(line);
+        var parseResult = CreateRootCommand().Parse(commandLine);
 
-        parsed.Errors.Select(error => error.Message).Should()
+        parseResult.Errors.Select(error => error.Message).Should()
             .Contain(message => message.Contains(expected, StringComparison.Ordinal));
     }
 
@@ -29,8 +29,8 @@ public sealed class CommandLineTests
     [InlineData("serve --workers 2 --outage")]
     [InlineData("replay no-such-file.jsonl.gz")]
     [InlineData("replay f --allow-unimplemented Nonsense")]
-    public async Task Invoke_UnusableInput_ExitsWithCode2(string line) =>
-        (await Root().Parse(line).InvokeAsync()).Should().Be(SimulatorExitCode.WrongUsage);
+    public async Task Invoke_UnusableInput_ExitsWithCode2(string commandLine) =>
+        (await CreateRootCommand().Parse(commandLine).InvokeAsync()).Should().Be(SimulatorExitCode.UsageError);
 
-    private static RootCommand Root() => new() { new SimulateCommand().Build(), new ServeCommand().Build(), new ReplayCommand().Build() };
+    private static RootCommand CreateRootCommand() => new() { new SimulateCommand().Build(), new ServeCommand().Build(), new ReplayCommand().Build() };
 }

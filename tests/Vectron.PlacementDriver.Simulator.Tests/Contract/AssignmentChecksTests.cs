@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 public sealed class AssignmentChecksTests
 {
     [Fact]
-    public void ValidLists_AreAccepted() => ContractScene.WithDocsAndLeaders().Breaches.Should().BeEmpty();
+    public void ValidLists_AreAccepted() => ContractFixture.WithCollectionAndLeaders().Breaches.Should().BeEmpty();
 
     [Theory]
     [InlineData("{}")]
@@ -15,13 +15,13 @@ public sealed class AssignmentChecksTests
     [InlineData("null")]
     public void Format_NotAnArray_IsABreach(string message)
     {
-        var scene = ContractScene.WithDocs();
+        var fixture = ContractFixture.WithCollection();
 
-        scene.Observe(
+        fixture.Observe(
             new HeartbeatRequest { WorkerId = "1" },
             new HeartbeatResponse { Ok = true, Message = message, AssignmentsEpoch = 1 });
 
-        scene.BrokenChecks.Should().Equal("assignment-format");
+        fixture.FailedChecks.Should().Equal("assignment-format");
     }
 
     [Theory]
@@ -37,53 +37,53 @@ public sealed class AssignmentChecksTests
     [InlineData("bootstrap_members", "3")]
     public void Format_FieldMissingOrOfWrongType_IsABreachThatNamesTheField(string field, string? json)
     {
-        var scene = ContractScene.WithWorkers();
-        var docs = ContractScene.Docs();
-        var info = docs[0]!["shard_info"]!.AsObject();
-        info.Remove(field);
+        var fixture = ContractFixture.WithWorkers();
+        var assignments = ContractFixture.CreateAssignments();
+        var shardInfo = assignments[0]!["shard_info"]!.AsObject();
+        shardInfo.Remove(field);
         if (json is not null)
         {
-            info[field] = JsonNode.Parse(json);
+            shardInfo[field] = JsonNode.Parse(json);
         }
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.Breaches.Should().Contain(
-            breach => breach.Check == "assignment-format" && breach.Detail.Contains(field, StringComparison.Ordinal));
+        fixture.Breaches.Should().Contain(
+            breach => breach.CheckName == "assignment-format" && breach.Detail.Contains(field, StringComparison.Ordinal));
     }
 
     [Fact]
     public void Format_BootstrapMissing_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs();
-        docs[1]!.AsObject().Remove("bootstrap");
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments();
+        assignments[1]!.AsObject().Remove("bootstrap");
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.BrokenChecks.Should().Contain("assignment-format");
+        fixture.FailedChecks.Should().Contain("assignment-format");
     }
 
     [Fact]
     public void Order_ShardsReversed_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
+        var fixture = ContractFixture.WithCollection();
 
-        scene.Beat(1, [.. ContractScene.Docs().Reverse().Select(item => item!.DeepClone())]);
+        fixture.ObserveHeartbeat(1, [.. ContractFixture.CreateAssignments().Reverse().Select(item => item!.DeepClone())]);
 
-        scene.BrokenChecks.Should().Equal("assignment-order");
+        fixture.FailedChecks.Should().Equal("assignment-order");
     }
 
     [Fact]
     public void Order_DuplicateShard_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs();
-        docs.Insert(1, docs[0]!.DeepClone());
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments();
+        assignments.Insert(1, assignments[0]!.DeepClone());
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.BrokenChecks.Should().Equal("assignment-order");
+        fixture.FailedChecks.Should().Equal("assignment-order");
     }
 
     [Theory]
@@ -92,175 +92,175 @@ public sealed class AssignmentChecksTests
     [InlineData("[1,2,9]")]
     public void Replicas_NotDistinctOrNotRegistered_IsABreach(string replicas)
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs();
-        docs[0]!["shard_info"]!["replicas"] = JsonNode.Parse(replicas);
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments();
+        assignments[0]!["shard_info"]!["replicas"] = JsonNode.Parse(replicas);
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.BrokenChecks.Should().Contain("assignment-replicas");
+        fixture.FailedChecks.Should().Contain("assignment-replicas");
     }
 
     [Theory]
     [InlineData("""{"1":"r1:1","2":"r2:1"}""")]
     [InlineData("""{"1":"r1:1","2":"r2:1","3":"elsewhere:1"}""")]
     [InlineData("""{"1":"r1:1","2":"r2:1","3":"r3:1","9":"r9:1"}""")]
-    public void InitialMembers_NotTheRegisteredAddresses_IsABreach(string members)
+    public void InitialMembers_DifferFromTheRegisteredAddresses_IsABreach(string members)
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs();
-        docs[0]!["initial_members"] = JsonNode.Parse(members);
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments();
+        assignments[0]!["initial_members"] = JsonNode.Parse(members);
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.BrokenChecks.Should().Contain("initial-members");
+        fixture.FailedChecks.Should().Contain("initial-members");
     }
 
     [Fact]
     public void Bootstrap_TrueAfterLeaderWasReported_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        scene.HeartbeatWith(ContractScene.Report(1, leader: 1), ContractScene.Docs(bootstrap: false));
+        var fixture = ContractFixture.WithCollection();
+        fixture.ObserveCustomHeartbeat(ContractFixture.CreateLeaderHeartbeat(1, leader: 1), ContractFixture.CreateAssignments(bootstrap: false));
 
-        scene.Beat(2, ContractScene.Docs(bootstrap: true));
+        fixture.ObserveHeartbeat(2, ContractFixture.CreateAssignments(bootstrap: true));
 
-        scene.BrokenChecks.Should().Equal("bootstrap");
+        fixture.FailedChecks.Should().Equal("bootstrap");
     }
 
     [Fact]
     public void Bootstrap_TrueAfterFalse_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        scene.Beat(1, ContractScene.Docs(bootstrap: false));
+        var fixture = ContractFixture.WithCollection();
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(bootstrap: false));
 
-        scene.Beat(1, ContractScene.Docs(bootstrap: true));
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(bootstrap: true));
 
-        scene.BrokenChecks.Should().Equal("bootstrap");
+        fixture.FailedChecks.Should().Equal("bootstrap");
     }
 
     [Fact]
     public void Replicas_ChangeBeforeALeaderIsReported_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs(epoch: 2);
-        docs[0]!["shard_info"]!["replicas"] = new JsonArray(1, 2);
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments(epoch: 2);
+        assignments[0]!["shard_info"]!["replicas"] = new JsonArray(1, 2);
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.BrokenChecks.Should().Equal("frozen-until-led");
+        fixture.FailedChecks.Should().Equal("frozen-until-led");
     }
 
     [Fact]
     public void ShardDefinition_DifferentDimension_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs();
-        docs[0]!["shard_info"]!["dimension"] = 5;
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments();
+        assignments[0]!["shard_info"]!["dimension"] = 5;
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.BrokenChecks.Should().Equal("shard-definition");
+        fixture.FailedChecks.Should().Equal("shard-definition");
     }
 
     [Fact]
     public void ShardDefinition_DifferentRange_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs();
-        docs[1]!["shard_info"]!["key_range_start"] = 7;
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments();
+        assignments[1]!["shard_info"]!["key_range_start"] = 7;
 
-        scene.Beat(1, docs);
+        fixture.ObserveHeartbeat(1, assignments);
 
-        scene.BrokenChecks.Should().Equal("shard-definition");
+        fixture.FailedChecks.Should().Equal("shard-definition");
     }
 
     [Fact]
     public void AssignmentKept_ShardDisappears_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        var docs = ContractScene.Docs();
-        docs.RemoveAt(1);
+        var fixture = ContractFixture.WithCollection();
+        var assignments = ContractFixture.CreateAssignments();
+        assignments.RemoveAt(1);
 
-        scene.Beat(2, docs);
+        fixture.ObserveHeartbeat(2, assignments);
 
-        scene.BrokenChecks.Should().Equal("assignment-kept");
+        fixture.FailedChecks.Should().Equal("assignment-kept");
     }
 
     [Fact]
-    public void AssignmentKept_EmptyList_ChangesNothingAndIsAllowed()
+    public void AssignmentKept_EmptyList_IsAccepted()
     {
-        var scene = ContractScene.WithDocs();
+        var fixture = ContractFixture.WithCollection();
 
-        scene.Beat(2, []);
+        fixture.ObserveHeartbeat(2, []);
 
-        scene.Breaches.Should().BeEmpty();
+        fixture.Breaches.Should().BeEmpty();
     }
 
     [Fact]
     public void AssignmentsEpoch_Decreases_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
-        scene.Beat(1, ContractScene.Docs(), epoch: 5);
+        var fixture = ContractFixture.WithCollection();
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 5);
 
-        scene.Beat(1, ContractScene.Docs(), epoch: 4);
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 4);
 
-        scene.BrokenChecks.Should().Equal("assignments-epoch");
+        fixture.FailedChecks.Should().Equal("assignments-epoch");
     }
 
     [Fact]
-    public void AssignmentsEpoch_DecreasesAfterSilentRestore_AllowedOnlyWithAnEmptyList()
+    public void AssignmentsEpoch_DecreasesAfterAnUndeclaredRestore_IsAcceptedOnlyWithAnEmptyList()
     {
-        var scene = ContractScene.WithDocs();
-        scene.Beat(1, ContractScene.Docs(), epoch: 5);
-        scene.PutBack();
+        var fixture = ContractFixture.WithCollection();
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 5);
+        fixture.RecordSilentRestore();
 
-        scene.Beat(1, [], epoch: 4);
-        scene.Breaches.Should().BeEmpty();
-        scene.Beat(1, ContractScene.Docs(), epoch: 4);
+        fixture.ObserveHeartbeat(1, [], epoch: 4);
+        fixture.Breaches.Should().BeEmpty();
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 4);
 
-        scene.BrokenChecks.Should().Equal("assignments-epoch");
+        fixture.FailedChecks.Should().Equal("assignments-epoch");
     }
 
     [Fact]
     public void AssignmentsEpoch_Missing_IsABreach()
     {
-        var scene = ContractScene.WithDocs();
+        var fixture = ContractFixture.WithCollection();
 
-        scene.Beat(1, ContractScene.Docs(), epoch: 0);
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 0);
 
-        scene.BrokenChecks.Should().Equal("assignments-epoch");
+        fixture.FailedChecks.Should().Equal("assignments-epoch");
     }
 
     [Fact]
     public void ShardEpoch_Decreases_IsABreach()
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 3));
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(bootstrap: false, epoch: 3));
 
-        scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 2));
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(bootstrap: false, epoch: 2));
 
-        scene.BrokenChecks.Should().Equal("shard-epoch");
+        fixture.FailedChecks.Should().Equal("shard-epoch");
     }
 
     [Fact]
     public void DeletedShard_ListedAtItsOldEpoch_IsABreach()
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        scene.Observe(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        fixture.Observe(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
-        scene.Beat(1, ContractScene.Docs(bootstrap: false));
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(bootstrap: false));
 
-        scene.BrokenChecks.Should().Equal("deleted-shard");
+        fixture.FailedChecks.Should().Equal("deleted-shard");
     }
 
     [Fact]
     public void DeletedShard_ListedAtAHigherEpoch_IsAccepted()
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        scene.Observe(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        fixture.Observe(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
-        scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 2));
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(bootstrap: false, epoch: 2));
 
-        scene.Breaches.Should().BeEmpty();
+        fixture.Breaches.Should().BeEmpty();
     }
 }

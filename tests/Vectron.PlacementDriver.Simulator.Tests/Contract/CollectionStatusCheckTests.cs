@@ -1,23 +1,23 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-/// <summary>Tests the contract check for GetCollectionStatus with valid and invalid answers.</summary>
+/// <summary>Tests the contract check for GetCollectionStatus with valid and invalid responses.</summary>
 public sealed class CollectionStatusCheckTests
 {
     [Theory]
     [InlineData("leader without address")]
     [InlineData("ready without leader")]
-    [InlineData("leader forgotten")]
+    [InlineData("known leader omitted")]
     [InlineData("address of another worker")]
     [InlineData("address of an unknown worker")]
     [InlineData("no address")]
-    [InlineData("replica twice")]
-    [InlineData("other distance")]
-    public void CollectionStatus_InvalidAnswer_IsABreach(string what)
+    [InlineData("duplicate replica")]
+    [InlineData("different distance metric")]
+    public void CollectionStatus_InvalidResponse_IsABreach(string defect)
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        var status = ContractScene.Status();
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        var status = ContractFixture.CreateStatusResponse();
         var shard = status.Shards[0];
-        switch (what)
+        switch (defect)
         {
             case "leader without address":
                 shard.LeaderGrpcAddress = "";
@@ -25,7 +25,7 @@ public sealed class CollectionStatusCheckTests
             case "ready without leader":
                 shard.LeaderId = 0;
                 break;
-            case "leader forgotten":
+            case "known leader omitted":
                 shard.LeaderId = 0;
                 shard.LeaderGrpcAddress = "";
                 shard.Ready = false;
@@ -39,7 +39,7 @@ public sealed class CollectionStatusCheckTests
             case "no address":
                 shard.ReplicaGrpcAddresses.Clear();
                 break;
-            case "replica twice":
+            case "duplicate replica":
                 shard.Replicas[2] = 1;
                 break;
             default:
@@ -47,38 +47,38 @@ public sealed class CollectionStatusCheckTests
                 break;
         }
 
-        scene.Observe(ContractScene.StatusRequest(), status);
+        fixture.Observe(ContractFixture.CreateStatusRequest(), status);
 
-        scene.BrokenChecks.Should().Equal("collection-status");
+        fixture.FailedChecks.Should().Equal("collection-status");
     }
 
     [Fact]
     public void CollectionStatus_RoutesOmitTheLeader_IsAccepted()
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        var status = ContractScene.Status();
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        var status = ContractFixture.CreateStatusResponse();
         status.Shards[0].ReplicaGrpcAddresses.RemoveAt(0);
         status.Shards[0].LeaderGrpcAddress = "g2:1";
 
-        scene.Observe(ContractScene.StatusRequest(), status);
+        fixture.Observe(ContractFixture.CreateStatusRequest(), status);
 
-        scene.Breaches.Should().BeEmpty();
+        fixture.Breaches.Should().BeEmpty();
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void CollectionStatus_ListsDeadWorkers_IsABreachUnlessAllAreDead(bool isOneAlive)
+    public void CollectionStatus_ListsDeadWorkers_IsABreachUnlessAllAreDead(bool isOneWorkerAlive)
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        scene.Now += TimeSpan.FromSeconds(70);
-        if (isOneAlive)
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        fixture.Now += TimeSpan.FromSeconds(70);
+        if (isOneWorkerAlive)
         {
-            scene.Beat(1, ContractScene.Docs(bootstrap: false, leader: 1));
+            fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(bootstrap: false, leader: 1));
         }
 
-        scene.Observe(ContractScene.StatusRequest(), ContractScene.Status());
+        fixture.Observe(ContractFixture.CreateStatusRequest(), ContractFixture.CreateStatusResponse());
 
-        scene.BrokenChecks.Should().Equal(isOneAlive ? ["collection-status"] : []);
+        fixture.FailedChecks.Should().Equal(isOneWorkerAlive ? ["collection-status"] : []);
     }
 }

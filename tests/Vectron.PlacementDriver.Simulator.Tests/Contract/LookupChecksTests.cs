@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-/// <summary>Tests the contract check for GetWorker with valid and invalid answers.</summary>
+/// <summary>Tests the contract check for GetWorker with valid and invalid responses.</summary>
 public sealed class LookupChecksTests
 {
     [Theory]
@@ -11,46 +11,46 @@ public sealed class LookupChecksTests
     [InlineData("wrong shard", "g1:1", true, 1ul, false)]
     [InlineData("no replica", "g9:1", false, 1ul, false)]
     public void Lookup_ShardAndAddress_AreCheckedAgainstTheRoutes(
-        string vector, string address, bool otherShard, ulong epoch, bool isValid)
+        string vectorId, string address, bool returnsWrongShard, ulong epoch, bool isValid)
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        var owner = KeyRange.SplitWhole(2)[0].Contains(KeyHash.Of(vector)) ? 1u : 2u;
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        var owningShardId = KeyRange.SplitWhole(2)[0].Contains(KeyHash.Of(vectorId)) ? 1u : 2u;
 
-        scene.Observe(
-            new GetWorkerRequest { Collection = "docs", VectorId = vector },
+        fixture.Observe(
+            new GetWorkerRequest { Collection = "docs", VectorId = vectorId },
             new GetWorkerResponse
             {
                 GrpcAddress = address,
-                ShardId = otherShard ? 3 - owner : owner,
+                ShardId = returnsWrongShard ? 3 - owningShardId : owningShardId,
                 ShardEpoch = epoch,
                 LeaseExpiryUnixMs = 1,
             });
 
-        scene.BrokenChecks.Should().Equal(isValid ? [] : ["lookup"]);
+        fixture.FailedChecks.Should().Equal(isValid ? [] : ["lookup"]);
     }
 
     [Fact]
     public void Lookup_ReturnsADeadWorker_IsABreach()
     {
-        var scene = ContractScene.WithDocsAndLeaders();
-        scene.Now += TimeSpan.FromSeconds(70);
+        var fixture = ContractFixture.WithCollectionAndLeaders();
+        fixture.Now += TimeSpan.FromSeconds(70);
 
-        scene.Observe(
+        fixture.Observe(
             new GetWorkerRequest { Collection = "docs" },
             new GetWorkerResponse { GrpcAddress = "g1:1", ShardId = 1, ShardEpoch = 1, LeaseExpiryUnixMs = 1 });
 
-        scene.BrokenChecks.Should().Equal("lookup");
+        fixture.FailedChecks.Should().Equal("lookup");
     }
 
     [Fact]
-    public void Lookup_WithoutVectorReturnsAHigherShard_IsABreach()
+    public void Lookup_WithoutVectorIdDoesNotReturnTheFirstShard_IsABreach()
     {
-        var scene = ContractScene.WithDocsAndLeaders();
+        var fixture = ContractFixture.WithCollectionAndLeaders();
 
-        scene.Observe(
+        fixture.Observe(
             new GetWorkerRequest { Collection = "docs" },
             new GetWorkerResponse { GrpcAddress = "g1:1", ShardId = 2, ShardEpoch = 1, LeaseExpiryUnixMs = 1 });
 
-        scene.BrokenChecks.Should().Equal("lookup");
+        fixture.FailedChecks.Should().Equal("lookup");
     }
 }

@@ -5,16 +5,16 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 public sealed class NodeStateCheckTests
 {
     [Fact]
-    public void Breaches_SameHashAtSameIndex_AreEmpty() =>
-        NodeStateCheck.Breaches([new("a:1", 7, "x"), new("b:1", 7, "x"), new("c:1", 0, "", "down")]).Should().BeEmpty();
+    public void FindBreaches_SameHashAtSameIndex_ReturnsNone() =>
+        NodeStateCheck.FindBreaches([new("a:1", 7, "x"), new("b:1", 7, "x"), new("c:1", 0, "", "down")]).Should().BeEmpty();
 
     [Fact]
-    public void Breaches_DifferentHashAtSameIndex_ReportTheStateHash() =>
-        NodeStateCheck.Breaches([new("a:1", 7, "x"), new("b:1", 7, "y")])
-            .Select(breach => breach.Check).Should().Equal("state-hash");
+    public void FindBreaches_DifferentHashAtSameIndex_ReportsAHashMismatch() =>
+        NodeStateCheck.FindBreaches([new("a:1", 7, "x"), new("b:1", 7, "y")])
+            .Select(breach => breach.CheckName).Should().Equal("state-hash");
 
     [Fact]
-    public void Breaches_NodesAtDifferentIndexes_ReportTheStateIndex() =>
-        NodeStateCheck.Breaches([new("a:1", 7, "x"), new("b:1", 8, "y")])
-            .Select(breach => breach.Check).Should().Equal("state-index");
+    public void FindBreaches_NodesAtDifferentIndexes_ReportsAnIndexMismatch() =>
+        NodeStateCheck.FindBreaches([new("a:1", 7, "x"), new("b:1", 8, "y")])
+            .Select(breach => breach.CheckName).Should().Equal("state-index");
 }

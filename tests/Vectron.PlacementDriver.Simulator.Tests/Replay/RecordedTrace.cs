@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>
-/// A recording of real workers, a gateway and an operator talking to the original driver, which this project replaces.
+/// A recorded trace of the calls that real workers, a gateway and an operator made to the original driver (the one that
+/// this project replaces).
 /// </summary>
 internal static class RecordedTrace
 {

@@ -3,11 +3,11 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
-/// <summary>Replays the recording against the real server.</summary>
+/// <summary>Replays the recorded trace against the real server.</summary>
 public sealed class ReplayAgainstServerTests
 {
     [Fact]
-    public async Task Run_TheRecording_BreaksNoContract()
+    public async Task Run_RecordedTrace_FindsNoContractBreaches()
     {
         await using var server = await RunningServer.StartAsync(
             new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
@@ -21,7 +21,7 @@ public sealed class ReplayAgainstServerTests
         var report = await new ReplayRun(options, TimeProvider.System).RunAsync(calls, null, CancellationToken.None);
 
         report.Breaches.Should().BeEmpty();
-        report.Played.Should().Be(calls.Length);
+        report.PlayedCalls.Should().Be(calls.Length);
         report.UnavailableNodes.Should().BeEmpty();
     }
 }

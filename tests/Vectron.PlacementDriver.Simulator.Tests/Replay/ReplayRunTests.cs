@@ -11,40 +11,40 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 public sealed class ReplayRunTests
 {
-    // The recorded driver has known bugs, so replaying its own answers must detect them.
+    // The original driver has known bugs, so the contract checks must find them in its recorded responses.
     [Fact]
-    public async Task Run_AgainstTheRecordedAnswers_FindsTheOriginalDriversBugs()
+    public async Task Run_AgainstRecordedResponses_FindsBugsOfTheOriginalDriver()
     {
         var calls = TraceFile.Read(RecordedTrace.Path);
-        await using var node = await FakeDriverNode.StartAsync(RecordedAnswers(calls));
+        await using var node = await FakeDriverNode.StartAsync(CreateRecordedResponseHandler(calls));
 
         var report = await RunAsync(calls, node.Address);
 
-        report.Played.Should().Be(calls.Length);
-        report.Breaches.Select(breach => breach.Check).Distinct().Should()
+        report.PlayedCalls.Should().Be(calls.Length);
+        report.Breaches.Select(breach => breach.CheckName).Distinct().Should()
             .Contain("assignment-order").And.Contain("key-ranges")
             .And.NotContain("assignment-format").And.NotContain("registration").And.NotContain("shard-ids");
-        report.Breaches.Should().Contain(breach => breach.Where.StartsWith("line ", StringComparison.Ordinal));
+        report.Breaches.Should().Contain(breach => breach.Location.StartsWith("line ", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task Run_OneNodeUnavailable_RetriesOnAnother()
+    public async Task Run_OneNodeUnavailable_RetriesOnAnotherNode()
     {
         var calls = TraceFile.Read(RecordedTrace.Path)[..4];
-        var served = 0;
-        await using var failing = await FakeDriverNode.StartRefusingAsync(StatusCode.Unavailable);
-        await using var serving = await FakeDriverNode.StartAsync((request, context) =>
+        var servedCount = 0;
+        await using var failingNode = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable);
+        await using var healthyNode = await FakeDriverNode.StartAsync((request, context) =>
         {
-            Interlocked.Increment(ref served);
-            return RecordedAnswers(calls)(request, context);
+            Interlocked.Increment(ref servedCount);
+            return CreateRecordedResponseHandler(calls)(request, context);
         });
 
-        var report = await RunAsync(calls, failing.Address, serving.Address);
+        var report = await RunAsync(calls, failingNode.Address, healthyNode.Address);
 
-        report.Repetitions.Should().BeGreaterThan(0);
+        report.Retries.Should().BeGreaterThan(0);
         report.Calls.Should().Contain(call => call.Status == StatusCode.Unavailable);
-        served.Should().BeGreaterThan(calls.Length);
-        report.UnavailableNodes.Should().Equal(failing.Address);
+        servedCount.Should().BeGreaterThan(calls.Length);
+        report.UnavailableNodes.Should().Equal(failingNode.Address);
     }
 
     [Fact]
@@ -57,21 +57,21 @@ public sealed class ReplayRunTests
 
         var run = () => RunAsync(calls, node.Address);
 
-        await run.Should().ThrowAsync<UsedDriverException>().WithMessage("*1 workers*");
+        await run.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*1 workers*");
     }
 
     private static Task<ReplayReport> RunAsync(ImmutableArray<TraceCall> calls, params string[] addresses) =>
         new ReplayRun(
-            new ReplayOptions { Addresses = [.. addresses], Speed = null, Lookups = 2 },
+            new ReplayOptions { Addresses = [.. addresses], Speed = null, LookupsPerCollection = 2 },
             TimeProvider.System).RunAsync(calls, null, CancellationToken.None);
 
-    // Returns the recorded answer to each request. Identical requests get their answers in the recorded order.
-    private static FakeDriverNode.Handler RecordedAnswers(ImmutableArray<TraceCall> calls)
+    // Returns the recorded response to each request. Identical requests get their responses in the recorded order.
+    private static FakeDriverNode.Handler CreateRecordedResponseHandler(ImmutableArray<TraceCall> calls)
     {
-        var answers = new ConcurrentDictionary<IMessage, Queue<IMessage>>();
+        var responsesByRequest = new ConcurrentDictionary<IMessage, Queue<IMessage>>();
         foreach (var call in calls)
         {
-            answers.GetOrAdd(call.Request, _ => new Queue<IMessage>()).Enqueue(call.Response!);
+            responsesByRequest.GetOrAdd(call.Request, _ => new Queue<IMessage>()).Enqueue(call.Response!);
         }
 
         // The first two calls check that the driver is empty. They are not part of the recording.
@@ -84,8 +84,8 @@ public sealed class ReplayRunTests
                     request is ListWorkersRequest ? new ListWorkersResponse() : new ListCollectionsResponse());
             }
 
-            return answers.TryGetValue(request, out var queue) && queue.TryDequeue(out var answer)
-                ? Task.FromResult(answer)
+            return responsesByRequest.TryGetValue(request, out var queue) && queue.TryDequeue(out var response)
+                ? Task.FromResult(response)
                 : throw new RpcException(new Status(StatusCode.NotFound, "not recorded"));
         };
     }

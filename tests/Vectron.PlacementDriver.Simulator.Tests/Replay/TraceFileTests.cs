@@ -14,7 +14,7 @@ public sealed class TraceFileTests : IDisposable
     public void Dispose() => Directory.Delete(directory, recursive: true);
 
     [Fact]
-    public void Read_TheRecording_HasEveryCall()
+    public void Read_RecordedTrace_ReturnsAllCalls()
     {
         var calls = TraceFile.Read(RecordedTrace.Path);
 
@@ -25,7 +25,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_UncompressedFile_Succeeds() => TraceFile.Read(Write(ValidLine)).Single().At.TotalMilliseconds.Should().Be(5);
+    public void Read_UncompressedFile_Succeeds() => TraceFile.Read(WriteTraceFile(ValidLine)).Single().At.TotalMilliseconds.Should().Be(5);
 
     [Theory]
     [InlineData("not json", "line 2")]
@@ -36,17 +36,17 @@ public sealed class TraceFileTests : IDisposable
     [InlineData("""{"client":"x","method":"GetWorker","request":{}}""", "line 2")]
     [InlineData("""[]""", "line 2")]
     [InlineData("""{"ms":4,"client":"x","method":"GetWorker","request":{}}""", "earlier")]
-    public void Read_InvalidLine_NamesFileAndLine(string line, string expected)
+    public void Read_InvalidLine_ThrowsWithFileNameAndLineNumber(string line, string expectedMessage)
     {
-        var path = Write(ValidLine, line);
+        var path = WriteTraceFile(ValidLine, line);
 
         var read = () => TraceFile.Read(path);
 
-        read.Should().Throw<TraceFormatException>().WithMessage($"*{path}*").WithMessage($"*{expected}*");
+        read.Should().Throw<TraceFormatException>().WithMessage($"*{path}*").WithMessage($"*{expectedMessage}*");
     }
 
     [Fact]
-    public void Read_InvalidGzip_NamesTheFile()
+    public void Read_InvalidGzip_ThrowsWithFileName()
     {
         var path = Path.Combine(directory, "trace.jsonl.gz");
         File.WriteAllText(path, ValidLine);
@@ -57,11 +57,11 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_TruncatedGzip_IsRefused()
+    public void Read_TruncatedGzip_Throws()
     {
         var path = Path.Combine(directory, "trace.jsonl.gz");
-        var whole = File.ReadAllBytes(RecordedTrace.Path);
-        File.WriteAllBytes(path, whole[..(whole.Length / 2)]);
+        var completeFile = File.ReadAllBytes(RecordedTrace.Path);
+        File.WriteAllBytes(path, completeFile[..(completeFile.Length / 2)]);
 
         var read = () => TraceFile.Read(path);
 
@@ -69,7 +69,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_EmptyFile_IsRefused()
+    public void Read_EmptyFile_Throws()
     {
         var path = Path.Combine(directory, "empty.jsonl.gz");
         using (var gzip = new GZipStream(File.Create(path), CompressionLevel.Fastest))
@@ -82,14 +82,14 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_MissingFile_NamesTheFile()
+    public void Read_MissingFile_ThrowsWithFileName()
     {
         var read = () => TraceFile.Read(Path.Combine(directory, "nothing"));
 
         read.Should().Throw<TraceFormatException>().WithMessage("*nothing*");
     }
 
-    private string Write(params string[] lines)
+    private string WriteTraceFile(params string[] lines)
     {
         var path = Path.Combine(directory, "trace.jsonl");
         File.WriteAllLines(path, lines);

@@ -9,8 +9,8 @@ public sealed class WorkerIdMapTests
     public void Translate_Heartbeat_EveryWorkerIdIsMapped()
     {
         var map = new WorkerIdMap();
-        map.Learn(new RegisterWorkerResponse { WorkerId = "1" }, new RegisterWorkerResponse { WorkerId = "2" });
-        map.Learn(new RegisterWorkerResponse { WorkerId = "2" }, new RegisterWorkerResponse { WorkerId = "1" });
+        map.AddMapping(new RegisterWorkerResponse { WorkerId = "1" }, new RegisterWorkerResponse { WorkerId = "2" });
+        map.AddMapping(new RegisterWorkerResponse { WorkerId = "2" }, new RegisterWorkerResponse { WorkerId = "1" });
         var recorded = new HeartbeatRequest
         {
             WorkerId = "1",
@@ -33,10 +33,10 @@ public sealed class WorkerIdMapTests
     }
 
     [Fact]
-    public void Translate_Drain_RefersToTheSameWorker()
+    public void Translate_DrainRequest_MapsTheWorkerId()
     {
         var map = new WorkerIdMap();
-        map.Learn(new RegisterWorkerResponse { WorkerId = "1" }, new RegisterWorkerResponse { WorkerId = "7" });
+        map.AddMapping(new RegisterWorkerResponse { WorkerId = "1" }, new RegisterWorkerResponse { WorkerId = "7" });
 
         map.Translate(new DrainWorkerRequest { WorkerId = "1" }).Should().Be(new DrainWorkerRequest { WorkerId = "7" });
     }

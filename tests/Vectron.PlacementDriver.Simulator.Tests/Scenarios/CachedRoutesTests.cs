@@ -9,32 +9,32 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class CachedRoutesTests
 {
     // A worker becomes unhealthy after 30 s of silence, and routes stay cached for another 30 s.
-    private static readonly TimeSpan TimeToNotice = TimeSpan.FromSeconds(65);
+    private static readonly TimeSpan MaxFailureWindow = TimeSpan.FromSeconds(65);
 
     [Theory]
     [InlineData("drain-one")]
     [InlineData("cluster-doubled")]
-    public void Play_DrainOrRebalance_NoCallFails(string name)
+    public void Play_DrainOrRebalance_NoCallFails(string scenarioName)
     {
-        var report = Play(name, fullSnapshots: true);
+        var report = Play(scenarioName, fullSnapshots: true);
 
         report.Moves.Should().BePositive();
-        report.Requests.LastFailure.Should().BeNull("{0}", ScenarioText.Explain(report));
+        report.Requests.LastFailureTime.Should().BeNull("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }
 
     [Theory]
     [InlineData("worker-killed", true)]
     [InlineData("three-workers-one-wiped", true)]
     [InlineData("three-workers-one-wiped", false)]
-    public void Play_Repair_CallsFailOnlyUntilTheDeadWorkerIsNoticed(string name, bool fullSnapshots)
+    public void Play_Repair_CallsFailOnlyUntilTheDeadWorkerLeavesTheCachedRoutes(string scenarioName, bool fullSnapshots)
     {
-        var report = Play(name, fullSnapshots);
+        var report = Play(scenarioName, fullSnapshots);
 
         report.Moves.Should().BePositive();
         var diedAt = report.ReadyAt + report.Scenario.Steps[0].At;
-        (report.Requests.LastFailure ?? diedAt).Should().BeLessThan(diedAt + TimeToNotice, "{0}", ScenarioText.Explain(report));
+        (report.Requests.LastFailureTime ?? diedAt).Should().BeLessThan(diedAt + MaxFailureWindow, "{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }
 
-    private static ScenarioReport Play(string name, bool fullSnapshots) => VirtualScenario.Play(
-        ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), name + ".json")) with { FullSnapshots = fullSnapshots });
+    private static ScenarioReport Play(string scenarioName, bool fullSnapshots) => VirtualScenario.Play(
+        ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), scenarioName + ".json")) with { FullSnapshots = fullSnapshots });
 }

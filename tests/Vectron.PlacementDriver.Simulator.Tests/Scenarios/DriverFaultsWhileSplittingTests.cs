@@ -14,23 +14,23 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
     private static readonly TimeSpan KillDelay = TimeSpan.FromMilliseconds(1);
 
     [Fact]
-    public void Play_LeaderKilledAsAPhaseBegins_SplitOrMergeCompletes()
+    public void Play_LeaderKilledAtTheStartOfEachPhase_SplitOrMergeCompletes()
     {
-        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "split-and-merge.json"));
-        var phaseStarts = new SortedDictionary<(ReshapeKind, ReshapePhase), TimeSpan>();
+        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "split-and-merge.json"));
+        var phaseStartTimes = new SortedDictionary<(ReshapeKind, ReshapePhase), TimeSpan>();
         var baseline = VirtualScenario.Play(scenario, (at, state) =>
         {
             foreach (var reshape in state.Reshapes.Values)
             {
-                phaseStarts.TryAdd((reshape.Kind, reshape.Phase), at);
+                phaseStartTimes.TryAdd((reshape.Kind, reshape.Phase), at);
             }
         });
-        baseline.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(baseline));
-        phaseStarts.Should().HaveCount(4, "splits and merges each have two phases");
+        baseline.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(baseline));
+        phaseStartTimes.Should().HaveCount(4, "splits and merges each have two phases");
 
-        foreach (var (phase, at) in phaseStarts)
+        foreach (var (phase, at) in phaseStartTimes)
         {
-            var kill = new ScenarioStep
+            var killStep = new ScenarioStep
             {
                 At = at + KillDelay - baseline.ReadyAt,
                 Do = StepKind.Driver,
@@ -38,18 +38,18 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
                 For = TimeSpan.FromSeconds(4),
             };
 
-            var report = VirtualScenario.Play(scenario with { Steps = scenario.Steps.Add(kill) });
+            var report = VirtualScenario.Play(scenario with { Steps = scenario.Steps.Add(killStep) });
 
             output.WriteLine($"{phase}: killed at {at:hh\\:mm\\:ss\\.fff}, ended at {report.Duration:hh\\:mm\\:ss}, {report.Shards} shards");
-            report.Missed.Should().BeEmpty("killed while {0}:\n{1}", phase, ScenarioText.Explain(report));
+            report.MissedGoals.Should().BeEmpty("the scenario must pass if the leader is killed in phase {0}:\n{1}", phase, ScenarioReportFormatter.FormatDiagnostics(report));
         }
     }
 
     [Fact]
-    public void Play_RestoredFromBeforeASplit_StaysFrozenAndNothingIsDeleted()
+    public void Play_BackupFromBeforeASplitRestored_ClusterStaysFrozenAndNothingIsDeleted()
     {
-        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "driver-restored-mid-split.json"));
-        var lateRestore = scenario with
+        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "driver-restored-mid-split.json"));
+        var lateRestoreScenario = scenario with
         {
             Steps = [.. scenario.Steps.Select(step => step.Fault switch
             {
@@ -60,10 +60,10 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
             End = scenario.End with { Within = TimeSpan.FromMinutes(10) },
         };
 
-        var report = VirtualScenario.Play(lateRestore);
+        var report = VirtualScenario.Play(lateRestoreScenario);
 
-        report.Missed.Should().NotBeEmpty("the restored state has only the old shards, which no worker runs any more");
-        report.Narration.Should().Contain(line => line.Contains("workers run shards that this cluster does not know", StringComparison.Ordinal))
+        report.MissedGoals.Should().NotBeEmpty("the restored state has only the old shards, which no worker runs any more");
+        report.EventLog.Should().Contain(line => line.Contains("workers run shards that this cluster does not know", StringComparison.Ordinal))
             .And.NotContain(line => line.Contains("the freeze has ended", StringComparison.Ordinal));
         report.Tally.UnsafeDeletions.Should().Be(0);
     }

@@ -18,23 +18,23 @@ public sealed class DriverKilledInEachPhaseTests(ITestOutputHelper output)
     [Theory]
     [InlineData("worker-killed", MovePhase.Starting, MovePhase.Adding, MovePhase.CatchingUp, MovePhase.RemovalDue, MovePhase.Removing)]
     [InlineData("drain-one", MovePhase.Starting, MovePhase.Adding, MovePhase.CatchingUp, MovePhase.RemovalDue, MovePhase.Removing)]
-    public void Play_LeaderKilledAsAPhaseBegins_MoveCompletes(string file, params MovePhase[] phases)
+    public void Play_LeaderKilledAtTheStartOfEachPhase_MoveCompletes(string scenarioName, params MovePhase[] expectedPhases)
     {
-        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), file + ".json"));
-        var phaseStarts = new SortedDictionary<MovePhase, TimeSpan>();
+        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), scenarioName + ".json"));
+        var phaseStartTimes = new SortedDictionary<MovePhase, TimeSpan>();
         var baseline = VirtualScenario.Play(scenario, (at, state) =>
         {
             foreach (var id in state.MovingShards)
             {
-                phaseStarts.TryAdd(state.Shards[id].Move!.Phase, at);
+                phaseStartTimes.TryAdd(state.Shards[id].Move!.Phase, at);
             }
         });
-        baseline.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(baseline));
-        phaseStarts.Keys.Should().Contain(phases);
+        baseline.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(baseline));
+        phaseStartTimes.Keys.Should().Contain(expectedPhases);
 
-        foreach (var (phase, at) in phaseStarts)
+        foreach (var (phase, at) in phaseStartTimes)
         {
-            var kill = new ScenarioStep
+            var killStep = new ScenarioStep
             {
                 At = at + KillDelay - baseline.ReadyAt,
                 Do = StepKind.Driver,
@@ -45,12 +45,12 @@ public sealed class DriverKilledInEachPhaseTests(ITestOutputHelper output)
             // The kill changes the order of repairs, so balancing may need one extra move.
             var report = VirtualScenario.Play(scenario with
             {
-                Steps = scenario.Steps.Add(kill),
+                Steps = scenario.Steps.Add(killStep),
                 End = scenario.End with { Moves = scenario.End.Moves + 1 },
             });
 
-            output.WriteLine($"{phase}: killed at {at:hh\\:mm\\:ss\\.fff}, healed at {report.Duration:hh\\:mm\\:ss}, moves {report.Moves}");
-            report.Missed.Should().BeEmpty("killed while {0}:\n{1}", phase, ScenarioText.Explain(report));
+            output.WriteLine($"{phase}: killed at {at:hh\\:mm\\:ss\\.fff}, recovered at {report.Duration:hh\\:mm\\:ss}, moves {report.Moves}");
+            report.MissedGoals.Should().BeEmpty("the scenario must pass if the leader is killed in phase {0}:\n{1}", phase, ScenarioReportFormatter.FormatDiagnostics(report));
         }
     }
 }

@@ -7,14 +7,14 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Generates a small cluster and a few faults from a seed. Recovery is always possible, because workers leave
-/// permanently only one at a time, and enough of them remain.
+/// Generates a small cluster and a few faults from a seed. The cluster can always recover, because only one worker at a
+/// time leaves permanently, and enough workers remain.
 /// </summary>
 internal static class RandomScenario
 {
-    private const int Spare = 2;
+    private const int SpareWorkerCount = 2;
 
-    // Longer than the down time and the repairs that follow it.
+    // Long enough for the driver to declare a worker down and to finish the resulting repairs.
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(45);
 
     // The time from a worker's start until its replicas have caught up.
@@ -39,78 +39,78 @@ internal static class RandomScenario
     public static Scenario Of(int seed)
     {
         var random = new Random(seed);
-        var workers = random.Next(4, 9);
-        var collections = random.Next(1, 4);
-        var splits = seed % 3 == 0;
+        var workerCount = random.Next(4, 9);
+        var collectionCount = random.Next(1, 4);
+        var shouldSplit = seed % 3 == 0;
         var scenario = new Scenario
         {
-            CanSplit = splits,
+            CanSplit = shouldSplit,
             About = "Random faults.",
             Seed = seed,
-            Workers = workers,
-            Spare = Spare,
+            Workers = workerCount,
+            Spare = SpareWorkerCount,
             Zones = random.Next(3) == 0 ? ["a", "b", "c"] : [],
-            Collections = collections,
+            Collections = collectionCount,
             ReportsDiskIds = random.Next(2) == 0,
             LossPerMille = random.Next(3) == 0 ? random.Next(200) : 0,
-            Steps = [.. splits ? SplitSteps : [], .. Steps(random, workers, collections)],
-            // Allow any number of refusals. The driver rightly refuses a drain while a worker that it needs as a target
+            Steps = [.. shouldSplit ? SplitSteps : [], .. CreateSteps(random, workerCount, collectionCount)],
+            // Allow any number of refused requests. The driver correctly refuses a drain while a required target worker
             // is silent.
-            End = new ScenarioEnd { Within = TimeSpan.FromHours(4), Spread = int.MaxValue, Refusals = null },
+            End = new ScenarioEndState { Within = TimeSpan.FromHours(4), Spread = int.MaxValue, Refusals = null },
         };
-        return scenario with { ReportsDiskIds = scenario.ReportsDiskIds || WipesWhileTwoOthersAreAway(scenario.Steps) };
+        return scenario with { ReportsDiskIds = scenario.ReportsDiskIds || HasWipeWhileTwoOtherWorkersAreOffline(scenario.Steps) };
     }
 
     public static Scenario Of(int seed, WorkerKind kind)
     {
-        var scenario = Of(seed).With(kind);
+        var scenario = Of(seed).WithWorkerKind(kind);
         return kind switch
         {
             // The driver cannot detect a lost disk on today's workers unless they report disk ids.
             WorkerKind.Today => scenario with { ReportsDiskIds = true },
 
-            // These workers cannot report disk ids. Replace wipes with restarts if an unreported wipe would lose
+            // Basic workers cannot report disk ids. Replace wipes with restarts if an unreported wipe would lose
             // writes.
-            WorkerKind.Specification when WipesWhileTwoOthersAreAway(scenario.Steps) =>
+            WorkerKind.Specification when HasWipeWhileTwoOtherWorkersAreOffline(scenario.Steps) =>
                 scenario with { Steps = [.. scenario.Steps.Select(step => step.Do == StepKind.Wipe ? step with { Do = StepKind.Restart } : step)] },
             _ => scenario,
         };
     }
 
     // In this situation Raft itself can lose writes, unless the wiped worker gets a new id. See WipedWorkerTests.
-    private static bool WipesWhileTwoOthersAreAway(ImmutableArray<ScenarioStep> steps) => steps.Any(wipe => wipe.Do == StepKind.Wipe
-        && steps.Where(step => step.Do == StepKind.Restart && step.Workers != wipe.Workers && Overlap(step, wipe))
+    private static bool HasWipeWhileTwoOtherWorkersAreOffline(ImmutableArray<ScenarioStep> steps) => steps.Any(wipe => wipe.Do == StepKind.Wipe
+        && steps.Where(step => step.Do == StepKind.Restart && step.Workers != wipe.Workers && DoOutagesOverlap(step, wipe))
             .DistinctBy(step => step.Workers).Count() >= 2);
 
-    private static bool Overlap(ScenarioStep first, ScenarioStep second) =>
+    private static bool DoOutagesOverlap(ScenarioStep first, ScenarioStep second) =>
         first.At < second.At + second.For + RejoinTime && second.At < first.At + first.For + RejoinTime;
 
-    private static ImmutableArray<ScenarioStep> Steps(Random random, int workers, int collections)
+    private static ImmutableArray<ScenarioStep> CreateSteps(Random random, int workerCount, int collectionCount)
     {
         var steps = ImmutableArray.CreateBuilder<ScenarioStep>();
         var at = TimeSpan.Zero;
-        var nextPermanent = TimeSpan.Zero;
-        var removableWorkers = new Queue<int>(Enumerable.Range(1, workers).OrderBy(_ => random.Next()).Take(workers / 3));
-        var deletableCollections = new Queue<string>(Enumerable.Range(1, collections).Select(Name));
+        var earliestPermanentFaultAt = TimeSpan.Zero;
+        var removableWorkers = new Queue<int>(Enumerable.Range(1, workerCount).OrderBy(_ => random.Next()).Take(workerCount / 3));
+        var deletableCollections = new Queue<string>(Enumerable.Range(1, collectionCount).Select(GetCollectionName));
         for (var i = random.Next(1, 9); i > 0; i--)
         {
             at += TimeSpan.FromSeconds(random.Next(1, 400));
-            var step = random.Next(3) == 0 && at >= nextPermanent
-                ? PermanentStep(random, removableWorkers)
-                : TemporaryStep(random, workers, i, deletableCollections);
+            var step = random.Next(3) == 0 && at >= earliestPermanentFaultAt
+                ? CreatePermanentFaultStep(random, removableWorkers)
+                : CreateTemporaryFaultStep(random, workerCount, i, deletableCollections);
             if (step is null)
             {
                 continue;
             }
 
-            nextPermanent = PermanentFaults.Contains(step.Do) ? at + RecoveryTime : nextPermanent;
+            earliestPermanentFaultAt = PermanentFaults.Contains(step.Do) ? at + RecoveryTime : earliestPermanentFaultAt;
             steps.Add(step with { At = at });
         }
 
         return steps.ToImmutable();
     }
 
-    private static ScenarioStep? PermanentStep(Random random, Queue<int> removableWorkers)
+    private static ScenarioStep? CreatePermanentFaultStep(Random random, Queue<int> removableWorkers)
     {
         var kind = PermanentFaults[random.Next(PermanentFaults.Length)];
         if (kind == StepKind.Start)
@@ -118,24 +118,24 @@ internal static class RandomScenario
             return new ScenarioStep { At = default, Do = kind, Workers = "spare" };
         }
 
-        return removableWorkers.TryDequeue(out var leaving)
+        return removableWorkers.TryDequeue(out var leavingWorker)
             ? new ScenarioStep
             {
                 At = default,
                 Do = kind,
-                Workers = Text(leaving),
+                Workers = FormatNumber(leavingWorker),
                 For = kind == StepKind.Wipe ? TimeSpan.FromSeconds(random.Next(1, 60)) : TimeSpan.Zero,
             }
             : null;
     }
 
-    private static ScenarioStep? TemporaryStep(Random random, int workers, int number, Queue<string> deletableCollections)
+    private static ScenarioStep? CreateTemporaryFaultStep(Random random, int workerCount, int stepNumber, Queue<string> deletableCollections)
     {
         var kind = TemporaryFaults[random.Next(TemporaryFaults.Length)];
-        var time = TimeSpan.FromSeconds(random.Next(1, 300));
+        var duration = TimeSpan.FromSeconds(random.Next(1, 300));
         return kind switch
         {
-            StepKind.Create => new ScenarioStep { At = default, Do = kind, Collection = $"extra-{Text(number)}" },
+            StepKind.Create => new ScenarioStep { At = default, Do = kind, Collection = $"extra-{FormatNumber(stepNumber)}" },
             StepKind.Delete => deletableCollections.TryDequeue(out var name)
                 ? new ScenarioStep { At = default, Do = kind, Collection = name }
                 : null,
@@ -153,14 +153,14 @@ internal static class RandomScenario
             {
                 At = default,
                 Do = kind,
-                Workers = Text(random.Next(1, workers + 1)),
-                For = kind == StepKind.Readdress ? TimeSpan.Zero : time,
+                Workers = FormatNumber(random.Next(1, workerCount + 1)),
+                For = kind == StepKind.Readdress ? TimeSpan.Zero : duration,
                 Lie = kind == StepKind.Lie ? (WorkerLie)random.Next(1, 4) : WorkerLie.None,
             },
         };
     }
 
-    private static string Name(int number) => $"docs-{Text(number)}";
+    private static string GetCollectionName(int number) => $"docs-{FormatNumber(number)}";
 
-    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -14,7 +14,7 @@ public sealed class ScenarioFileTests
             """
             {
               // Comments are allowed.
-              "about": "All of it.", "seed": 7, "workers": 4, "spare": 2, "zones": ["a", "b"], "collections": 3,
+              "about": "Uses every field.", "seed": 7, "workers": 4, "spare": 2, "zones": ["a", "b"], "collections": 3,
               "names_disks": true, "loss_per_mille": 10,
               "steps": [
                 { "at": "1m", "do": "lie", "workers": "2-3", "lie": "reports_lower_epoch", "for": "5s" },
@@ -27,7 +27,7 @@ public sealed class ScenarioFileTests
 
         scenario.Should().BeEquivalentTo(new Scenario
         {
-            About = "All of it.",
+            About = "Uses every field.",
             Seed = 7,
             Workers = 4,
             Spare = 2,
@@ -55,7 +55,7 @@ public sealed class ScenarioFileTests
                     Times = 3,
                 },
             ],
-            End = new ScenarioEnd
+            End = new ScenarioEndState
             {
                 Within = TimeSpan.FromHours(2),
                 Quiet = TimeSpan.FromSeconds(30),
@@ -79,11 +79,11 @@ public sealed class ScenarioFileTests
     [Theory]
     [InlineData(1)]
     [InlineData(77)]
-    public void Write_Scenario_ReadsBackTheSame(int seed)
+    public void Serialize_RandomScenario_RoundTrips(int seed)
     {
         var scenario = RandomScenario.Of(seed);
 
-        ScenarioFile.Parse(ScenarioFile.Write(scenario), "again").Should().BeEquivalentTo(scenario);
+        ScenarioFile.Parse(ScenarioFile.Serialize(scenario), "again").Should().BeEquivalentTo(scenario);
     }
 
     [Theory]
@@ -120,16 +120,16 @@ public sealed class ScenarioFileTests
     [InlineData("spare", new[] { 5, 6 })]
     [InlineData("zone:b", new[] { 2, 4, 6 })]
     [InlineData("6, 1-2", new[] { 1, 2, 6 })]
-    public void Select_ReturnsTheMatchingWorkers(string text, int[] expected) =>
-        new Scenario { Workers = 4, Spare = 2, Zones = ["a", "b"] }.Select(text).Should().Equal(expected);
+    public void SelectWorkers_Selector_ReturnsTheMatchingWorkers(string selector, int[] expected) =>
+        new Scenario { Workers = 4, Spare = 2, Zones = ["a", "b"] }.SelectWorkers(selector).Should().Equal(expected);
 
     [Fact]
-    public void LeastMoves_DeadAndNewWorkers_CountsEachNeededReplicaOnce()
+    public void MinimumMoves_DeadAndNewWorkers_CountsEachRequiredMoveOnce()
     {
-        var before = new SortedDictionary<int, int> { [1] = 6, [2] = 6, [3] = 6 };
+        var replicaCountsByWorker = new SortedDictionary<int, int> { [1] = 6, [2] = 6, [3] = 6 };
 
-        LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 4]).Should().Be(6, "worker 3's replicas move to worker 4");
-        LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 3]).Should().Be(0);
-        LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 3, 4]).Should().Be(4, "with 18 replicas on 4 workers, each needs at least 4");
+        MinimumMoves.Compute(replicaCountsByWorker.ToImmutableSortedDictionary(), [1, 2, 4]).Should().Be(6, "worker 3's replicas move to worker 4");
+        MinimumMoves.Compute(replicaCountsByWorker.ToImmutableSortedDictionary(), [1, 2, 3]).Should().Be(0);
+        MinimumMoves.Compute(replicaCountsByWorker.ToImmutableSortedDictionary(), [1, 2, 3, 4]).Should().Be(4, "with 18 replicas on 4 workers, the new worker must receive at least 4");
     }
 }

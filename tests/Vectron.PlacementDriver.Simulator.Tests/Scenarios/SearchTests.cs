@@ -15,37 +15,37 @@ public sealed class SearchTests
     // Allows for routes that were still in flight to the gateway when the driver noticed the dead worker.
     private static readonly TimeSpan InFlightAllowance = TimeSpan.FromMilliseconds(200);
 
-    public static TheoryData<WorkerKind> Kinds => [.. Enum.GetValues<WorkerKind>()];
+    public static TheoryData<WorkerKind> WorkerKinds => [.. Enum.GetValues<WorkerKind>()];
 
     [Theory]
-    [MemberData(nameof(Kinds))]
-    public void Play_OneOfThreeWorkersDead_NoCallFailsOnceItIsNoticedAndRoutesHaveExpired(WorkerKind kind)
+    [MemberData(nameof(WorkerKinds))]
+    public void Play_OneOfThreeWorkersDies_NoCallFailsAfterDetectionAndRouteExpiry(WorkerKind kind)
     {
         var scenario = new Scenario
         {
             Workers = 3,
             Steps = [new() { At = TimeSpan.FromSeconds(20), Do = StepKind.Kill, Workers = "1" }],
-            End = new ScenarioEnd { Within = TimeSpan.FromMinutes(12) },
+            End = new ScenarioEndState { Within = TimeSpan.FromMinutes(12) },
         };
-        TimeSpan? noticedAt = null;
+        TimeSpan? detectedAt = null;
 
         var report = VirtualScenario.Play(
-            scenario.With(kind), (at, state) => noticedAt ??= state.Shards.Count > 0 && state.Workers.Values.Any(worker => !worker.Healthy) ? at : null);
+            scenario.WithWorkerKind(kind), (at, state) => detectedAt ??= state.Shards.Count > 0 && state.Workers.Values.Any(worker => !worker.Healthy) ? at : null);
 
-        report.Broke.Should().BeFalse("{0}", ScenarioText.Explain(report));
-        (noticedAt - report.ReadyAt).Should().BeLessThan(TimeSpan.FromSeconds(55));
-        foreach (var calls in new[] { report.Requests, report.Searches, report.FanOuts })
+        report.IsPermanentFailure.Should().BeFalse("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        (detectedAt - report.ReadyAt).Should().BeLessThan(TimeSpan.FromSeconds(55));
+        foreach (var calls in new[] { report.Requests, report.Searches, report.FanOutSearches })
         {
-            calls.Unreachable.Should().BePositive("calls go to the dead worker at first");
-            calls.LastFailure.Should().BeLessThanOrEqualTo(noticedAt!.Value + CachedRoutes.Kept + InFlightAllowance);
-            calls.Of(RequestOutcome.Served).Should().BeGreaterThan(600);
+            calls.UnreachableCount.Should().BePositive("calls go to the dead worker at first");
+            calls.LastFailureTime.Should().BeLessThanOrEqualTo(detectedAt!.Value + RouteCache.TimeToLive + InFlightAllowance);
+            calls.GetCount(RequestOutcome.Served).Should().BeGreaterThan(600);
         }
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Play_TodaysWorkerReturnsIncomplete_GetsNoSearches(bool isWiped)
+    public void Play_WorkerReturnsWithIncompleteReplicas_ReceivesNoSearches(bool isWiped)
     {
         var scenario = new Scenario
         {
@@ -59,48 +59,48 @@ public sealed class SearchTests
                 new() { At = TimeSpan.FromSeconds(1), Do = StepKind.Create, Collection = "busy" },
                 new() { At = TimeSpan.FromMinutes(1), Do = isWiped ? StepKind.Wipe : StepKind.Restart, Workers = "2", For = TimeSpan.FromMinutes(8) },
             ],
-            End = new ScenarioEnd { Quiet = TimeSpan.FromMinutes(5) },
+            End = new ScenarioEndState { Quiet = TimeSpan.FromMinutes(5) },
         };
-        var incomplete = 0;
+        var incompleteReplicaCount = 0;
 
         var report = VirtualScenario.Play(
-            scenario, (_, state) => incomplete = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !state.IsComplete(shard, id))));
+            scenario, (_, state) => incompleteReplicaCount = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !state.IsComplete(shard, id))));
 
-        report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        incomplete.Should().Be(2, "the worker is a live member of both shards again, but lacks the compacted entries");
-        report.Searches.Of(RequestOutcome.Served).Should().BeGreaterThan(700);
-        report.Searches.Of(RequestOutcome.Incomplete).Should().Be(0);
-        report.FanOuts.Of(RequestOutcome.Incomplete).Should().Be(0);
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        incompleteReplicaCount.Should().Be(2, "the worker is a live member of both shards again, but lacks the compacted entries");
+        report.Searches.GetCount(RequestOutcome.Served).Should().BeGreaterThan(700);
+        report.Searches.GetCount(RequestOutcome.Incomplete).Should().Be(0);
+        report.FanOutSearches.GetCount(RequestOutcome.Incomplete).Should().Be(0);
     }
 
     [Theory]
-    [MemberData(nameof(Kinds))]
-    public void Play_AllWorkersRestartInTurn_NoSearchFails(WorkerKind kind)
+    [MemberData(nameof(WorkerKinds))]
+    public void Play_RollingRestart_NoSearchFails(WorkerKind kind)
     {
         foreach (var seed in Enumerable.Range(1, 6))
         {
-            var scenario = RollingRestartScenario().With(kind) with { Seed = seed, Workers = 3 + (seed % 3) };
+            var scenario = ReadRollingRestartScenario().WithWorkerKind(kind) with { Seed = seed, Workers = 3 + (seed % 3) };
             scenario = scenario with { Steps = [scenario.Steps[0] with { For = TimeSpan.FromSeconds(seed % 2 == 0 ? 0 : 8 * seed) }] };
 
-            var report = VirtualScenario.Play(scenario with { End = scenario.End with { Within = TimeSpan.FromMinutes(10), Quiet = CachedRoutes.Kept } });
+            var report = VirtualScenario.Play(scenario with { End = scenario.End with { Within = TimeSpan.FromMinutes(10), Quiet = RouteCache.TimeToLive } });
 
-            report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-            report.Narration.Count(line => line.EndsWith("restarts in maintenance", StringComparison.Ordinal)).Should().Be(scenario.Workers);
-            report.Searches.Of(RequestOutcome.Served).Should().BeGreaterThan(100);
-            (report.Searches.Failed, report.FanOuts.Failed).Should().Be((0, 0), "{0}", ScenarioText.Explain(report));
-            report.Requests.Unreachable.Should().Be(0, "writes and reads may hit an election, but never a stopped worker");
+            report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+            report.EventLog.Count(line => line.EndsWith("restarts in maintenance", StringComparison.Ordinal)).Should().Be(scenario.Workers);
+            report.Searches.GetCount(RequestOutcome.Served).Should().BeGreaterThan(100);
+            (report.Searches.FailedCount, report.FanOutSearches.FailedCount).Should().Be((0, 0), "{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+            report.Requests.UnreachableCount.Should().Be(0, "writes and reads may fail during an election, but are never sent to a stopped worker");
         }
     }
 
     [Fact]
-    public void Play_RestartWithoutMaintenance_FailsSearches()
+    public void Play_RestartWithoutMaintenance_SomeSearchesFail()
     {
-        var scenario = RollingRestartScenario();
+        var scenario = ReadRollingRestartScenario();
 
         var report = VirtualScenario.Play(scenario with { Steps = [scenario.Steps[0] with { Do = StepKind.Restart, Workers = "1" }] });
 
-        report.FanOuts.Unreachable.Should().BePositive("the gateway does not try a second address");
+        report.FanOutSearches.UnreachableCount.Should().BePositive("the gateway does not try a second address");
     }
 
-    private static Scenario RollingRestartScenario() => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "restart-in-turn.json"));
+    private static Scenario ReadRollingRestartScenario() => ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "restart-in-turn.json"));
 }

@@ -13,45 +13,45 @@ public sealed class WipedWorkerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Play_OneOfThreeWorkersWiped_HasEveryReplicaBackWithinTenMinutes(bool fullSnapshots)
+    public void Play_OneOfThreeWorkersWiped_AllReplicasAreReplacedWithinTenMinutes(bool fullSnapshots)
     {
-        PlacementSnapshot? last = null;
-        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "three-workers-one-wiped.json"));
+        PlacementSnapshot? finalState = null;
+        var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "three-workers-one-wiped.json"));
         scenario.End.Within.Should().Be(TimeSpan.FromMinutes(10));
 
-        var report = VirtualScenario.Play(scenario with { FullSnapshots = fullSnapshots }, (_, state) => last = state);
+        var report = VirtualScenario.Play(scenario with { FullSnapshots = fullSnapshots }, (_, state) => finalState = state);
 
-        report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        var complete = last!.Shards.Values.Select(shard => shard.Replicas.Count(id => last.IsComplete(shard, id)));
-        complete.Should().OnlyContain(count => count == (fullSnapshots ? 3 : 2));
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        var completeReplicaCounts = finalState!.Shards.Values.Select(shard => shard.Replicas.Count(id => finalState.IsComplete(shard, id)));
+        completeReplicaCounts.Should().OnlyContain(count => count == (fullSnapshots ? 3 : 2));
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Play_ReportedWipeWhileTheOnlyOtherCopyIsDown_WaitsForThatCopy(bool fullSnapshots)
+    public void Play_ReportedWipeWhileTheOnlyUpToDateReplicaIsDown_LosesNoWrites(bool fullSnapshots)
     {
-        var report = VirtualScenario.Play(WipeWhileOthersAreAway() with { ReportsDiskIds = true, FullSnapshots = fullSnapshots });
+        var report = VirtualScenario.Play(CreateWipeDuringOutageScenario() with { ReportsDiskIds = true, FullSnapshots = fullSnapshots });
 
-        report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }
 
     /// <summary>
     /// A documented limitation: the wiped worker keeps its old id, and its vote elects a replica that is behind.
     /// </summary>
     [Fact]
-    public void Play_UnreportedWipeWhileTheOnlyOtherCopyIsDown_LosesWritesWithoutAnyMove()
+    public void Play_UnreportedWipeWhileTheOnlyUpToDateReplicaIsDown_LosesWritesWithoutAnyMove()
     {
-        var report = VirtualScenario.Play(WipeWhileOthersAreAway());
+        var report = VirtualScenario.Play(CreateWipeDuringOutageScenario());
 
-        report.Missed.Should().Contain(text => text.Contains("vector", StringComparison.Ordinal));
+        report.MissedGoals.Should().Contain(text => text.Contains("vector", StringComparison.Ordinal));
         report.Moves.Should().Be(0);
-        report.Problems.Should().BeEmpty();
+        report.InvalidInstructions.Should().BeEmpty();
     }
 
     // Worker 3 is down from the start, so only workers 1 and 2 get the first two minutes of writes. Then worker 2 stops
     // and worker 1 is wiped. Workers 1 and 3 come back before worker 2.
-    private static Scenario WipeWhileOthersAreAway() => new()
+    private static Scenario CreateWipeDuringOutageScenario() => new()
     {
         Workers = 3,
         Steps =

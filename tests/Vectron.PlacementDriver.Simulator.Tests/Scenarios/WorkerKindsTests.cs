@@ -9,16 +9,17 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Plays each scenario file with the other kinds of workers. <see cref="KindVerdict"/> defines what must hold.
+/// Plays each scenario file with every <see cref="WorkerKind"/> other than the file's own.
+/// <see cref="ScenarioVerdict"/> decides whether a run passes.
 /// </summary>
 public sealed class WorkerKindsTests(ITestOutputHelper output)
 {
-    private static readonly (string, WorkerKind)[] Excluded =
+    private static readonly (string, WorkerKind)[] ExcludedCombinations =
     [
-        // An unreported disk loss looks like a restart, so the driver cannot know that today's worker stays empty.
+        // An unreported disk loss looks like a restart, so the driver cannot know that the replicas stay empty.
         ("worker-wiped-silently", WorkerKind.Today),
 
-        // These workers cannot split shards, so the scenario does not apply.
+        // These kinds of workers cannot split shards, so the scenario does not apply.
         ("driver-restored-mid-split", WorkerKind.Today),
         ("driver-restored-mid-split", WorkerKind.Specification),
 
@@ -27,20 +28,20 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         ("zone-lost", WorkerKind.Specification),
     ];
 
-    public static TheoryData<string, WorkerKind> Files
+    public static TheoryData<string, WorkerKind> ScenarioCombinations
     {
         get
         {
-            var files = new TheoryData<string, WorkerKind>();
-            foreach (var name in Directory.GetFiles(ScenarioTests.Folder(), "*.json").Select(path => Path.GetFileNameWithoutExtension(path)!).Order(StringComparer.Ordinal))
+            var combinations = new TheoryData<string, WorkerKind>();
+            foreach (var name in Directory.GetFiles(ScenarioTests.GetScenarioDirectory(), "*.json").Select(path => Path.GetFileNameWithoutExtension(path)!).Order(StringComparer.Ordinal))
             {
-                foreach (var kind in Enum.GetValues<WorkerKind>().Where(kind => kind != Read(name).Kind && !Excluded.Contains((name, kind))))
+                foreach (var kind in Enum.GetValues<WorkerKind>().Where(kind => kind != ReadScenario(name).Kind && !ExcludedCombinations.Contains((name, kind))))
                 {
-                    files.Add(name, kind);
+                    combinations.Add(name, kind);
                 }
             }
 
-            return files;
+            return combinations;
         }
     }
 
@@ -52,12 +53,12 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     [InlineData("drain-one", WorkerKind.Specification)]
     [InlineData("worker-flapping", WorkerKind.Specification)]
     [InlineData("worker-killed", WorkerKind.Specification)]
-    public void Play_CommonScenario_LosesNothingAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
+    public void Play_CommonScenario_LosesNoDataAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     [Theory]
-    [MemberData(nameof(Files))]
+    [MemberData(nameof(ScenarioCombinations))]
     [Trait("Category", "Long")]
-    public void Play_File_LosesNothingAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
+    public void Play_EachScenarioFile_LosesNoDataAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     /// <summary>
     /// The spread is not checked: a former member cannot rejoin a group, so the worker cannot regain its share.
@@ -66,55 +67,55 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_LongAbsenceWithFullSnapshots_ReplacesTheAbsentWorker()
     {
-        var scenario = Read("worker-absent-for-long").With(WorkerKind.FullSnapshots);
+        var scenario = ReadScenario("worker-absent-for-long").WithWorkerKind(WorkerKind.FullSnapshots);
 
-        var (report, failures, _) = KindVerdict.Play(scenario with { End = scenario.End with { Spread = int.MaxValue } });
+        var (report, failures, _) = ScenarioVerdict.Play(scenario with { End = scenario.End with { Spread = int.MaxValue } });
 
-        failures.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+        failures.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
         report.Moves.Should().BeGreaterThanOrEqualTo(12, "the absent worker held 12 replicas");
     }
 
-    /// <summary>These workers report no zones, so some shards have most of their replicas in the lost zone.</summary>
+    /// <summary>Basic workers report no zones, so some shards have most of their replicas in the lost zone.</summary>
     [Fact]
     [Trait("Category", "Long")]
     public void Play_ZoneOfBasicWorkersLost_RecoversWhenTheZoneReturns()
     {
-        var scenario = Read("zone-lost").With(WorkerKind.Specification);
-        var zoneReturns = scenario.Steps[0] with { At = TimeSpan.FromMinutes(20), Do = StepKind.Start };
-        var whileDown = PlacementSnapshot.Empty;
+        var scenario = ReadScenario("zone-lost").WithWorkerKind(WorkerKind.Specification);
+        var zoneRestartStep = scenario.Steps[0] with { At = TimeSpan.FromMinutes(20), Do = StepKind.Start };
+        var stateDuringOutage = PlacementSnapshot.Empty;
 
         var report = VirtualScenario.Play(
-            scenario with { Steps = scenario.Steps.Add(zoneReturns) }, (at, state) => whileDown = at < zoneReturns.At ? state : whileDown);
+            scenario with { Steps = scenario.Steps.Add(zoneRestartStep) }, (at, state) => stateDuringOutage = at < zoneRestartStep.At ? state : stateDuringOutage);
 
-        report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        (report.Tally.Added, report.Tally.Removed).Should().Be((0, 0));
-        MovePlan.Next(whileDown).Describe(whileDown).Should().ContainMatch("No move can start now.").And.ContainMatch("*cannot be verified*");
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        (report.Tally.AddedMembers, report.Tally.RemovedMembers).Should().Be((0, 0));
+        MovePlan.CreateForNextMoves(stateDuringOutage).Describe(stateDuringOutage).Should().ContainMatch("No move can start now.").And.ContainMatch("*cannot be verified*");
     }
 
     [Fact]
-    public void Play_TodaysWorkersWithUncompactedLogs_DrainNormally()
+    public void Play_DrainWithoutFullSnapshotsBeforeLogCompaction_Succeeds()
     {
-        var report = VirtualScenario.Play(Read("drain-one").With(WorkerKind.Today) with { Vectors = 20 });
+        var report = VirtualScenario.Play(ReadScenario("drain-one").WithWorkerKind(WorkerKind.Today) with { Vectors = 20 });
 
-        report.Missed.Should().BeEmpty("a log below 100 entries is replayed in full:\n{0}", ScenarioText.Explain(report));
+        report.MissedGoals.Should().BeEmpty("a log with fewer than 100 entries is replayed in full:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }
 
     [Fact]
-    public void Play_AtTheFirstFeatureLevel_LosesCopies()
+    public void Play_RebalanceAtTheFirstFeatureLevel_LosesCompleteReplicas()
     {
-        var report = VirtualScenario.Play(Read("cluster-doubled").With(WorkerKind.Today), featureLevel: FeatureLevels.First);
+        var report = VirtualScenario.Play(ReadScenario("cluster-doubled").WithWorkerKind(WorkerKind.Today), featureLevel: FeatureLevels.First);
 
-        report.Broke.Should().BeTrue("the first release does not guard against empty copies:\n{0}", ScenarioText.Explain(report));
-        report.Problems.Should().Contain(text => text.Contains("complete replicas left instead of 3", StringComparison.Ordinal));
+        report.IsPermanentFailure.Should().BeTrue("the first release does not guard against empty copies:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        report.InvalidInstructions.Should().Contain(text => text.Contains("complete replicas left instead of 3", StringComparison.Ordinal));
     }
 
-    private static Scenario Read(string name) => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), name + ".json"));
+    private static Scenario ReadScenario(string name) => ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), name + ".json"));
 
     private void Play(string name, WorkerKind kind)
     {
-        var (report, failures, _) = KindVerdict.Play(Read(name).With(kind));
+        var (report, failures, _) = ScenarioVerdict.Play(ReadScenario(name).WithWorkerKind(kind));
 
-        output.WriteLine($"{name}: {(report.Missed.IsEmpty ? "met its end conditions" : string.Join("; ", report.Missed))}");
-        failures.Should().BeEmpty("{0}\n{1}", string.Join("; ", failures), ScenarioText.Explain(report));
+        output.WriteLine($"{name}: {(report.MissedGoals.IsEmpty ? "met its end conditions" : string.Join("; ", report.MissedGoals))}");
+        failures.Should().BeEmpty("{0}\n{1}", string.Join("; ", failures), ScenarioReportFormatter.FormatDiagnostics(report));
     }
 }

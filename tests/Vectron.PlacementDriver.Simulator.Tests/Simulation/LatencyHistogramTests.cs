@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 public sealed class LatencyHistogramTests
 {
     [Fact]
-    public void Percentile_EvenLatencies_IsAccurateToFivePercent()
+    public void GetPercentile_UniformLatencies_IsAccurateToFivePercent()
     {
         var histogram = new LatencyHistogram();
         for (var ms = 1; ms <= 1000; ms++)
@@ -13,16 +13,16 @@ public sealed class LatencyHistogramTests
             histogram.Record(TimeSpan.FromMilliseconds(ms));
         }
 
-        histogram.Percentile(0.5).TotalMilliseconds.Should().BeInRange(500, 530);
-        histogram.Percentile(0.99).TotalMilliseconds.Should().BeInRange(990, 1045);
+        histogram.GetPercentile(0.5).TotalMilliseconds.Should().BeInRange(500, 530);
+        histogram.GetPercentile(0.99).TotalMilliseconds.Should().BeInRange(990, 1045);
         histogram.Count.Should().Be(1000);
     }
 
     [Fact]
-    public void Percentile_NothingRecorded_IsZero() => new LatencyHistogram().Percentile(0.99).Should().Be(TimeSpan.Zero);
+    public void GetPercentile_NothingRecorded_ReturnsZero() => new LatencyHistogram().GetPercentile(0.99).Should().Be(TimeSpan.Zero);
 
     [Fact]
-    public void Record_Extremes_AreKept()
+    public void Record_ExtremeLatencies_AreCounted()
     {
         var histogram = new LatencyHistogram();
 

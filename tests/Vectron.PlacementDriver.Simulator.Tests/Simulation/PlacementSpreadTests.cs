@@ -7,14 +7,14 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 public sealed class PlacementSpreadTests
 {
     [Fact]
-    public void Of_IdleWorkerAndSingleReplicaSet_AreCounted()
+    public void Spread_AllShardsOnTheSameWorkers_CountsTheEmptyWorkerAndOneReplicaSet()
     {
         var spread = PlacementSpread.Of(
-            ["g1:1", "g2:1", "g3:1", "g4:1"], [CollectionRoutes.From(ContractScene.Status())]);
+            ["g1:1", "g2:1", "g3:1", "g4:1"], [CollectionRoutes.From(ContractFixture.CreateStatusResponse())]);
 
-        spread.Should().Be(new PlacementSpread(FewestReplicas: 0, MaxReplicas: 2, FewestSets: 1));
+        spread.Should().Be(new PlacementSpread(MinReplicas: 0, MaxReplicas: 2, MinDistinctReplicaSets: 1));
     }
 
     [Fact]
-    public void Of_EmptyCluster_IsZero() => PlacementSpread.Of([], []).Should().Be(new PlacementSpread(0, 0, 0));
+    public void Spread_EmptyCluster_IsZero() => PlacementSpread.Of([], []).Should().Be(new PlacementSpread(0, 0, 0));
 }

@@ -7,50 +7,50 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 
 public sealed class RouteCheckTests
 {
-    private readonly CollectionRoutes routes = CollectionRoutes.From(ContractScene.Status());
+    private readonly CollectionRoutes routes = CollectionRoutes.From(ContractFixture.CreateStatusResponse());
 
     [Fact]
-    public void Problem_CorrectShardAndReplica_ReturnsNull()
+    public void FindProblem_CorrectShardAndReplica_ReturnsNull()
     {
-        var owner = (uint)routes.ShardOf("v").Id;
+        var owningShardId = (uint)routes.ShardOf("v").Id;
 
-        RouteCheck.Problem(routes, "v", new GetWorkerResponse { ShardId = owner, GrpcAddress = "g2:1" })
+        RouteCheck.FindProblem(routes, "v", new GetWorkerResponse { ShardId = owningShardId, GrpcAddress = "g2:1" })
             .Should().BeNull();
     }
 
     [Fact]
-    public void Problem_WrongShard_NamesTheCorrectShard()
+    public void FindProblem_WrongShard_ReportsTheCorrectShard()
     {
-        var owner = (uint)routes.ShardOf("v").Id;
+        var owningShardId = (uint)routes.ShardOf("v").Id;
 
-        RouteCheck.Problem(routes, "v", new GetWorkerResponse { ShardId = 3 - owner, GrpcAddress = "g2:1" })
-            .Should().Contain($"belongs to shard {owner}");
+        RouteCheck.FindProblem(routes, "v", new GetWorkerResponse { ShardId = 3 - owningShardId, GrpcAddress = "g2:1" })
+            .Should().Contain($"belongs to shard {owningShardId}");
     }
 
     [Fact]
-    public void Problem_AddressIsNotAReplica_ListsTheReplicas()
+    public void FindProblem_AddressIsNotAReplica_ListsTheReplicas()
     {
-        var owner = (uint)routes.ShardOf("v").Id;
+        var owningShardId = (uint)routes.ShardOf("v").Id;
 
-        RouteCheck.Problem(routes, "v", new GetWorkerResponse { ShardId = owner, GrpcAddress = "g9:1" })
+        RouteCheck.FindProblem(routes, "v", new GetWorkerResponse { ShardId = owningShardId, GrpcAddress = "g9:1" })
             .Should().Contain("g9:1").And.Contain("g1:1");
     }
 
     [Fact]
-    public void Problem_LeaderBeingMovedAway_IsAccepted()
+    public void FindProblem_LeaderIsNoLongerAReplica_AcceptsTheLeaderAddress()
     {
-        var status = ContractScene.Status();
+        var status = ContractFixture.CreateStatusResponse();
         foreach (var shard in status.Shards)
         {
             (shard.LeaderId, shard.LeaderGrpcAddress) = (4, "g4:1");
         }
 
-        var leaving = CollectionRoutes.From(status);
-        var owner = (uint)leaving.ShardOf("v").Id;
+        var routesDuringMove = CollectionRoutes.From(status);
+        var owningShardId = (uint)routesDuringMove.ShardOf("v").Id;
 
-        RouteCheck.Problem(leaving, "v", new GetWorkerResponse { ShardId = owner, GrpcAddress = "g4:1" })
+        RouteCheck.FindProblem(routesDuringMove, "v", new GetWorkerResponse { ShardId = owningShardId, GrpcAddress = "g4:1" })
             .Should().BeNull();
-        RouteCheck.Problem(leaving, "v", new GetWorkerResponse { ShardId = owner, GrpcAddress = "g5:1" })
+        RouteCheck.FindProblem(routesDuringMove, "v", new GetWorkerResponse { ShardId = owningShardId, GrpcAddress = "g5:1" })
             .Should().Contain("g5:1");
     }
 }

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 
 /// <summary>Runs simulated workers and a gateway against the real server.</summary>
-[Collection(InRealTime.Name)]
+[Collection(RealTimeTestGroup.Name)]
 public sealed class SimulationRunTests
 {
     [Fact]
@@ -22,22 +22,22 @@ public sealed class SimulationRunTests
             Addresses = [server.Grpc.Authority],
             Workers = 12,
             Collections = 3,
-            Beat = TimeSpan.FromMilliseconds(100),
+            HeartbeatInterval = TimeSpan.FromMilliseconds(100),
             LookupsPerSecond = 200,
         };
 
         await using var run = new SimulationRun(options, TimeProvider.System);
         using var cancellation = new CancellationTokenSource();
 
-        var result = run.RunAsync(cancellation.Token);
-        await Eventually.TrueAsync(() => run.Counters is { ShardsWithLeader: 48, Lookups: >= 100 } && StartedReplicas(run) == 144);
+        var runTask = run.RunAsync(cancellation.Token);
+        await Eventually.TrueAsync(() => run.Counters is { ShardsWithLeader: 48, Lookups: >= 100 } && CountStartedReplicas(run) == 144);
         await cancellation.CancelAsync();
-        var report = await result;
+        var report = await runTask;
 
-        report.Missed.Should().BeEmpty();
+        report.MissedGoals.Should().BeEmpty();
         report.Breaches.Should().BeEmpty();
-        (report.Spread.MaxReplicas - report.Spread.FewestReplicas).Should().BeLessThanOrEqualTo(1);
-        report.Spread.FewestSets.Should().BeGreaterThan(1);
+        (report.Spread.MaxReplicas - report.Spread.MinReplicas).Should().BeLessThanOrEqualTo(1);
+        report.Spread.MinDistinctReplicaSets.Should().BeGreaterThan(1);
         report.Tally.Deleted.Should().Be(0);
     }
 
@@ -50,25 +50,25 @@ public sealed class SimulationRunTests
         {
             Addresses = [server.Grpc.Authority],
             Workers = 5,
-            Beat = TimeSpan.FromMilliseconds(100),
+            HeartbeatInterval = TimeSpan.FromMilliseconds(100),
         };
         await using var run = new SimulationRun(options, TimeProvider.System);
         using var cancellation = new CancellationTokenSource();
 
-        var result = run.RunAsync(cancellation.Token);
-        await Eventually.TrueAsync(() => run.Counters.ShardsWithLeader == 16 && StartedReplicas(run) == 48);
+        var runTask = run.RunAsync(cancellation.Token);
+        await Eventually.TrueAsync(() => run.Counters.ShardsWithLeader == 16 && CountStartedReplicas(run) == 48);
         await run.RestartWorkersAsync();
         await Eventually.TrueAsync(() => run.Tally.Restarted == 48 && run.Counters.Lookups > 0);
         await cancellation.CancelAsync();
-        var report = await result;
+        var report = await runTask;
 
-        report.Missed.Should().BeEmpty();
+        report.MissedGoals.Should().BeEmpty();
         report.Tally.Deleted.Should().Be(0);
         report.Tally.RefusedHeartbeats.Should().Be(0);
     }
 
     [Fact]
-    public async Task Run_OtherClientsCreateAndDeleteCollections_NoBreach()
+    public async Task Run_OtherClientsCreateAndDeleteCollections_ReportsNoBreach()
     {
         var replication = new InMemoryReplicationHost(TimeProvider.System);
         await using var server = await RunningServer.StartAsync(replication, TimeProvider.System);
@@ -77,34 +77,34 @@ public sealed class SimulationRunTests
             Addresses = [server.Grpc.Authority],
             Workers = 5,
             Collections = 2,
-            Beat = TimeSpan.FromMilliseconds(100),
+            HeartbeatInterval = TimeSpan.FromMilliseconds(100),
             LookupsPerSecond = 200,
         };
         await using var run = new SimulationRun(options, TimeProvider.System);
         using var cancellation = new CancellationTokenSource();
 
-        var result = run.RunAsync(cancellation.Token);
+        var runTask = run.RunAsync(cancellation.Token);
         await Eventually.TrueAsync(() => run.Counters.ShardsWithLeader == 32);
         for (var dimension = 3; dimension <= 5; dimension++)
         {
             // Reuse the same name for a different collection each time.
-            await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "theirs", Dimension = dimension });
-            await Eventually.TrueAsync(() => replication.Current.Collections["theirs"].Routes.ShardIds.All(id => replication.Current.Shards[id].LeaderId != 0));
-            await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "theirs" });
+            await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "external", Dimension = dimension });
+            await Eventually.TrueAsync(() => replication.Current.Collections["external"].Routes.ShardIds.All(id => replication.Current.Shards[id].LeaderId != 0));
+            await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "external" });
             if (dimension < 5)
             {
-                await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "brief", Dimension = dimension });
-                await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "brief" });
+                await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "short-lived", Dimension = dimension });
+                await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "short-lived" });
             }
         }
 
-        await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = options.CollectionOf(0) });
+        await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = options.GetCollectionName(0) });
         await Eventually.TrueAsync(() => replication.Current.Shards.Count == 16 && run.Counters.ShardsWithLeader == 16);
         await cancellation.CancelAsync();
-        var report = await result;
+        var report = await runTask;
 
         report.Breaches.Should().BeEmpty();
-        report.Missed.Should().BeEmpty();
+        report.MissedGoals.Should().BeEmpty();
         report.CollectionsDeleted.Should().Be(1);
         report.Tally.UnsafeDeletions.Should().Be(0);
     }
@@ -118,45 +118,45 @@ public sealed class SimulationRunTests
         var worker = await server.Placement.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "w:1", RaftAddress = "w:2" });
         await server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId });
         await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var (inspector, counters, known) = (new ContractInspector([]), new RunCounters(), new KnownRoutes());
+        var (inspector, counters, knownRoutes) = (new ContractInspector([]), new RunCounters(), new KnownRoutes());
         var groups = new ShardGroups(1);
-        var calls = new DriverCalls("gateway", client, counters, inspector, TimeProvider.System);
+        var calls = new CheckedDriverClient("gateway", client, counters, inspector, TimeProvider.System);
         var gateway = new GatewayLoop(
-            calls, new SimulationOptions { Addresses = [] }, known, groups, counters, inspector, new CollectionInquiry(calls, inspector, groups), TimeProvider.System);
+            calls, new SimulationOptions { Addresses = [] }, knownRoutes, groups, counters, inspector, new CollectionVerifier(calls, inspector, groups), TimeProvider.System);
         using var cancellation = new CancellationTokenSource();
 
-        // The gateway starts without routes, as if its fetch after creating the collection had failed.
-        var watching = gateway.WatchAsync(cancellation.Token);
-        await Eventually.TrueAsync(() => known.Find("docs") is { Shards.Length: 16 });
+        // The gateway starts without routes, as if fetching the routes of the new collection had failed.
+        var watchTask = gateway.PollCollectionsAsync(cancellation.Token);
+        await Eventually.TrueAsync(() => knownRoutes.Find("docs") is { Shards.Length: 16 });
         await cancellation.CancelAsync();
 
-        await watching.Invoking(watch => watch).Should().ThrowAsync<OperationCanceledException>();
+        await watchTask.Invoking(watch => watch).Should().ThrowAsync<OperationCanceledException>();
     }
 
     [Fact]
     public async Task Run_DriverWithLiveWorkers_IsRefused()
     {
-        await using var server = await StartWithWorkerAsync();
+        await using var server = await StartServerWithWorkerAsync();
         await using var run = new SimulationRun(
             new SimulationOptions { Addresses = [server.Grpc.Authority] }, TimeProvider.System);
 
-        var result = () => run.RunAsync(CancellationToken.None);
+        var act = () => run.RunAsync(CancellationToken.None);
 
-        await result.Should().ThrowAsync<UsedDriverException>().WithMessage("*1 live worker*");
+        await act.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*1 live worker*");
     }
 
     [Fact]
     public async Task PlayScenario_DriverWithWorkers_IsRefused()
     {
-        await using var server = await StartWithWorkerAsync();
+        await using var server = await StartServerWithWorkerAsync();
 
-        var result = () => LiveScenario.PlayAsync(
+        var act = () => LiveScenario.PlayAsync(
             new Scenario { Workers = 3 }, [server.Grpc.Authority], TimeProvider.System, _ => { }, CancellationToken.None);
 
-        await result.Should().ThrowAsync<UsedDriverException>().WithMessage("*already has 1 worker(s)*");
+        await act.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*already has 1 worker(s)*");
     }
 
-    private static async Task<RunningServer> StartWithWorkerAsync()
+    private static async Task<RunningServer> StartServerWithWorkerAsync()
     {
         var server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         var worker = await server.Placement.RegisterWorkerAsync(
@@ -167,5 +167,5 @@ public sealed class SimulationRunTests
 
     // Count joins too: an initial member that starts after the other two have elected a leader joins instead of
     // bootstrapping.
-    private static int StartedReplicas(SimulationRun run) => run.Tally.Bootstrapped + run.Tally.Joined;
+    private static int CountStartedReplicas(SimulationRun run) => run.Tally.Bootstrapped + run.Tally.Joined;
 }

@@ -17,17 +17,17 @@ internal static class RouteInvariant
         foreach (var route in status.Shards)
         {
             var shard = state.Shards[route.ShardId];
-            if (!shard.Replicas.Any(id => Serves(state, shard, id)))
+            if (!shard.Replicas.Any(workerId => CanServeRequests(state, shard, workerId)))
             {
                 continue;
             }
 
             foreach (var address in route.ReplicaGrpcAddresses.Append(route.LeaderGrpcAddress).Where(address => address.Length > 0))
             {
-                if (!shard.Replicas.Any(id => state.Workers[id].GrpcAddress == address && IsServingAndComplete(state, shard, id))
+                if (!shard.Replicas.Any(workerId => state.Workers[workerId].GrpcAddress == address && IsServingAndComplete(state, shard, workerId))
                     && !state.Workers.Values.Any(worker => worker is { IsSearchOnly: true, IsServing: true } && worker.GrpcAddress == address))
                 {
-                    return $"the route of shard {shard.Id} leads to {address}, which is dead or incomplete, while a complete replica serves";
+                    return $"the route of shard {shard.Id} contains {address}, which is dead or incomplete, although a complete replica is available";
                 }
             }
         }
@@ -35,10 +35,10 @@ internal static class RouteInvariant
         return null;
     }
 
-    private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong id) => state.Workers[id].IsServing && state.IsComplete(shard, id);
+    private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong workerId) => state.Workers[workerId].IsServing && state.IsComplete(shard, workerId);
 
-    private static bool Serves(PlacementSnapshot state, Shard shard, ulong id) => IsServingAndComplete(state, shard, id)
-        && shard.Move?.TargetId != id
-        && state.Workers[id].StoppedSince(shard.Id) == 0
-        && state.Workers[id].HungShards?.Contains(shard.Id) != true;
+    private static bool CanServeRequests(PlacementSnapshot state, Shard shard, ulong workerId) => IsServingAndComplete(state, shard, workerId)
+        && shard.Move?.TargetId != workerId
+        && state.Workers[workerId].StoppedSince(shard.Id) == 0
+        && state.Workers[workerId].HungShards?.Contains(shard.Id) != true;
 }

@@ -13,49 +13,49 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 public sealed class StateInvariantsTests
 {
     private readonly StateInvariants invariants = new();
-    private readonly PlacementSnapshot state = OneShard();
+    private readonly PlacementSnapshot state = CreateStateWithOneShard();
 
     public StateInvariantsTests() => invariants.Check(PlacementSnapshot.Empty, state).Should().BeNull();
 
     [Fact]
     public void Check_CounterDecreases_IsReported()
     {
-        Check(state with { AssignmentsEpoch = state.AssignmentsEpoch - 1 }).Should().StartWith("a counter went back");
-        Check(state with { NextShardId = state.NextShardId - 1 }).Should().StartWith("a counter went back");
-        Check(state with { NextWorkerId = state.NextWorkerId - 1 }).Should().StartWith("a counter went back");
+        CheckTransitionTo(state with { AssignmentsEpoch = state.AssignmentsEpoch - 1 }).Should().StartWith("a counter decreased");
+        CheckTransitionTo(state with { NextShardId = state.NextShardId - 1 }).Should().StartWith("a counter decreased");
+        CheckTransitionTo(state with { NextWorkerId = state.NextWorkerId - 1 }).Should().StartWith("a counter decreased");
     }
 
     [Fact]
     public void Check_ShardEpochDecreases_IsReported()
     {
-        Check(With(shard => shard with { Epoch = 5 })).Should().BeNull();
+        CheckTransitionTo(WithChangedShard(shard => shard with { Epoch = 5 })).Should().BeNull();
 
-        Check(With(shard => shard with { Epoch = 4 })).Should().Be("shard 1 went back from epoch 5 to 4");
+        CheckTransitionTo(WithChangedShard(shard => shard with { Epoch = 4 })).Should().Be("the epoch of shard 1 decreased from 5 to 4");
     }
 
     [Fact]
     public void Check_MembersChangeWithoutANewEpoch_IsReported() =>
-        Check(With(shard => shard with { Replicas = [1] })).Should().StartWith("shard 1 has [1] at epoch 1, but earlier had [");
+        CheckTransitionTo(WithChangedShard(shard => shard with { Replicas = [1] })).Should().StartWith("shard 1 has [1] at epoch 1, but earlier had [");
 
     [Fact]
     public void Check_ShardIdReused_IsReported()
     {
         var shard = state.Shards[1];
 
-        Check(state with { Shards = state.Shards.SetItem(1, shard with { Collection = "other", Epoch = 2 }) }).Should()
+        CheckTransitionTo(state with { Shards = state.Shards.SetItem(1, shard with { Collection = "other", Epoch = 2 }) }).Should()
             .Be("shard 1 of 'docs' now belongs to 'other'");
         new StateInvariants().Check(state, WithReusedShardId()).Should().BeNull("a new checker does not know which ids were used");
-        Check(WithReusedShardId()).Should().Be("shard id 3 was already used");
+        CheckTransitionTo(WithReusedShardId()).Should().Be("shard id 3 was already used");
 
         // Ids 1 to 16 were allocated, but the checker has only seen shard 1. Shard 3 is therefore a reused id.
         PlacementSnapshot WithReusedShardId() => state with { Shards = state.Shards.SetItem(3, shard with { Id = 3 }) };
     }
 
-    private string? Check(PlacementSnapshot after) => invariants.Check(state, after);
+    private string? CheckTransitionTo(PlacementSnapshot after) => invariants.Check(state, after);
 
-    private PlacementSnapshot With(Func<Shard, Shard> change) => state with { Shards = state.Shards.SetItem(1, change(state.Shards[1])) };
+    private PlacementSnapshot WithChangedShard(Func<Shard, Shard> change) => state with { Shards = state.Shards.SetItem(1, change(state.Shards[1])) };
 
-    private static PlacementSnapshot OneShard()
+    private static PlacementSnapshot CreateStateWithOneShard()
     {
         var timeline = new Timeline(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
         using var driver = new VirtualDriver(timeline, ClusterSettings.Default);

@@ -18,10 +18,10 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// </summary>
 internal sealed class TakeoverScenario : IDriver, IDisposable
 {
-    private const int Replicas = 3;
+    private const int ReplicationFactor = 3;
 
-    private static readonly TimeSpan TaskInterval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan TakenOverAt = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan TakeoverTime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan WorkerSwitchInterval = TimeSpan.FromSeconds(40);
     private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
@@ -29,24 +29,24 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     private readonly VirtualDriver oldDriver;
     private readonly VirtualDriver newDriver;
     private readonly ScenarioRun run;
-    private readonly bool restartsWorkers;
+    private readonly bool shouldRestartWorkers;
     private readonly HashSet<string> switchedWorkers = new(StringComparer.Ordinal);
-    private bool gatewaysSwitched;
+    private bool haveGatewaysSwitched;
 
-    private TakeoverScenario(Scenario scenario, bool restartsWorkers)
+    private TakeoverScenario(Scenario scenario, bool shouldRestartWorkers)
     {
-        this.restartsWorkers = restartsWorkers;
-        oldDriver = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
-        newDriver = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
-        run = new ScenarioRun(scenario, timeline, this, scenario.Quality);
-        timeline.After(TaskInterval, Tick);
-        timeline.After(TakenOverAt, TakeOver);
+        this.shouldRestartWorkers = shouldRestartWorkers;
+        oldDriver = new VirtualDriver(timeline, ClusterSettings.Default, CreateInvariantObserver(new StateInvariants()));
+        newDriver = new VirtualDriver(timeline, ClusterSettings.Default, CreateInvariantObserver(new StateInvariants()));
+        run = new ScenarioRun(scenario, timeline, this, scenario.VirtualTimeNetworkQuality);
+        timeline.Schedule(TickInterval, Tick);
+        timeline.Schedule(TakeoverTime, TakeOver);
     }
 
     /// <summary>Plays a scenario to its end. Its steps must begin well after the takeover.</summary>
-    public static ScenarioReport Play(Scenario scenario, bool restartsWorkers)
+    public static ScenarioReport Play(Scenario scenario, bool shouldRestartWorkers)
     {
-        using var instance = new TakeoverScenario(scenario, restartsWorkers);
+        using var instance = new TakeoverScenario(scenario, shouldRestartWorkers);
         while (instance.run.Report is null && instance.timeline.RunNext())
         {
         }
@@ -54,20 +54,20 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         return instance.run.Report!;
     }
 
-    public void Send(IMessage request, Action<DriverAnswer> answered)
+    public void Send(IMessage request, Action<DriverCallResult> onCompleted)
     {
         var hasSwitched = request switch
         {
-            HeartbeatRequest heartbeat => switchedWorkers.Contains(heartbeat.WorkerId) || gatewaysSwitched,
-            RegisterWorkerRequest register => switchedWorkers.Contains(register.RaftAddress) || gatewaysSwitched,
-            _ => gatewaysSwitched,
+            HeartbeatRequest heartbeat => switchedWorkers.Contains(heartbeat.WorkerId) || haveGatewaysSwitched,
+            RegisterWorkerRequest register => switchedWorkers.Contains(register.RaftAddress) || haveGatewaysSwitched,
+            _ => haveGatewaysSwitched,
         };
         var (response, status, detail) = (hasSwitched ? newDriver : oldDriver).Call(request);
-        answered(new DriverAnswer(response, status, detail));
+        onCompleted(new DriverCallResult(response, status, detail));
     }
 
-    public void Set(string setting, long value) =>
-        (gatewaysSwitched ? newDriver : oldDriver).Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
+    public void ChangeSetting(string setting, long value) =>
+        (haveGatewaysSwitched ? newDriver : oldDriver).Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
     public void InjectFault(DriverFault fault, TimeSpan duration) => throw new NotSupportedException("takeover scenarios do not support driver faults");
 
@@ -77,23 +77,23 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         newDriver.Dispose();
     }
 
-    // Uses the same checks and import requests as the command line.
+    // Uses the same checks and import requests as the CLI's import command.
     private void TakeOver()
     {
-        var source = Read();
-        var (obstacles, _) = TakeoverChecks.Run(source, Replicas);
-        if (!obstacles.IsEmpty)
+        var source = ReadOldCluster();
+        var (blockers, _) = TakeoverChecks.Run(source, ReplicationFactor);
+        if (!blockers.IsEmpty)
         {
-            run.Fail($"cannot be taken over: {string.Join("; ", obstacles)}");
+            run.Fail($"the cluster cannot be taken over: {string.Join("; ", blockers)}");
             return;
         }
 
-        foreach (var part in ImportParts.Of(source, Replicas, "former"))
+        foreach (var part in ImportRequestBuilder.Build(source, ReplicationFactor, "former"))
         {
             var (_, status, detail) = newDriver.Call(part);
             if (status != StatusCode.OK)
             {
-                run.Fail($"import: {detail}");
+                run.Fail($"import failed: {detail}");
             }
         }
 
@@ -101,11 +101,11 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         SwitchWorker(1);
     }
 
-    private void SwitchWorker(int number)
+    private void SwitchWorker(int workerNumber)
     {
-        if (number > run.Cluster.Processes.Length)
+        if (workerNumber > run.Cluster.Processes.Length)
         {
-            gatewaysSwitched = true;
+            haveGatewaysSwitched = true;
             run.Cluster.Log("all workers have switched to the new driver");
             foreach (var kind in Enum.GetValues<SchedulingKind>())
             {
@@ -115,37 +115,37 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
             return;
         }
 
-        var process = run.Cluster.Process(number);
+        var process = run.Cluster.GetProcess(workerNumber);
         switchedWorkers.Add(process.Worker.Profile.RaftAddress);
         switchedWorkers.Add($"{process.Id}");
-        if (restartsWorkers && process.IsUp)
+        if (shouldRestartWorkers && process.IsUp)
         {
             process.Kill();
             process.Start(TimeSpan.FromSeconds(3));
-            timeline.After(WorkerSwitchInterval, () => SwitchWorker(number + 1));
+            timeline.Schedule(WorkerSwitchInterval, () => SwitchWorker(workerNumber + 1));
         }
         else
         {
-            SwitchWorker(number + 1);
+            SwitchWorker(workerNumber + 1);
         }
     }
 
-    private FormerCluster Read()
+    private OldClusterState ReadOldCluster()
     {
-        var names = CallOldDriver<ListCollectionsResponse>(new ListCollectionsRequest()).Collections;
-        return new FormerCluster(
+        var collectionNames = CallOldDriver<ListCollectionsResponse>(new ListCollectionsRequest()).Collections;
+        return new OldClusterState(
             [.. CallOldDriver<ListWorkersResponse>(new ListWorkersRequest()).Workers],
             [],
-            [.. names],
-            [.. names.Select(name => CallOldDriver<GetCollectionStatusResponse>(new GetCollectionStatusRequest { Name = name }))],
-            [.. names.Select(name => CallOldDriver<ListWorkersForCollectionResponse>(
+            [.. collectionNames],
+            [.. collectionNames.Select(name => CallOldDriver<GetCollectionStatusResponse>(new GetCollectionStatusRequest { Name = name }))],
+            [.. collectionNames.Select(name => CallOldDriver<ListWorkersForCollectionResponse>(
                 new ListWorkersForCollectionRequest { Collection = name }).GrpcAddresses.ToImmutableArray())],
             []);
     }
 
     private T CallOldDriver<T>(IMessage request) => (T)oldDriver.Call(request).Response!;
 
-    private Action<PlacementSnapshot, PlacementSnapshot> Check(StateInvariants invariants) => (before, after) =>
+    private Action<PlacementSnapshot, PlacementSnapshot> CreateInvariantObserver(StateInvariants invariants) => (before, after) =>
     {
         if (invariants.Check(before, after) is { } breach)
         {
@@ -157,6 +157,6 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     {
         oldDriver.Tick();
         newDriver.Tick();
-        timeline.After(TaskInterval, Tick);
+        timeline.Schedule(TickInterval, Tick);
     }
 }

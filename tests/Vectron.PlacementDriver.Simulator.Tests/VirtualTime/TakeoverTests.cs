@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
 /// Workers with data switch to a new driver that has imported the cluster. No needed data may be deleted, no group may
-/// be bootstrapped twice, and every answer must be correct. Afterwards, repairs, drains and balancing must work
+/// be bootstrapped twice, and every response must be correct. Afterwards, repairs, drains and balancing must work
 /// normally.
 /// </summary>
 [Trait("Category", "Long")]
@@ -15,7 +15,7 @@ public sealed class TakeoverTests(ITestOutputHelper output)
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public void Takeover_OfARunningCluster_LosesNothing(int seed, bool restartsWorkers)
+    public void Takeover_RunningCluster_LosesNoData(int seed, bool shouldRestartWorkers)
     {
         var scenario = new Scenario
         {
@@ -37,12 +37,12 @@ public sealed class TakeoverTests(ITestOutputHelper output)
             ],
         };
 
-        var report = TakeoverScenario.Play(scenario, restartsWorkers);
+        var report = TakeoverScenario.Play(scenario, shouldRestartWorkers);
 
-        ScenarioText.Write(report, output.WriteLine);
-        report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+        ScenarioReportFormatter.WriteSummary(report, output.WriteLine);
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
         report.Tally.UnsafeDeletions.Should().Be(0);
         report.Tally.DoubleBootstraps.Should().Be(0);
-        report.Narration.Should().Contain(line => line.Contains("taken over", StringComparison.Ordinal));
+        report.EventLog.Should().Contain(line => line.Contains("taken over", StringComparison.Ordinal));
     }
 }

@@ -12,12 +12,12 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
 /// Runs a scenario against the driver's code on one thread, in virtual time. It checks the state invariants after each
-/// command, and the routes in each answer. The first violation ends the run.
+/// command, and the routes in each response. The first violation ends the run.
 /// </summary>
 internal sealed class VirtualScenario : IDriver, IDisposable
 {
-    private static readonly TimeSpan TaskInterval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
     private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
     private readonly Timeline timeline = new(StartTime);
@@ -28,22 +28,22 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     private VirtualScenario(Scenario scenario, int featureLevel)
     {
         driver = new VirtualDriver(timeline, ClusterSettings.Default, OnApplied, featureLevel);
-        run = new ScenarioRun(scenario, timeline, this, scenario.Quality);
-        timeline.After(TaskInterval, Tick);
+        run = new ScenarioRun(scenario, timeline, this, scenario.VirtualTimeNetworkQuality);
+        timeline.Schedule(TickInterval, Tick);
     }
 
     /// <summary>Raised after each command, with the time and the new state.</summary>
-    private event Action<TimeSpan, PlacementSnapshot>? Changed;
+    private event Action<TimeSpan, PlacementSnapshot>? StateChanged;
 
     /// <summary>Plays a scenario to its end.</summary>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="changed">Called with the time and the state after each command.</param>
+    /// <param name="onStateChanged">Called with the time and the state after each command.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     public static ScenarioReport Play(
-        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? changed = null, int featureLevel = FeatureLevels.Newest)
+        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest)
     {
         using var instance = new VirtualScenario(scenario, featureLevel);
-        instance.Changed += changed;
+        instance.StateChanged += onStateChanged;
         while (instance.run.Report is null && instance.timeline.RunNext())
         {
         }
@@ -51,7 +51,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         return instance.run.Report!;
     }
 
-    public void Send(IMessage request, Action<DriverAnswer> answered)
+    public void Send(IMessage request, Action<DriverCallResult> onCompleted)
     {
         var (response, status, detail) = driver.Call(request);
         if (response is GetCollectionStatusResponse routes && RouteInvariant.Check(driver.Current, routes) is { } breach)
@@ -59,7 +59,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
             run.Fail(breach);
         }
 
-        answered(new DriverAnswer(response, status, detail));
+        onCompleted(new DriverCallResult(response, status, detail));
     }
 
     public void InjectFault(DriverFault fault, TimeSpan duration)
@@ -68,26 +68,26 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         {
             case DriverFault.LeaderKilled:
                 driver.LoseLeader();
-                timeline.After(duration, driver.Elect);
+                timeline.Schedule(duration, driver.ElectNewLeader);
                 break;
             case DriverFault.Backup:
-                driver.Backup();
+                driver.TakeBackup();
                 break;
             case DriverFault.Restore:
                 driver.LoseLeader();
-                timeline.After(duration, driver.Restore);
+                timeline.Schedule(duration, driver.Restore);
                 break;
             case DriverFault.LeaveFreeze:
                 LeaveFreeze();
                 break;
             default:
-                driver.PutBack();
-                invariants.GoBackTo(driver.Current);
+                driver.RestoreSilently();
+                invariants.ResetTo(driver.Current);
                 break;
         }
     }
 
-    public void Set(string setting, long value) => driver.Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
+    public void ChangeSetting(string setting, long value) => driver.Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
     public void Dispose() => driver.Dispose();
 
@@ -97,19 +97,19 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         run.Cluster.Log(outcome.IsAccepted ? "the freeze has ended" : outcome.Message);
         if (!outcome.IsAccepted)
         {
-            timeline.After(RetryPause, LeaveFreeze);
+            timeline.Schedule(RetryDelay, LeaveFreeze);
         }
     }
 
     private void Tick()
     {
         driver.Tick();
-        timeline.After(TaskInterval, Tick);
+        timeline.Schedule(TickInterval, Tick);
     }
 
     private void OnApplied(PlacementSnapshot before, PlacementSnapshot after)
     {
-        Changed?.Invoke(timeline.Elapsed, after);
+        StateChanged?.Invoke(timeline.Elapsed, after);
         if (invariants.Check(before, after) is { } breach)
         {
             run.Fail(breach);

@@ -16,27 +16,27 @@ public sealed partial class SimulatedWorkerTests
     private readonly SimulatedWorker[] workers;
     private DateTimeOffset now = DateTimeOffset.UnixEpoch;
 
-    public SimulatedWorkerTests() => workers = [.. Enumerable.Range(1, 5).Select(NewWorker)];
+    public SimulatedWorkerTests() => workers = [.. Enumerable.Range(1, 5).Select(CreateWorker)];
 
     [Theory]
     [InlineData("")]
     [InlineData("[]")]
-    public void Obey_EmptyOrMissingList_ChangesNothing(string message)
+    public void ApplyAssignments_EmptyOrMissingList_ChangesNothing(string assignmentsJson)
     {
         Bootstrap(1, 2, 3);
 
-        Obey(1, message);
+        ApplyAssignments(1, assignmentsJson);
 
         workers[0].RunningShards.Should().Equal(1ul);
         tally.Deleted.Should().Be(0);
     }
 
     [Fact]
-    public void Obey_RunningShardAbsentFromNonEmptyList_StoppedAndDataDeleted()
+    public void ApplyAssignments_RunningShardMissingFromNonEmptyList_StopsAndDeletesTheReplica()
     {
         Bootstrap(1, 2, 3);
 
-        Obey(1, List(Item(2, bootstrap: true, 1, 2, 3)));
+        ApplyAssignments(1, ToJsonArray(CreateAssignment(2, bootstrap: true, 1, 2, 3)));
 
         workers[0].RunningShards.Should().Equal(2ul);
         disks[0].Directories.Keys.Should().Equal(2ul);
@@ -44,67 +44,67 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_DeletesAShardThatIsStillNeeded_IsAProblem()
+    public void ApplyAssignments_OmitsAShardThatIsStillNeeded_ReportsAProblem()
     {
         Bootstrap(1, 2, 3);
 
-        var problems = Obey(1, List(Item(2, bootstrap: true, 1, 2, 3)));
+        var problems = ApplyAssignments(1, ToJsonArray(CreateAssignment(2, bootstrap: true, 1, 2, 3)));
 
         problems.Should().ContainSingle().Which.Should().Contain("delete shard 1");
     }
 
     [Fact]
-    public void Obey_DeletesAShardOfADeletedCollection_IsNoProblem()
+    public void ApplyAssignments_OmitsAShardOfADeletedCollection_ReportsNoProblem()
     {
         Bootstrap(1, 2, 3);
         groups.RecordShardsDeleted("none", [1]);
 
-        var problems = Obey(1, List(Item(2, bootstrap: true, 1, 2, 3)));
+        var problems = ApplyAssignments(1, ToJsonArray(CreateAssignment(2, bootstrap: true, 1, 2, 3)));
 
         problems.Should().BeEmpty();
         tally.Deleted.Should().Be(1);
     }
 
     [Fact]
-    public void Obey_Bootstrap_GroupFormsWithAMajority()
+    public void ApplyAssignments_Bootstrap_GroupFormsWithAMajority()
     {
-        Obey(1, List(Item(1, bootstrap: true, 1, 2, 3)));
-        groups.View(1)!.Leader.Should().Be(0, "one of three is not a majority");
+        ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: true, 1, 2, 3)));
+        groups.GetView(1)!.Leader.Should().Be(0, "one of three is not a majority");
 
-        Obey(2, List(Item(1, bootstrap: true, 1, 2, 3)));
+        ApplyAssignments(2, ToJsonArray(CreateAssignment(1, bootstrap: true, 1, 2, 3)));
 
-        groups.View(1)!.Leader.Should().BeOneOf(1ul, 2ul);
+        groups.GetView(1)!.Leader.Should().BeOneOf(1ul, 2ul);
     }
 
     [Fact]
-    public void Obey_JoinWithoutData_WaitsAndDoesNotCampaign()
+    public void ApplyAssignments_JoinWithoutData_WaitsWithoutStartingAnElection()
     {
-        Obey(1, List(Item(1, bootstrap: false, 1, 2, 3)));
-        Obey(2, List(Item(1, bootstrap: false, 1, 2, 3)));
+        ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: false, 1, 2, 3)));
+        ApplyAssignments(2, ToJsonArray(CreateAssignment(1, bootstrap: false, 1, 2, 3)));
 
         workers[0].RunningShards.Should().Equal(1ul);
-        groups.View(1).Should().BeNull("no worker bootstrapped the group");
+        groups.GetView(1).Should().BeNull("no worker bootstrapped the group");
         tally.Joined.Should().Be(2);
     }
 
     [Fact]
-    public void Obey_DifferentInitialMembers_AreRefused()
+    public void ApplyAssignments_DifferentInitialMembers_AreRefused()
     {
-        Obey(1, List(Item(1, bootstrap: true, 1, 2, 3)));
+        ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: true, 1, 2, 3)));
 
-        var problems = Obey(4, List(Item(1, bootstrap: true, 2, 3, 4)));
+        var problems = ApplyAssignments(4, ToJsonArray(CreateAssignment(1, bootstrap: true, 2, 3, 4)));
 
         problems.Should().ContainSingle().Which.Should().Contain("different initial members");
         workers[3].RunningShards.Should().BeEmpty();
     }
 
     [Fact]
-    public void Obey_RestartWithOtherInitialMembers_IsRefused()
+    public void ApplyAssignments_RestartWithDifferentInitialMembers_IsRefused()
     {
         Bootstrap(1, 2, 3);
         Restart(1);
 
-        var problems = Obey(1, List(Item(1, bootstrap: true, 1, 2, 4)));
+        var problems = ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: true, 1, 2, 4)));
 
         problems.Should().ContainSingle().Which.Should().Contain("different initial members");
     }
@@ -113,19 +113,19 @@ public sealed partial class SimulatedWorkerTests
     [InlineData(true, false)]
     [InlineData(false, false)]
     [InlineData(true, true)]
-    public void Obey_BootstrapAfterDiskLoss_IsRefusedOnceALeaderWasReported(bool answered, bool lies)
+    public void ApplyAssignments_BootstrapAfterDiskLoss_IsRefusedOnceALeaderWasReported(bool isHeartbeatAccepted, bool reportsFalseLeader)
     {
         Bootstrap(1, 2, 3);
-        workers[1].Lie = lies ? WorkerLie.NamesStrangeLeader : WorkerLie.None;
-        workers[1].NextHeartbeat(now).ShardLeaderInfo.Should().ContainSingle().Which.LeaderId.Should().NotBe(0);
-        workers[1].Obey(new HeartbeatResponse { Ok = answered });
+        workers[1].Lie = reportsFalseLeader ? WorkerLie.NamesStrangeLeader : WorkerLie.None;
+        workers[1].CreateHeartbeat(now).ShardLeaderInfo.Should().ContainSingle().Which.LeaderId.Should().NotBe(0);
+        workers[1].ApplyHeartbeatResponse(new HeartbeatResponse { Ok = isHeartbeatAccepted });
         workers[0].Stop();
         workers[0].LoseDisk();
         Restart(1);
 
-        var problems = Obey(1, List(Item(1, bootstrap: true, 1, 2, 3)));
+        var problems = ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: true, 1, 2, 3)));
 
-        if (answered && !lies)
+        if (isHeartbeatAccepted && !reportsFalseLeader)
         {
             problems.Should().ContainSingle().Which.Should().Contain("lost its data");
         }
@@ -136,34 +136,34 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_BootstrapWithoutBeingInitialMember_IsRefused()
+    public void ApplyAssignments_BootstrapWithoutBeingInitialMember_IsRefused()
     {
-        var problems = Obey(4, List(Item(1, bootstrap: true, 1, 2, 3)));
+        var problems = ApplyAssignments(4, ToJsonArray(CreateAssignment(1, bootstrap: true, 1, 2, 3)));
 
         problems.Should().ContainSingle().Which.Should().Contain("without being an initial member");
     }
 
     [Fact]
-    public void Obey_LowerAssignmentsEpoch_IsDropped()
+    public void ApplyAssignments_LowerAssignmentsEpoch_IgnoresTheList()
     {
         Bootstrap(1, 2, 3);
-        Obey(1, List(Item(1, bootstrap: false, 1, 2, 3)), epoch: 5);
+        ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: false, 1, 2, 3)), epoch: 5);
 
-        Obey(1, List(Item(2, bootstrap: true, 1, 2, 3)), epoch: 4);
+        ApplyAssignments(1, ToJsonArray(CreateAssignment(2, bootstrap: true, 1, 2, 3)), epoch: 4);
 
         workers[0].RunningShards.Should().Equal(1ul);
-        tally.DroppedAnswers.Should().Be(1);
+        tally.DroppedResponses.Should().Be(1);
     }
 
     [Fact]
-    public void Obey_RefusedHeartbeat_IgnoresTheList()
+    public void ApplyAssignments_RefusedHeartbeat_IgnoresTheList()
     {
         Bootstrap(1, 2, 3);
 
-        workers[0].Obey(new HeartbeatResponse
+        workers[0].ApplyHeartbeatResponse(new HeartbeatResponse
         {
             Ok = false,
-            Message = List(Item(2, bootstrap: true, 1, 2, 3)),
+            Message = ToJsonArray(CreateAssignment(2, bootstrap: true, 1, 2, 3)),
             AssignmentsEpoch = 9,
         });
 
@@ -172,9 +172,9 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_UnknownAndMissingFields_AreAccepted()
+    public void ApplyAssignments_UnknownAndMissingFields_AreAccepted()
     {
-        Obey(1, """
+        ApplyAssignments(1, """
             [{"shard_info":{"shard_id":1,"collection":"docs","replicas":[1],"epoch":1,"new_field":[{}]},
             "initial_members":{"1":"r1:1"},"bootstrap":true,"another":null}]
             """);
@@ -183,46 +183,46 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void NextBeat_AfterANewShardEpoch_ReportsIt()
+    public void CreateHeartbeat_AfterShardEpochChange_ReportsTheNewEpoch()
     {
         Bootstrap(1, 2, 3);
-        var before = workers[0].NextHeartbeat(now).ShardProgress.Single().ShardEpoch;
+        var before = workers[0].CreateHeartbeat(now).ShardProgress.Single().ShardEpoch;
 
-        Obey(1, List(Item(1, bootstrap: false, epoch: 2, 1, 2, 3)));
+        ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: false, epoch: 2, 1, 2, 3)));
 
         before.Should().Be(1);
-        workers[0].NextHeartbeat(now).ShardProgress.Single().ShardEpoch.Should().Be(2);
+        workers[0].CreateHeartbeat(now).ShardProgress.Single().ShardEpoch.Should().Be(2);
     }
 
     [Fact]
-    public void NextBeat_AllMembers_ReportTheSameLeader()
+    public void CreateHeartbeat_AllMembers_ReportTheSameLeader()
     {
         Bootstrap(1, 2, 3);
 
-        var leaders = workers[..3].Select(worker => worker.NextHeartbeat(now).ShardLeaderInfo.Single().LeaderId).Distinct();
+        var leaders = workers[..3].Select(worker => worker.CreateHeartbeat(now).ShardLeaderInfo.Single().LeaderId).Distinct();
 
         leaders.Should().ContainSingle().Which.Should().BeOneOf(1ul, 2ul, 3ul);
     }
 
-    private SimulatedWorker NewWorker(int id)
+    private SimulatedWorker CreateWorker(int id)
     {
         var worker = new SimulatedWorker(
             new WorkerProfile($"g{id}:1", $"r{id}:1"), disks[id - 1], groups, tally);
-        worker.Registered(Registration(id));
+        worker.TryAcceptRegistration(CreateRegistrationResponse(id));
         return worker;
     }
 
-    private static RegisterWorkerResponse Registration(int id) =>
+    private static RegisterWorkerResponse CreateRegistrationResponse(int id) =>
         new() { Success = true, WorkerId = id.ToString(CultureInfo.InvariantCulture) };
 
-    private static JsonObject Item(ulong shard, bool bootstrap, params int[] replicas) =>
-        Item(shard, bootstrap, 1ul, replicas);
+    private static JsonObject CreateAssignment(ulong shardId, bool bootstrap, params int[] replicas) =>
+        CreateAssignment(shardId, bootstrap, 1ul, replicas);
 
-    private static JsonObject Item(ulong shard, bool bootstrap, ulong epoch, params int[] replicas) => new()
+    private static JsonObject CreateAssignment(ulong shardId, bool bootstrap, ulong epoch, params int[] replicas) => new()
     {
         ["shard_info"] = new JsonObject
         {
-            ["shard_id"] = shard,
+            ["shard_id"] = shardId,
             ["collection"] = "docs",
             ["replicas"] = new JsonArray([.. replicas.Select(id => (JsonNode)id)]),
             ["epoch"] = epoch,
@@ -232,37 +232,37 @@ public sealed partial class SimulatedWorkerTests
         ["bootstrap"] = bootstrap,
     };
 
-    private static string List(params JsonObject[] items) => new JsonArray([.. items]).ToJsonString();
+    private static string ToJsonArray(params JsonObject[] assignments) => new JsonArray([.. assignments]).ToJsonString();
 
     // Applies an assignment list, and advances the clock until all resulting changes are done.
-    private ImmutableArray<string> Obey(int worker, string message, ulong epoch = 1)
+    private ImmutableArray<string> ApplyAssignments(int workerId, string assignmentsJson, ulong epoch = 1)
     {
-        workers[worker - 1].Obey(new HeartbeatResponse { Ok = true, Message = message, AssignmentsEpoch = epoch });
-        while (workers[worker - 1].Work(now) is { } busy)
+        workers[workerId - 1].ApplyHeartbeatResponse(new HeartbeatResponse { Ok = true, Message = assignmentsJson, AssignmentsEpoch = epoch });
+        while (workers[workerId - 1].ApplyPendingChanges(now) is { } busyTime)
         {
-            now += busy;
+            now += busyTime;
         }
 
-        return workers[worker - 1].DrainProblems();
+        return workers[workerId - 1].TakeProblems();
     }
 
     private void Bootstrap(params int[] members)
     {
         foreach (var member in members)
         {
-            Obey(member, List(Item(1, bootstrap: true, members)));
+            ApplyAssignments(member, ToJsonArray(CreateAssignment(1, bootstrap: true, members)));
         }
     }
 
-    private int BootstrapAndLead(params int[] members)
+    private int BootstrapAndGetLeader(params int[] members)
     {
         Bootstrap(members);
-        return (int)groups.View(1)!.Leader;
+        return (int)groups.GetView(1)!.Leader;
     }
 
-    private void Restart(int worker)
+    private void Restart(int workerId)
     {
-        workers[worker - 1].Stop();
-        workers[worker - 1].Registered(Registration(worker));
+        workers[workerId - 1].Stop();
+        workers[workerId - 1].TryAcceptRegistration(CreateRegistrationResponse(workerId));
     }
 }

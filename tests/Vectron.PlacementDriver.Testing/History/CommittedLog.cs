@@ -7,89 +7,89 @@ namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
 /// The outcomes of a history's writes according to the committed log. Used to resolve unknown outcomes, to order the
-/// writes, and to verify the answers that clients received.
+/// writes, and to verify the responses that clients received.
 /// </summary>
-/// <param name="writes">Every write that was ever applied or refused, by idempotency key.</param>
-public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> writes)
+/// <param name="writesByKey">Every write that was ever applied or refused, by idempotency key.</param>
+public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> writesByKey)
 {
     /// <summary>
     /// Reads the data directory of a stopped node. The order and outcomes of writes come from the idempotency keys in
-    /// the state, so they include compacted entries. Log indexes are known only for the remaining entries. No
-    /// idempotency key may have expired.
+    /// the state, so they also cover compacted entries. Log indexes are known only for entries that are still in the
+    /// log. This method requires that no idempotency key has expired.
     /// </summary>
     /// <param name="directory">The folder <c>node-&lt;id&gt;</c>.</param>
-    /// <param name="index">An index that all nodes had applied after the last call of the history.</param>
-    /// <param name="answer">
-    /// Converts a key and its command's outcome into the result that a client would see. The answer is null if there is
-    /// none.
+    /// <param name="appliedIndex">An index that all nodes had applied after the last call of the history.</param>
+    /// <param name="toClientResult">
+    /// Converts a key and its command's outcome into the result that a client would see. The response is null if the
+    /// outcome does not contain one.
     /// </param>
     public static async Task<CommittedLog> ReadAsync(
-        string directory, long index, Func<string, CommandOutcome, (Outcome Outcome, string? Answer)> answer)
+        string directory, long appliedIndex, Func<string, CommandOutcome, (Outcome Outcome, string? Answer)> toClientResult)
     {
-        var indexes = new Dictionary<string, long>(StringComparer.Ordinal);
-        var read = await OfflineDirectory.ReadAsync(directory, index, withUncommitted: true, CancellationToken.None, (entryIndex, batch) =>
+        var logIndexesByKey = new Dictionary<string, long>(StringComparer.Ordinal);
+        var contents = await OfflineDirectory.ReadAsync(directory, appliedIndex, withUncommitted: true, CancellationToken.None, (entryIndex, batch) =>
         {
             foreach (var key in batch.Proposals.Select(proposal => proposal.Key?.Value).OfType<string>())
             {
-                _ = indexes.TryAdd(key, entryIndex);
+                _ = logIndexesByKey.TryAdd(key, entryIndex);
             }
         });
-        var ledger = read.State.Idempotency;
-        if (indexes.Keys.FirstOrDefault(key => !ledger.ByKey.ContainsKey(key)) is { } forgotten)
+        var ledger = contents.State.Idempotency;
+        if (logIndexesByKey.Keys.FirstOrDefault(key => !ledger.ByKey.ContainsKey(key)) is { } expiredKey)
         {
-            throw new InvalidOperationException($"the cluster has forgotten the idempotency key {forgotten}: its log cannot be used to check the history");
+            throw new InvalidOperationException($"the idempotency key {expiredKey} has expired, so the cluster's log cannot be used to check the history");
         }
 
-        return new CommittedLog(ledger.InOrder.Select((key, position) =>
+        return new CommittedLog(ledger.KeysOldestFirst.Select((key, position) =>
         {
-            var (outcome, reported) = answer(key, ledger.ByKey[key].Outcome);
-            return (key, Write: new CommittedWrite(position, indexes.TryGetValue(key, out var entryIndex) ? entryIndex : null, outcome, reported));
-        }).ToDictionary(each => each.key, each => each.Write, StringComparer.Ordinal));
+            var (outcome, response) = toClientResult(key, ledger.ByKey[key].Outcome);
+            return (key, Write: new CommittedWrite(position, logIndexesByKey.TryGetValue(key, out var entryIndex) ? entryIndex : null, outcome, response));
+        }).ToDictionary(item => item.key, item => item.Write, StringComparer.Ordinal));
     }
 
     /// <summary>
-    /// Assigns log positions to writes, resolves unknown outcomes, and finds answers that contradict the log.
+    /// Assigns log positions to writes, resolves unknown outcomes, and finds responses that contradict the log.
     /// </summary>
     /// <returns>
-    /// The history with the outcomes of all keyed writes resolved, the number of outcomes that were unknown, and a
-    /// description of each contradiction.
+    /// The history, in which every write with an idempotency key now has a known outcome; the number of outcomes that
+    /// were unknown; and a description of each contradiction.
     /// </returns>
-    public (ImmutableArray<Operation> History, int Settled, ImmutableArray<string> Contradictions) Settle(IEnumerable<Operation> history)
+    public (ImmutableArray<Operation> History, int ResolvedCount, ImmutableArray<string> Contradictions) ResolveOutcomes(IEnumerable<Operation> history)
     {
         var contradictions = ImmutableArray.CreateBuilder<string>();
-        var settled = 0;
-        var resolved = history.Select(operation =>
+        var resolvedCount = 0;
+        var resolvedHistory = history.Select(operation =>
         {
             if (operation.IdempotencyKey is not { } key)
             {
                 return operation;
             }
 
-            var write = writes.GetValueOrDefault(key);
+            var write = writesByKey.GetValueOrDefault(key);
             if (FindContradiction(operation, write) is { } contradiction)
             {
                 contradictions.Add(contradiction);
             }
 
-            settled += operation.Outcome == Outcome.Unknown ? 1 : 0;
+            resolvedCount += operation.Outcome == Outcome.Unknown ? 1 : 0;
             return (operation.Outcome, write) switch
             {
-                (Outcome.Unknown, { Outcome: Outcome.Ok }) => operation with { Outcome = Outcome.Ok, Answer = write.Answer ?? string.Empty, Position = write.Position },
+                (Outcome.Unknown, { Outcome: Outcome.Ok }) => operation with { Outcome = Outcome.Ok, Response = write.Response ?? string.Empty, LogPosition = write.Position },
                 (Outcome.Unknown, _) => operation with { Outcome = Outcome.Failed },
-                (Outcome.Ok, _) => operation with { Position = write?.Position },
+                (Outcome.Ok, _) => operation with { LogPosition = write?.Position },
                 _ => operation,
             };
         }).ToImmutableArray();
-        contradictions.AddRange(MonotoneCheck.Run(resolved.Where(each => each.Position is not null), each => (ulong)each.Position!.Value)
-            .Select(pair => $"{pair.Earlier} ended before {pair.Lower} began, but the log has them in the opposite order"));
-        return (resolved, settled, contradictions.ToImmutable());
+        contradictions.AddRange(MonotonicityCheck.FindViolations(resolvedHistory.Where(item => item.LogPosition is not null), item => (ulong)item.LogPosition!.Value)
+            .Select(pair => $"{pair.Earlier} ended before {pair.Later} began, but the log has them in the opposite order"));
+        return (resolvedHistory, resolvedCount, contradictions.ToImmutable());
     }
 
     private static string? FindContradiction(Operation reported, CommittedWrite? write) => (reported.Outcome, write) switch
     {
-        (Outcome.Ok, null) => $"{reported} was acknowledged, but the log does not hold it",
-        (Outcome.Ok, { Outcome: not Outcome.Ok }) => $"{reported} was acknowledged, but refused by the log {DescribePosition(write)}",
-        (Outcome.Ok, { Answer: { } answer }) when answer != reported.Answer => $"{reported} differs from the answer {answer}, which the log holds {DescribePosition(write)}",
+        (Outcome.Ok, null) => $"{reported} was acknowledged, but it is not in the log",
+        (Outcome.Ok, { Outcome: not Outcome.Ok }) => $"{reported} was acknowledged, but the log records it as refused {DescribePosition(write)}",
+        (Outcome.Ok, { Response: { } response }) when response != reported.Response => $"{reported} differs from the response {response}, which the log holds {DescribePosition(write)}",
         (Outcome.Failed, { Outcome: Outcome.Ok }) => $"{reported} was reported as not written, but the log holds it {DescribePosition(write)}",
         _ => null,
     };

@@ -1,16 +1,16 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>A sequential specification of one part of the state.</summary>
+/// <summary>Specifies how one part of the driver's state behaves when calls run one at a time.</summary>
 /// <typeparam name="TState">The model's state. It must be immutable and compared by value.</typeparam>
 public interface IHistoryModel<TState>
     where TState : IEquatable<TState>
 {
     /// <summary>The state before the first call.</summary>
-    TState Initial { get; }
+    TState InitialState { get; }
 
     /// <summary>
-    /// Applies a call to a state. Returns false if the state cannot produce the recorded answer. A call with an unknown
-    /// outcome has no answer, so it always succeeds.
+    /// Applies a call to a state. Returns false if the state cannot produce the recorded response. A call with an
+    /// unknown outcome has no response, so it always succeeds.
     /// </summary>
     bool TryApply(TState state, Operation operation, out TState next);
 

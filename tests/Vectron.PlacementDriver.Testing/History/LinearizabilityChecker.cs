@@ -4,7 +4,7 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// Searches for an order of one key's calls that respects real time and explains every answer. This is the Wing and
+/// Searches for an order of one key's calls that respects real time and explains every response. This is the Wing and
 /// Gong algorithm with Lowe's memoization, as in Porcupine. Failed calls are ignored. A call with an unknown outcome
 /// may take effect at any time after it starts, or never. Calls with a log position take effect in log order.
 /// </summary>
@@ -13,38 +13,38 @@ namespace Vectron.PlacementDriver.Testing.History;
 /// where it changes the state, and identical calls are placed in the order in which they started. Neither rule applies
 /// to calls with a log position, whose order is already fixed.
 /// </remarks>
-public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, int mostSteps = 20_000_000)
+public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, int maxSteps = 20_000_000)
     where TState : IEquatable<TState>
 {
     /// <summary>Checks the calls of one key.</summary>
-    public CheckResult Check(IEnumerable<Operation> operations)
+    public LinearizabilityResult Check(IEnumerable<Operation> operations)
     {
-        Operation[] calls = [.. operations.Where(operation => operation.Outcome != Outcome.Failed).OrderBy(operation => operation.Begin)];
-        var head = Link(calls);
-        var predecessors = Predecessors(calls);
-        var remaining = calls.Count(call => call.Outcome == Outcome.Ok);
-        var done = new BitArray(calls.Length);
-        var tried = new HashSet<Attempt>();
-        var placed = new Stack<(Entry Entry, TState Before)>();
-        var state = model.Initial;
-        ImmutableArray<Operation> longest = [];
-        Operation? blocked = null;
+        Operation[] calls = [.. operations.Where(operation => operation.Outcome != Outcome.Failed).OrderBy(operation => operation.StartTimestamp)];
+        var head = BuildEventList(calls);
+        var predecessors = FindPredecessors(calls);
+        var remainingCount = calls.Count(call => call.Outcome == Outcome.Ok);
+        var isPlaced = new BitArray(calls.Length);
+        var visitedStates = new HashSet<SearchState>();
+        var placements = new Stack<(Entry Entry, TState Before)>();
+        var state = model.InitialState;
+        ImmutableArray<Operation> longestOrder = [];
+        Operation? violatingOperation = null;
         var entry = head.Next;
-        for (var steps = 0; remaining > 0; steps++)
+        for (var steps = 0; remainingCount > 0; steps++)
         {
-            if (steps > mostSteps)
+            if (steps > maxSteps)
             {
-                return new CheckResult(Verdict.Undecided, longest, Blocked: null);
+                return new LinearizabilityResult(Verdict.Undecided, longestOrder, ViolatingOperation: null);
             }
 
-            if (entry is { End: { } end, Position: var position }
-                && (predecessors[position] < 0 || done[predecessors[position]])
-                && TryPlace(entry.Operation!, state, done, position, tried) is { Found: true } placement)
+            if (entry is { End: { } end, CallIndex: var callIndex }
+                && (predecessors[callIndex] < 0 || isPlaced[predecessors[callIndex]])
+                && TryPlace(entry.Operation!, state, isPlaced, callIndex, visitedStates) is { Found: true } placement)
             {
-                remaining -= entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
-                placed.Push((entry, state));
+                remainingCount -= entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
+                placements.Push((entry, state));
                 state = placement.Next;
-                done[position] = true;
+                isPlaced[callIndex] = true;
                 entry.Unlink();
                 end.Unlink();
                 entry = head.Next;
@@ -57,39 +57,39 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
             {
                 // We reached the end of a call that is not placed yet. Backtrack, or report a violation if there is
                 // nothing to undo.
-                if (blocked is null || placed.Count > longest.Length)
+                if (violatingOperation is null || placements.Count > longestOrder.Length)
                 {
-                    longest = [.. placed.Reverse().Select(each => each.Entry.Operation!)];
-                    blocked = entry!.Operation;
+                    longestOrder = [.. placements.Reverse().Select(item => item.Entry.Operation!)];
+                    violatingOperation = entry!.Operation;
                 }
 
-                if (placed.Count == 0)
+                if (placements.Count == 0)
                 {
-                    return new CheckResult(Verdict.Violated, longest, blocked);
+                    return new LinearizabilityResult(Verdict.Violated, longestOrder, violatingOperation);
                 }
 
-                (entry, state) = placed.Pop();
-                remaining += entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
-                done[entry.Position] = false;
+                (entry, state) = placements.Pop();
+                remainingCount += entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
+                isPlaced[entry.CallIndex] = false;
                 entry.End!.Relink();
                 entry.Relink();
                 entry = entry.Next;
             }
         }
 
-        return new CheckResult(Verdict.Linearizable, [.. placed.Reverse().Select(each => each.Entry.Operation!)], Blocked: null);
+        return new LinearizabilityResult(Verdict.Linearizable, [.. placements.Reverse().Select(item => item.Entry.Operation!)], ViolatingOperation: null);
     }
 
     // Links the start and end events in time order. On a tie, starts come first, so that the calls count as concurrent.
-    private static Entry Link(Operation[] calls)
+    private static Entry BuildEventList(Operation[] calls)
     {
         var begins = calls.Select((operation, i) => new Entry(operation, i)).ToArray();
-        var ends = begins.Select(begin => begin.End = new Entry(begin.Operation, begin.Position));
-        var head = new Entry(operation: null, position: -1);
+        var ends = begins.Select(begin => begin.End = new Entry(begin.Operation, begin.CallIndex));
+        var head = new Entry(operation: null, callIndex: -1);
         var last = head;
-        foreach (var entry in begins.Select(entry => (Time: entry.Operation!.Begin, Order: 0, Entry: entry))
-            .Concat(ends.Select(entry => (Time: entry.Operation!.End, Order: 1, Entry: entry)).ToArray())
-            .OrderBy(each => each.Time).ThenBy(each => each.Order).Select(each => each.Entry))
+        foreach (var entry in begins.Select(entry => (Time: entry.Operation!.StartTimestamp, Order: 0, Entry: entry))
+            .Concat(ends.Select(entry => (Time: entry.Operation!.EndTimestamp, Order: 1, Entry: entry)).ToArray())
+            .OrderBy(item => item.Time).ThenBy(item => item.Order).Select(item => item.Entry))
         {
             (last.Next, entry.Previous, last) = (entry, last, entry);
         }
@@ -99,47 +99,47 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
 
     // For each call, finds the call that must be placed before it, or -1. For a call with a log position, this is the
     // previous write in the log. For a call with an unknown outcome, it is the previous identical call.
-    private static int[] Predecessors(Operation[] calls)
+    private static int[] FindPredecessors(Operation[] calls)
     {
-        var last = new Dictionary<(string, string), int>();
-        var before = new int[calls.Length];
-        Array.Fill(before, -1);
-        var positioned = Enumerable.Range(0, calls.Length).Where(i => calls[i].Position is not null).OrderBy(i => calls[i].Position).ToArray();
-        foreach (var (earlier, later) in positioned.Zip(positioned.Skip(1)))
+        var lastIndexBySignature = new Dictionary<(string, string), int>();
+        var predecessors = new int[calls.Length];
+        Array.Fill(predecessors, -1);
+        var indexesInLogOrder = Enumerable.Range(0, calls.Length).Where(i => calls[i].LogPosition is not null).OrderBy(i => calls[i].LogPosition).ToArray();
+        foreach (var (earlier, later) in indexesInLogOrder.Zip(indexesInLogOrder.Skip(1)))
         {
-            before[later] = earlier;
+            predecessors[later] = earlier;
         }
 
         for (var i = 0; i < calls.Length; i++)
         {
-            if (calls[i] is { Outcome: Outcome.Unknown, Position: null })
+            if (calls[i] is { Outcome: Outcome.Unknown, LogPosition: null })
             {
-                var signature = (calls[i].Call, calls[i].Argument);
-                before[i] = last.GetValueOrDefault(signature, -1);
-                last[signature] = i;
+                var signature = (calls[i].Name, calls[i].Argument);
+                predecessors[i] = lastIndexBySignature.GetValueOrDefault(signature, -1);
+                lastIndexBySignature[signature] = i;
             }
         }
 
-        return before;
+        return predecessors;
     }
 
-    private (bool Found, TState Next) TryPlace(Operation operation, TState state, BitArray done, int position, HashSet<Attempt> tried)
+    private (bool Found, TState Next) TryPlace(Operation operation, TState state, BitArray isPlaced, int callIndex, HashSet<SearchState> visitedStates)
     {
         if (!model.TryApply(state, operation, out var next)
-            || (operation is { Outcome: Outcome.Unknown, Position: null } && next.Equals(state)))
+            || (operation is { Outcome: Outcome.Unknown, LogPosition: null } && next.Equals(state)))
         {
             return (false, next);
         }
 
-        var after = new BitArray(done) { [position] = true };
-        return (tried.Add(new Attempt(after, next)), next);
+        var after = new BitArray(isPlaced) { [callIndex] = true };
+        return (visitedStates.Add(new SearchState(after, next)), next);
     }
 
-    private sealed class Entry(Operation? operation, int position)
+    private sealed class Entry(Operation? operation, int callIndex)
     {
         public Operation? Operation => operation;
 
-        public int Position => position;
+        public int CallIndex => callIndex;
 
         /// <summary>For a start event, the matching end event. Null for an end event.</summary>
         public Entry? End { get; set; }
@@ -167,14 +167,14 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
         }
     }
 
-    private readonly struct Attempt(BitArray done, TState state) : IEquatable<Attempt>
+    private readonly struct SearchState(BitArray isPlaced, TState state) : IEquatable<SearchState>
     {
-        private readonly int[] bits = ToInts(done);
+        private readonly int[] bits = ToInts(isPlaced);
         private readonly TState state = state;
 
-        public bool Equals(Attempt other) => bits.AsSpan().SequenceEqual(other.bits) && state.Equals(other.state);
+        public bool Equals(SearchState other) => bits.AsSpan().SequenceEqual(other.bits) && state.Equals(other.state);
 
-        public override bool Equals(object? obj) => obj is Attempt other && Equals(other);
+        public override bool Equals(object? obj) => obj is SearchState other && Equals(other);
 
         public override int GetHashCode()
         {
@@ -188,10 +188,10 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
             return hash.ToHashCode();
         }
 
-        private static int[] ToInts(BitArray done)
+        private static int[] ToInts(BitArray isPlaced)
         {
-            var words = new int[(done.Length + 31) / 32];
-            done.CopyTo(words, 0);
+            var words = new int[(isPlaced.Length + 31) / 32];
+            isPlaced.CopyTo(words, 0);
             return words;
         }
     }

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
 /// Models a small set of collection names that are created, deleted, looked up and listed. The names share one model,
-/// because a list must show all of them at the same instant.
+/// because a list call must return a consistent view of all names.
 /// </summary>
 /// <remarks>
 /// create(name) → created or exists; delete(name) → deleted or absent; get(name) → present or absent; list() → all
@@ -13,10 +13,10 @@ namespace Vectron.PlacementDriver.Testing.History;
 public sealed class NameSetModel : IHistoryModel<string>
 {
     /// <inheritdoc/>
-    public string Initial => string.Empty;
+    public string InitialState => string.Empty;
 
     /// <inheritdoc/>
-    public bool IsRead(Operation operation) => operation.Call is "get" or "list";
+    public bool IsRead(Operation operation) => operation.Name is "get" or "list";
 
     /// <inheritdoc/>
     public string Describe(string state) => state.Length == 0 ? "nothing" : state;
@@ -27,20 +27,20 @@ public sealed class NameSetModel : IHistoryModel<string>
         ImmutableSortedSet<string> names = ImmutableSortedSet.CreateRange(
             StringComparer.Ordinal, state.Split(',', StringSplitOptions.RemoveEmptyEntries));
         var exists = names.Contains(operation.Argument);
-        next = operation.Call switch
+        next = operation.Name switch
         {
             "create" => string.Join(',', names.Add(operation.Argument)),
             "delete" => string.Join(',', names.Remove(operation.Argument)),
             _ => state,
         };
-        var answer = operation.Call switch
+        var expectedResponse = operation.Name switch
         {
             "create" => exists ? "exists" : "created",
             "delete" => exists ? "deleted" : "absent",
             "get" => exists ? "present" : "absent",
             "list" => state,
-            _ => throw new InvalidOperationException($"no such call: {operation.Call}"),
+            _ => throw new InvalidOperationException($"unknown operation: {operation.Name}"),
         };
-        return operation.Outcome == Outcome.Unknown || operation.Answer == answer;
+        return operation.Outcome == Outcome.Unknown || operation.Response == expectedResponse;
     }
 }

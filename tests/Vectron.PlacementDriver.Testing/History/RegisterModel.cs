@@ -7,10 +7,10 @@ public sealed class RegisterModel : IHistoryModel<string>
     private const string UnknownValue = "?";
 
     /// <inheritdoc/>
-    public string Initial => UnknownValue;
+    public string InitialState => UnknownValue;
 
     /// <inheritdoc/>
-    public bool IsRead(Operation operation) => operation.Call == "read";
+    public bool IsRead(Operation operation) => operation.Name == "read";
 
     /// <inheritdoc/>
     public string Describe(string state) => state;
@@ -18,17 +18,17 @@ public sealed class RegisterModel : IHistoryModel<string>
     /// <inheritdoc/>
     public bool TryApply(string state, Operation operation, out string next)
     {
-        var isUnknown = operation.Outcome == Outcome.Unknown;
-        switch (operation.Call)
+        var isOutcomeUnknown = operation.Outcome == Outcome.Unknown;
+        switch (operation.Name)
         {
             case "write":
                 next = operation.Argument;
                 return true;
             case "read":
-                next = state == UnknownValue && !isUnknown ? operation.Answer : state;
-                return isUnknown || next == operation.Answer;
+                next = state == UnknownValue && !isOutcomeUnknown ? operation.Response : state;
+                return isOutcomeUnknown || next == operation.Response;
             default:
-                throw new InvalidOperationException($"no such call: {operation.Call}");
+                throw new InvalidOperationException($"unknown operation: {operation.Name}");
         }
     }
 }

@@ -12,14 +12,14 @@ public sealed class RegistrationModel : IHistoryModel<string>
 {
     private const string Absent = "absent";
 
-    // Stands for the id from a registration whose answer was lost.
+    // A placeholder for the id if the response to the registration was lost.
     private const string AnyId = "?";
 
     /// <inheritdoc/>
-    public string Initial => Absent;
+    public string InitialState => Absent;
 
     /// <inheritdoc/>
-    public bool IsRead(Operation operation) => operation.Call == "show";
+    public bool IsRead(Operation operation) => operation.Name == "show";
 
     /// <inheritdoc/>
     public string Describe(string state) => state;
@@ -27,29 +27,29 @@ public sealed class RegistrationModel : IHistoryModel<string>
     /// <inheritdoc/>
     public bool TryApply(string state, Operation operation, out string next)
     {
-        var isUnknown = operation.Outcome == Outcome.Unknown;
-        var parts = state == Absent ? [AnyId, string.Empty, string.Empty] : state.Split(' ');
-        switch (operation.Call)
+        var isOutcomeUnknown = operation.Outcome == Outcome.Unknown;
+        var stateFields = state == Absent ? [AnyId, string.Empty, string.Empty] : state.Split(' ');
+        switch (operation.Name)
         {
             case "register":
-                next = $"{(isUnknown ? parts[0] : ResolveId(parts[0], operation.Answer))} {operation.Argument} joining";
-                return isUnknown || IdMatches(parts[0], operation.Answer);
+                next = $"{(isOutcomeUnknown ? stateFields[0] : ResolveId(stateFields[0], operation.Response))} {operation.Argument} joining";
+                return isOutcomeUnknown || IdMatches(stateFields[0], operation.Response);
             case "beat":
-                next = state == Absent ? state : $"{parts[0]} {parts[1]} ready";
-                return isUnknown || state != Absent;
-            case "show" when operation.Answer == Absent || isUnknown:
+                next = state == Absent ? state : $"{stateFields[0]} {stateFields[1]} ready";
+                return isOutcomeUnknown || state != Absent;
+            case "show" when operation.Response == Absent || isOutcomeUnknown:
                 next = state;
-                return isUnknown || state == Absent;
+                return isOutcomeUnknown || state == Absent;
             case "show":
-                var shown = operation.Answer.Split(' ');
-                next = state == Absent ? state : $"{ResolveId(parts[0], shown[0])} {parts[1]} {parts[2]}";
-                return state != Absent && IdMatches(parts[0], shown[0]) && parts[1] == shown[1] && parts[2] == shown[2];
+                var responseFields = operation.Response.Split(' ');
+                next = state == Absent ? state : $"{ResolveId(stateFields[0], responseFields[0])} {stateFields[1]} {stateFields[2]}";
+                return state != Absent && IdMatches(stateFields[0], responseFields[0]) && stateFields[1] == responseFields[1] && stateFields[2] == responseFields[2];
             default:
-                throw new InvalidOperationException($"no such call: {operation.Call}");
+                throw new InvalidOperationException($"unknown operation: {operation.Name}");
         }
     }
 
-    private static string ResolveId(string known, string reported) => known == AnyId ? reported : known;
+    private static string ResolveId(string knownId, string reportedId) => knownId == AnyId ? reportedId : knownId;
 
-    private static bool IdMatches(string known, string reported) => known == AnyId || known == reported;
+    private static bool IdMatches(string knownId, string reportedId) => knownId == AnyId || knownId == reportedId;
 }

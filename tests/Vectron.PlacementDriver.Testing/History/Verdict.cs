@@ -3,10 +3,10 @@ namespace Vectron.PlacementDriver.Testing.History;
 /// <summary>The checker's verdict on the history of one key.</summary>
 public enum Verdict
 {
-    /// <summary>There is an order of the calls that explains every answer.</summary>
+    /// <summary>There is an order of the calls that explains every response.</summary>
     Linearizable,
 
-    /// <summary>No order of the calls explains every answer.</summary>
+    /// <summary>No order of the calls explains every response.</summary>
     Violated,
 
     /// <summary>The search hit its step limit.</summary>

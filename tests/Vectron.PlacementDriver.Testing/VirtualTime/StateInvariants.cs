@@ -11,19 +11,19 @@ namespace Vectron.PlacementDriver.Testing.VirtualTime;
 /// </summary>
 public sealed class StateInvariants
 {
-    private readonly SortedDictionary<ulong, Known> shards = [];
+    private readonly SortedDictionary<ulong, KnownShard> knownShards = [];
     private ulong highestShardId;
 
     /// <summary>Resets the checker after the state was replaced with an older one.</summary>
-    public void GoBackTo(PlacementSnapshot older)
+    public void ResetTo(PlacementSnapshot olderState)
     {
-        shards.Clear();
-        foreach (var shard in older.Shards.Values)
+        knownShards.Clear();
+        foreach (var shard in olderState.Shards.Values)
         {
-            shards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);
+            knownShards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);
         }
 
-        highestShardId = older.NextShardId - 1;
+        highestShardId = olderState.NextShardId - 1;
     }
 
     /// <summary>Checks one state transition.</summary>
@@ -38,7 +38,7 @@ public sealed class StateInvariants
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"a counter went back at index {after.AppliedIndex}: {Counters(before)} to {Counters(after)}");
+                $"a counter decreased at index {after.AppliedIndex}: from {FormatCounters(before)} to {FormatCounters(after)}");
         }
 
         return ReferenceEquals(before.Shards, after.Shards) ? null : CheckShards(before, after);
@@ -65,9 +65,9 @@ public sealed class StateInvariants
 
     private string? CheckShard(Shard shard)
     {
-        if (!shards.TryGetValue(shard.Id, out var known))
+        if (!knownShards.TryGetValue(shard.Id, out var known))
         {
-            shards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);
+            knownShards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);
             return shard.Id <= highestShardId ? $"shard id {shard.Id} was already used" : null;
         }
 
@@ -78,7 +78,7 @@ public sealed class StateInvariants
 
         if (shard.Epoch < known.Epoch)
         {
-            return $"shard {shard.Id} went back from epoch {known.Epoch} to {shard.Epoch}";
+            return $"the epoch of shard {shard.Id} decreased from {known.Epoch} to {shard.Epoch}";
         }
 
         if (shard.Epoch == known.Epoch && !shard.Replicas.AsSpan().SequenceEqual(known.Replicas.AsSpan()))
@@ -87,13 +87,13 @@ public sealed class StateInvariants
                 + $"but earlier had [{string.Join(", ", known.Replicas)}]";
         }
 
-        shards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);
+        knownShards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);
         return null;
     }
 
-    private static string Counters(PlacementSnapshot state) => string.Create(
+    private static string FormatCounters(PlacementSnapshot state) => string.Create(
         CultureInfo.InvariantCulture,
         $"assignments_epoch {state.AssignmentsEpoch}, next shard {state.NextShardId}, next worker {state.NextWorkerId}, revision {state.Revision}, clock {state.ClockUnixMs}");
 
-    private sealed record Known(ulong Epoch, ImmutableArray<ulong> Replicas, string Collection);
+    private sealed record KnownShard(ulong Epoch, ImmutableArray<ulong> Replicas, string Collection);
 }

@@ -32,25 +32,25 @@ public sealed class VirtualDriver : IDisposable
     private readonly TimeProvider time;
     private readonly int featureLevel;
     private readonly InMemoryReplicationHost replication;
-    private ServiceProvider node;
+    private ServiceProvider nodeServices;
     private PlacementSnapshot? backup;
     private bool isServing = true;
 
     /// <summary>Creates a driver with a newly initialized cluster.</summary>
     /// <param name="time">The clock.</param>
     /// <param name="settings">The cluster's settings.</param>
-    /// <param name="applied">Called after each applied command, with the states before and after it.</param>
+    /// <param name="onApplied">Called after each applied command, with the states before and after it.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     public VirtualDriver(
-        TimeProvider time, ClusterSettings settings, Action<PlacementSnapshot, PlacementSnapshot>? applied = null,
+        TimeProvider time, ClusterSettings settings, Action<PlacementSnapshot, PlacementSnapshot>? onApplied = null,
         int featureLevel = FeatureLevels.Newest)
     {
         this.time = time;
         this.featureLevel = featureLevel;
         replication = new InMemoryReplicationHost(time, featureLevel: featureLevel);
-        replication.Applied += applied;
+        replication.Applied += onApplied;
         replication.Apply(new InitializeCluster(new ClusterIdentity(1, new string('5', 32)), settings));
-        node = StartNode();
+        nodeServices = StartNode();
     }
 
     /// <summary>The current state.</summary>
@@ -71,9 +71,9 @@ public sealed class VirtualDriver : IDisposable
         {
             return (Dispatch(request), StatusCode.OK, "");
         }
-        catch (RpcException refusal)
+        catch (RpcException exception)
         {
-            return (null, refusal.StatusCode, refusal.Status.Detail);
+            return (null, exception.StatusCode, exception.Status.Detail);
         }
     }
 
@@ -85,35 +85,35 @@ public sealed class VirtualDriver : IDisposable
             return;
         }
 
-        foreach (var task in node.GetServices<IScheduledTask>())
+        foreach (var task in nodeServices.GetServices<IScheduledTask>())
         {
-            if (task.Next() is { } command)
+            if (task.GetNextCommand() is { } command)
             {
                 replication.Apply(command);
             }
         }
     }
 
-    /// <summary>Simulates the loss of the leader. All calls fail until <see cref="Elect"/> is called.</summary>
+    /// <summary>Simulates the loss of the leader. All calls fail until <see cref="ElectNewLeader"/> is called.</summary>
     public void LoseLeader() => isServing = false;
 
     /// <summary>Simulates the election of another node in a new term.</summary>
-    public void Elect()
+    public void ElectNewLeader()
     {
         replication.Become(status => status with { Term = status.Term + 1 });
-        node.Dispose();
-        node = StartNode();
+        nodeServices.Dispose();
+        nodeServices = StartNode();
         isServing = true;
     }
 
     /// <summary>Takes a backup of the state.</summary>
-    public void Backup() => backup = replication.Current;
+    public void TakeBackup() => backup = replication.Current;
 
-    /// <summary>Replaces the state with the last backup, without declaring a restore.</summary>
-    public void PutBack()
+    /// <summary>Replaces the state with the last backup, without the driver knowing that it was restored.</summary>
+    public void RestoreSilently()
     {
         replication.Restore(LastBackup);
-        Elect();
+        ElectNewLeader();
     }
 
     /// <summary>
@@ -126,18 +126,18 @@ public sealed class VirtualDriver : IDisposable
         RequireAccepted(replication.Apply(new InitializeCluster(new ClusterIdentity(2, new string('6', 32)), ClusterSettings.Default)));
         var restoreId = RequireAccepted(replication.Apply(new BeginRestore("")));
         var parts = Compress(LastBackup).Chunk(RestoreRule.MaxPartBytes / 8).ToArray();
-        for (var number = 0; number < parts.Length; number++)
+        for (var partIndex = 0; partIndex < parts.Length; partIndex++)
         {
-            RequireAccepted(replication.Apply(new AddRestorePart(restoreId, number, [.. parts[number]])));
+            RequireAccepted(replication.Apply(new AddRestorePart(restoreId, partIndex, [.. parts[partIndex]])));
         }
 
         var sha256 = Convert.ToHexStringLower(SHA256.HashData([.. parts.SelectMany(part => part)]));
         RequireAccepted(replication.Apply(new FinishRestore(restoreId, parts.Length, sha256)));
-        Elect();
+        ElectNewLeader();
     }
 
     /// <inheritdoc/>
-    public void Dispose() => node.Dispose();
+    public void Dispose() => nodeServices.Dispose();
 
     private PlacementSnapshot LastBackup => backup ?? throw new InvalidOperationException("there is no backup");
 
@@ -185,30 +185,30 @@ public sealed class VirtualDriver : IDisposable
 
     private IMessage Dispatch(IMessage request)
     {
-        var service = node.GetRequiredService<Service>();
-        var call = new InProcessCall(request.Descriptor.Name);
+        var service = nodeServices.GetRequiredService<Service>();
+        var context = new InProcessCallContext(request.Descriptor.Name);
         return request switch
         {
-            HeartbeatRequest heartbeat => CompletedResult(service.Heartbeat(heartbeat, call)),
-            RegisterWorkerRequest register => CompletedResult(service.RegisterWorker(register, call)),
-            ListWorkersRequest list => CompletedResult(service.ListWorkers(list, call)),
-            DrainWorkerRequest drain => CompletedResult(service.DrainWorker(drain, call)),
-            RemoveWorkerRequest remove => CompletedResult(service.RemoveWorker(remove, call)),
-            RebalanceRequest rebalance => CompletedResult(service.Rebalance(rebalance, call)),
-            CreateCollectionRequest create => CompletedResult(service.CreateCollection(create, call)),
-            DeleteCollectionRequest delete => CompletedResult(service.DeleteCollection(delete, call)),
-            GetCollectionStatusRequest status => CompletedResult(service.GetCollectionStatus(status, call)),
-            GetWorkerRequest worker => CompletedResult(service.GetWorker(worker, call)),
-            ListCollectionsRequest names => CompletedResult(service.ListCollections(names, call)),
-            ListWorkersForCollectionRequest holders => CompletedResult(service.ListWorkersForCollection(holders, call)),
-            SetMaintenanceRequest maintenance => CompletedResult(ActivatorUtilities.CreateInstance<Server.Rpc.Workers.WorkerService>(node).SetMaintenance(maintenance, call)),
-            ImportClusterRequest import => CompletedResult(new ImportService(node.GetRequiredService<ReplicationCalls>()).ImportCluster(import, call)),
-            _ => throw new ArgumentException($"{request.Descriptor.Name} is not served here", nameof(request)),
+            HeartbeatRequest heartbeat => GetCompletedResult(service.Heartbeat(heartbeat, context)),
+            RegisterWorkerRequest register => GetCompletedResult(service.RegisterWorker(register, context)),
+            ListWorkersRequest list => GetCompletedResult(service.ListWorkers(list, context)),
+            DrainWorkerRequest drain => GetCompletedResult(service.DrainWorker(drain, context)),
+            RemoveWorkerRequest remove => GetCompletedResult(service.RemoveWorker(remove, context)),
+            RebalanceRequest rebalance => GetCompletedResult(service.Rebalance(rebalance, context)),
+            CreateCollectionRequest create => GetCompletedResult(service.CreateCollection(create, context)),
+            DeleteCollectionRequest delete => GetCompletedResult(service.DeleteCollection(delete, context)),
+            GetCollectionStatusRequest status => GetCompletedResult(service.GetCollectionStatus(status, context)),
+            GetWorkerRequest worker => GetCompletedResult(service.GetWorker(worker, context)),
+            ListCollectionsRequest names => GetCompletedResult(service.ListCollections(names, context)),
+            ListWorkersForCollectionRequest holders => GetCompletedResult(service.ListWorkersForCollection(holders, context)),
+            SetMaintenanceRequest maintenance => GetCompletedResult(ActivatorUtilities.CreateInstance<Server.Rpc.Workers.WorkerService>(nodeServices).SetMaintenance(maintenance, context)),
+            ImportClusterRequest import => GetCompletedResult(new ImportService(nodeServices.GetRequiredService<ReplicationCalls>()).ImportCluster(import, context)),
+            _ => throw new ArgumentException($"{request.Descriptor.Name} is not supported by the virtual driver", nameof(request)),
         };
     }
 
-    // The service only ever awaits the replica, which completes synchronously here.
-    private static T CompletedResult<T>(Task<T> answer) => answer.IsCompleted
-        ? answer.GetAwaiter().GetResult()
+    // The service only ever awaits the replication host, which completes synchronously here.
+    private static T GetCompletedResult<T>(Task<T> task) => task.IsCompleted
+        ? task.GetAwaiter().GetResult()
         : throw new InvalidOperationException("the service did not complete synchronously, which virtual time requires");
 }

@@ -16,25 +16,25 @@ internal static class BackupCommand
     public static Command Build()
     {
         var file = new Argument<string>("file") { Description = "File to write, which must not exist yet; '-' is standard output" };
-        return new Command("backup", "Saves the whole state to a file") { file, Check() }.Runs(async (session, cancellationToken) =>
+        return new Command("backup", "Saves the whole state to a file") { file, BuildCheck() }.WithAction(async (session, cancellationToken) =>
         {
-            if (session.GetRequired(file) == BackupFile.StandardStream)
+            if (session.GetRequired(file) == BackupFile.StandardStreamName)
             {
-                CommandOutput.ShowOnStandardError(await WriteToStandardOutputAsync(session, cancellationToken), session.Json);
+                CommandOutput.ShowOnStandardError(await WriteToStandardOutputAsync(session, cancellationToken), session.IsJsonOutput);
             }
             else
             {
-                CommandOutput.Show(await SaveAsync(session, session.GetRequired(file), cancellationToken), session.Json);
+                CommandOutput.Show(await SaveAsync(session, session.GetRequired(file), cancellationToken), session.IsJsonOutput);
             }
 
             return ExitCode.Done;
         });
     }
 
-    private static Command Check()
+    private static Command BuildCheck()
     {
         var file = new Argument<string>("file") { Description = "Backup file" };
-        return new Command("check", "Checks a backup without a cluster, and shows what it contains") { file }.Reports(
+        return new Command("check", "Checks a backup without a cluster, and shows what it contains") { file }.WithReport(
             (session, _) => Task.FromResult<Report>(new BackupReport(BackupFile.Check(session.GetRequired(file)))));
     }
 
@@ -53,7 +53,7 @@ internal static class BackupCommand
         // Write to a temporary file and rename it, so that a file with the final name is always complete. The temporary
         // name is random to prevent symlink attacks.
         var temporaryPath = $"{path}.{Path.GetRandomFileName()}.unfinished";
-        var output = new FileStream(temporaryPath, PrivateFileOptions());
+        var output = new FileStream(temporaryPath, CreateOwnerOnlyFileOptions());
         try
         {
             await using (output)
@@ -74,7 +74,7 @@ internal static class BackupCommand
     }
 
     // A backup contains the whole state, so other users of this machine must not read it.
-    private static FileStreamOptions PrivateFileOptions()
+    private static FileStreamOptions CreateOwnerOnlyFileOptions()
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 1 << 16 };
         if (!OperatingSystem.IsWindows())
@@ -109,9 +109,9 @@ internal static class BackupCommand
                 }
             },
             cancellationToken);
-        await using (var saving = pipe.Writer.AsStream())
+        await using (var pipeOutput = pipe.Writer.AsStream())
         {
-            await session.Admin.TakeBackupAsync(saving, cancellationToken);
+            await session.Admin.TakeBackupAsync(pipeOutput, cancellationToken);
         }
 
         return new BackupReport(await checkTask);
@@ -147,15 +147,15 @@ internal static class BackupCommand
             return;
         }
 
-        await Terminal.Errors.Status().StartAsync("reading the state", async status =>
+        await Terminal.StandardError.Status().StartAsync("reading the state", async status =>
         {
-            var saving = session.Admin.TakeBackupAsync(output, cancellationToken);
-            while (await Task.WhenAny(saving, Task.Delay(200, cancellationToken)) != saving)
+            var backupTask = session.Admin.TakeBackupAsync(output, cancellationToken);
+            while (await Task.WhenAny(backupTask, Task.Delay(200, cancellationToken)) != backupTask)
             {
-                status.Status($"{Sheet.Bytes(output.Position)} saved");
+                status.Status($"{Display.FormatBytes(output.Position)} saved");
             }
 
-            await saving;
+            await backupTask;
         });
     }
 }

@@ -6,13 +6,13 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary>Verifies a backup's checksum and summarizes its content.</summary>
 internal static class BackupFile
 {
-    private const string Format = "vectron placement driver snapshot";
+    private const string FormatName = "vectron placement driver snapshot";
 
-    // The newest feature level, which is also the version of the format.
-    private const int Version = 3;
+    // The format version of a backup equals its feature level, so this must be the newest feature level.
+    private const int MaxFormatVersion = 3;
 
     /// <summary>The file name that means standard input or output.</summary>
-    public const string StandardStream = "-";
+    public const string StandardStreamName = "-";
 
     /// <summary>Checks a whole file.</summary>
     /// <exception cref="InvalidDataException">The file is damaged, truncated or not a backup.</exception>
@@ -26,13 +26,14 @@ internal static class BackupFile
     /// <summary>Checks a whole stream, and copies it line by line while reading.</summary>
     /// <param name="source">The backup.</param>
     /// <param name="name">The backup's name, for error messages.</param>
-    /// <param name="copy">Receives the lines as the cluster wrote them, even if the backup turns out to be damaged; null for no copy.</param>
+    /// <param name="copy">An optional stream that receives the lines in their original form (see
+    /// <see cref="BackupLineReader"/>), even if the backup turns out to be damaged.</param>
     /// <exception cref="InvalidDataException">The input is damaged, truncated or not a backup.</exception>
     /// <exception cref="IOException">The input cannot be read, or the copy cannot be written.</exception>
     public static BackupSummary Check(Stream source, string name, Stream? copy = null)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var lines = BackupLines.Read(source, name).GetEnumerator();
+        using var lines = BackupLineReader.Read(source, name).GetEnumerator();
         var summary = new BackupSummary(name, 0);
         var seenIds = new HashSet<(string Kind, ulong Id)>();
         for (var lineNumber = 1L; lines.MoveNext(); lineNumber++)
@@ -40,12 +41,12 @@ internal static class BackupFile
             var line = lines.Current;
             copy?.Write(line);
             summary = summary with { Bytes = summary.Bytes + line.Length };
-            using var json = Parse(line, name, lineNumber);
+            using var json = ParseLine(line, name, lineNumber);
             try
             {
                 if (lineNumber == 1)
                 {
-                    summary = summary with { Version = ReadHeader(json.RootElement, name) };
+                    summary = summary with { Version = ReadFormatVersion(json.RootElement, name) };
                 }
 
                 if (json.RootElement.TryGetProperty("end", out var trailer))
@@ -57,7 +58,7 @@ internal static class BackupFile
                 }
 
                 hash.AppendData(line);
-                summary = lineNumber == 1 ? summary : summary.Count(json.RootElement);
+                summary = lineNumber == 1 ? summary : summary.WithLine(json.RootElement);
                 ValidateIds(json.RootElement, seenIds);
             }
             catch (Exception exception) when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
@@ -70,7 +71,7 @@ internal static class BackupFile
         throw new InvalidDataException($"{name} is truncated: its last line, with the checksum, is missing");
     }
 
-    private static JsonDocument Parse(byte[] line, string name, long lineNumber)
+    private static JsonDocument ParseLine(byte[] line, string name, long lineNumber)
     {
         try
         {
@@ -82,16 +83,16 @@ internal static class BackupFile
         }
     }
 
-    private static int ReadHeader(JsonElement header, string name)
+    private static int ReadFormatVersion(JsonElement header, string name)
     {
-        if (header.ValueKind != JsonValueKind.Object || !header.TryGetProperty("format", out var format) || format.GetString() != Format)
+        if (header.ValueKind != JsonValueKind.Object || !header.TryGetProperty("format", out var format) || format.GetString() != FormatName)
         {
             throw new InvalidDataException($"{name} is not a backup");
         }
 
-        return header.TryGetProperty("version", out var version) && version.GetInt32() is > 0 and <= Version
+        return header.TryGetProperty("version", out var version) && version.GetInt32() is > 0 and <= MaxFormatVersion
             ? version.GetInt32()
-            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the release that wrote the backup, or a newer release");
+            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {MaxFormatVersion}): use the release that wrote the backup, or a newer release");
     }
 
     // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
@@ -106,9 +107,9 @@ internal static class BackupFile
         }
 
         if (line.TryGetProperty("collection", out var collection)
-            && collection.GetProperty("shardIds").EnumerateArray().FirstOrDefault(id => !seenIds.Contains(("shard", id.GetUInt64()))) is { ValueKind: JsonValueKind.Number } missing)
+            && collection.GetProperty("shardIds").EnumerateArray().FirstOrDefault(id => !seenIds.Contains(("shard", id.GetUInt64()))) is { ValueKind: JsonValueKind.Number } missingShardId)
         {
-            throw new FormatException($"shard {missing.GetUInt64()} of collection '{collection.GetProperty("name").GetString()}' is missing");
+            throw new FormatException($"shard {missingShardId.GetUInt64()} of collection '{collection.GetProperty("name").GetString()}' is missing");
         }
     }
 

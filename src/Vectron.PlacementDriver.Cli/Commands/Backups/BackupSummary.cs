@@ -8,7 +8,7 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>The format version, which equals the feature level of the saved state.</summary>
     public int Version { get; init; }
 
-    /// <summary>The cluster's number.</summary>
+    /// <summary>The cluster's numeric id.</summary>
     public ulong ClusterNumber { get; init; }
 
     /// <summary>The cluster's random id.</summary>
@@ -35,10 +35,10 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>The checksum of the backup's lines.</summary>
     public string Sha256 { get; init; } = "";
 
-    /// <summary>Returns the summary with one more line counted.</summary>
+    /// <summary>Returns a copy of this summary that also includes the given line of the backup.</summary>
     /// <exception cref="FormatException">The line's kind is unknown in this format version.</exception>
     /// <exception cref="KeyNotFoundException">The line lacks a required property.</exception>
-    public BackupSummary Count(JsonElement line)
+    public BackupSummary WithLine(JsonElement line)
     {
         var content = line.EnumerateObject().Single();
         return content.Name switch

@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// </summary>
 internal static class ImportCommand
 {
-    private static readonly Argument<string> From = new("from")
+    private static readonly Argument<string> SourceAddresses = new("from")
     {
         Description = "Addresses of the old driver's nodes, host:port, separated by commas; all must return the same state",
         HelpName = "host:port,...",
@@ -28,29 +28,29 @@ internal static class ImportCommand
     };
 
     /// <summary>
-    /// Builds the command. The exit code is 7 if a dry run finds obstacles, and 5 if the import is refused.
+    /// Builds the command. The exit code is 7 if a dry run finds blocking problems, and 5 if the import is refused.
     /// </summary>
     public static Command Build() => new Command(
         "import", "Imports the workers and collections of an existing driver into an empty cluster")
     {
-        From, ReplicationFactor, Change.DryRun,
-    }.Reports(ImportAsync);
+        SourceAddresses, ReplicationFactor, ChangeCommand.DryRun,
+    }.WithReport(ImportAsync);
 
     private static async Task<Report> ImportAsync(Session session, CancellationToken cancellationToken)
     {
-        var source = session.GetRequired(From);
+        var source = session.GetRequired(SourceAddresses);
         var replicationFactor = session.Get(ReplicationFactor) ?? await GetReplicationFactorAsync(session, cancellationToken);
-        var (cluster, differences) = await ReadAsync(session, source, cancellationToken);
+        var (cluster, differences) = await ReadOldClusterAsync(session, source, cancellationToken);
         var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor);
-        var report = ImportReport.Of(cluster, source, session.Get(Change.DryRun), differences.AddRange(obstacles), notes);
+        var report = ImportReport.Of(cluster, source, session.Get(ChangeCommand.DryRun), differences.AddRange(obstacles), notes);
         if (!report.Obstacles.IsEmpty)
         {
             return report;
         }
 
-        var parts = ImportParts.Of(cluster, replicationFactor, source);
-        var refusal = await FindRefusalAsync(session, parts[0], cancellationToken);
-        return session.Get(Change.DryRun) || refusal is not null
+        var parts = ImportRequestBuilder.Build(cluster, replicationFactor, source);
+        var refusal = await FindRefusalReasonAsync(session, parts[0], cancellationToken);
+        return session.Get(ChangeCommand.DryRun) || refusal is not null
             ? report with { Obstacles = refusal is null ? [] : [refusal] }
             : report with { Done = true, Revision = await SendAsync(session, parts, cancellationToken) };
     }
@@ -63,23 +63,23 @@ internal static class ImportCommand
 
     // Reads every node of the old driver, because followers may lag behind. The first node is read twice, because a
     // single read is not a consistent snapshot.
-    private static async Task<(FormerCluster Cluster, ImmutableArray<string> Differences)> ReadAsync(
+    private static async Task<(OldClusterState Cluster, ImmutableArray<string> Differences)> ReadOldClusterAsync(
         Session session, string source, CancellationToken cancellationToken)
     {
-        var timeout = Durations.Parse(session.Parsed.GetValue(GlobalOptions.Timeout))!.Value;
+        var timeout = Durations.Parse(session.ParseResult.GetValue(GlobalOptions.Timeout))!.Value;
         var addresses = source.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (addresses.Length == 0)
         {
             throw new UsageException("the argument 'from' is empty: give the addresses of the old driver");
         }
 
-        await RequireDifferentClusterAsync(session, addresses[0], timeout, cancellationToken);
-        var first = await FormerDriver.ReadAsync(addresses[0], timeout, cancellationToken);
+        await EnsureDifferentClusterAsync(session, addresses[0], timeout, cancellationToken);
+        var firstRead = await OldDriverReader.ReadAsync(addresses[0], timeout, cancellationToken);
         var differences = ImmutableArray.CreateBuilder<string>();
         foreach (var address in addresses.Skip(1).Append(addresses[0]))
         {
-            var otherRead = await FormerDriver.ReadAsync(address, timeout, cancellationToken);
-            if (first.FindDifference(otherRead) is { } difference)
+            var otherRead = await OldDriverReader.ReadAsync(address, timeout, cancellationToken);
+            if (firstRead.FindDifference(otherRead) is { } difference)
             {
                 differences.Add(address == addresses[0]
                     ? $"{address} changed while it was read, so a shard is being moved or a collection is being created: {difference}"
@@ -87,13 +87,13 @@ internal static class ImportCommand
             }
         }
 
-        return (first, differences.ToImmutable());
+        return (firstRead, differences.ToImmutable());
     }
 
     // Refuses an import from the new cluster itself. No other check would catch this mistake.
-    private static async Task RequireDifferentClusterAsync(Session session, string source, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task EnsureDifferentClusterAsync(Session session, string source, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (await FormerDriver.ClusterUidAsync(source, timeout, cancellationToken) is { Length: > 0 } uid)
+        if (await OldDriverReader.GetClusterUidAsync(source, timeout, cancellationToken) is { Length: > 0 } uid)
         {
             var callOptions = new PlacementCallOptions { Consistency = Consistency.Local };
             var targetStatus = await session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
@@ -104,9 +104,9 @@ internal static class ImportCommand
         }
     }
 
-    private static async Task<string?> FindRefusalAsync(Session session, ImportClusterRequest first, CancellationToken cancellationToken)
+    private static async Task<string?> FindRefusalReasonAsync(Session session, ImportClusterRequest firstPart, CancellationToken cancellationToken)
     {
-        var dryRun = first.Clone();
+        var dryRun = firstPart.Clone();
         dryRun.DryRun = true;
         try
         {
@@ -126,8 +126,8 @@ internal static class ImportCommand
         long revision = 0;
         foreach (var part in parts)
         {
-            var answer = await session.Admin.ImportClusterAsync(part, null, cancellationToken);
-            revision = answer.Value.Revision;
+            var response = await session.Admin.ImportClusterAsync(part, null, cancellationToken);
+            revision = response.Value.Revision;
             if (parts.Length > 1)
             {
                 Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"part {part.Part + 1} of {parts.Length} is imported"));

@@ -11,44 +11,44 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary><c>restore FILE</c>: restores a backup into a new cluster.</summary>
 internal static class RestoreCommand
 {
-    private static readonly Argument<string> Source = new("file") { Description = "Backup file; '-' is standard input, which needs --yes" };
+    private static readonly Argument<string> FileArgument = new("file") { Description = "Backup file; '-' is standard input, which needs --yes" };
     private static readonly Option<string> Reason = new("--reason") { Description = "Reason to record in the history" };
 
     /// <summary>Builds the command.</summary>
     public static Command Build() => new Command(
         "restore", "Restores a backup into an empty cluster, which stays frozen until you have checked it")
     {
-        Source, Change.DryRun, Reason, Confirmation.Yes,
-    }.Reports(RestoreAsync);
+        FileArgument, ChangeCommand.DryRun, Reason, Confirmation.Yes,
+    }.WithReport(RestoreAsync);
 
     private static async Task<Report> RestoreAsync(Session session, CancellationToken cancellationToken)
     {
         // Check the backup and the cluster before sending anything.
-        var (backup, file) = Open(session.GetRequired(Source));
+        var (backup, file) = ReadAndCheck(session.GetRequired(FileArgument));
         await using var fileScope = file;
         var target = (await session.Admin.CanRestoreAsync(backup.Version, null, cancellationToken)).Value;
-        if (session.Get(Change.DryRun))
+        if (session.Get(ChangeCommand.DryRun))
         {
             return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, Restored: null);
         }
 
         Confirmation.Require(
             session,
-            $"Cluster {target.ClusterNumber} will get the {backup.Workers} workers, {backup.Collections} collections and {backup.Shards} shards of {backup.File}, taken at {Sheet.Time(backup.ClockUnixMs)}, and will be frozen.");
+            $"Cluster {target.ClusterNumber} will get the {backup.Workers} workers, {backup.Collections} collections and {backup.Shards} shards of {backup.File}, taken at {Display.FormatTime(backup.ClockUnixMs)}, and will be frozen.");
         var restored = await SendAsync(session, backup, file, cancellationToken);
-        return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, RestoreReport.State.Of(restored));
+        return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, RestoreReport.RestoredState.Of(restored));
     }
 
-    private static (BackupSummary Backup, Stream File) Open(string path)
+    private static (BackupSummary Backup, Stream File) ReadAndCheck(string path)
     {
-        var isStandardInput = path == BackupFile.StandardStream;
+        var isStandardInput = path == BackupFile.StandardStreamName;
         if (isStandardInput && !Console.IsInputRedirected)
         {
             throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
         }
 
-        // Keep a copy, so that the cluster gets exactly the lines that were checked. Compressed, even the largest backup that a
-        // cluster accepts fits in memory.
+        // Keep a copy, so that the cluster gets exactly the lines that were checked. The copy is compressed, so even
+        // the largest backup that a cluster accepts fits in memory.
         var compressedCopy = new MemoryStream();
         using var compressor = new GZipStream(compressedCopy, CompressionLevel.Fastest, leaveOpen: true);
         using var input = isStandardInput ? Console.OpenStandardInput() : File.OpenRead(path);
@@ -67,20 +67,20 @@ internal static class RestoreCommand
             return await session.Admin.RestoreBackupAsync(file, reason, null, cancellationToken);
         }
 
-        return await Terminal.Errors.Progress().StartAsync(async display =>
+        return await Terminal.StandardError.Progress().StartAsync(async display =>
         {
             var bar = display.AddTask("sending the backup", maxValue: Math.Max(1, backup.Bytes));
-            var progress = new BarProgress(bar, backup.Bytes);
+            var progress = new ProgressBarAdapter(bar, backup.Bytes);
             return await session.Admin.RestoreBackupAsync(file, reason, progress, cancellationToken);
         });
     }
 
-    private sealed class BarProgress(ProgressTask bar, long bytes) : IProgress<long>
+    private sealed class ProgressBarAdapter(ProgressTask bar, long totalBytes) : IProgress<long>
     {
         public void Report(long value)
         {
             bar.Value = value;
-            if (value >= bytes)
+            if (value >= totalBytes)
             {
                 bar.Description = "restoring";
             }

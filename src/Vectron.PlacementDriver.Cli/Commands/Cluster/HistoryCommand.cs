@@ -13,13 +13,13 @@ internal static class HistoryCommand
         var worker = new Option<string>("--worker") { Description = "Only entries about this worker" };
         var shard = new Option<ulong>("--shard") { Description = "Only entries about this shard" };
         var collection = new Option<string>("--collection") { Description = "Only entries about this collection" };
-        var subject = new Option<string>("--subject") { Description = "Only this subject: worker, collection, move, scheduling or cluster" };
+        var subject = new Option<string>("--subject") { Description = "Only entries with this subject: worker, collection, move, scheduling or cluster" };
         var after = new Option<long>("--after") { Description = "Only entries after this revision" };
         var limit = new Option<int?>("--limit") { Description = "Show the newest N entries, up to 1000 (default: 100)" };
         return new Command("history", "Shows what happened to workers, collections and shards, and why")
         {
             worker, shard, collection, subject, after, limit,
-        }.Reports(async (session, cancellationToken) => HistoryReport.Of((await session.Admin.GetHistoryAsync(
+        }.WithReport(async (session, cancellationToken) => HistoryReport.Of((await session.Admin.GetHistoryAsync(
             new GetHistoryRequest
             {
                 WorkerId = session.Get(worker) ?? "",

@@ -9,20 +9,20 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 internal static class LeaderCommand
 {
     /// <summary>Builds the command and its subcommands.</summary>
-    public static Command Build() => new Command("leader", "Shows the address of the leader") { Transfer() }.Reports(
+    public static Command Build() => new Command("leader", "Shows the address of the leader") { BuildTransfer() }.WithReport(
         async (session, cancellationToken) => new MessageReport((await session.Client.GetLeaderAsync(
             new GetLeaderRequest(), null, cancellationToken)).Value.LeaderAddress));
 
     /// <summary>Transfers leadership to another node.</summary>
-    internal static async Task<Change.Done> TransferAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    internal static async Task<ChangeCommand.Result> TransferAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        var answer = await session.Admin.TransferLeadershipAsync(change.TransferLeadership, null, cancellationToken);
-        return new Change.Done($"node {answer.Value.LeaderNodeId} leads");
+        var response = await session.Admin.TransferLeadershipAsync(change.TransferLeadership, null, cancellationToken);
+        return new ChangeCommand.Result($"node {response.Value.LeaderNodeId} leads");
     }
 
-    private static Command Transfer() => new Change
+    private static Command BuildTransfer() => new ChangeCommand
     {
-        BuildRequests = Change.SingleRequest(_ => new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() }),
+        BuildRequests = ChangeCommand.SingleRequest(_ => new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() }),
         Execute = TransferAsync,
     }.AttachTo(new Command("transfer", "Transfers leadership to another node, for example before maintenance of the current leader"));
 }

@@ -14,25 +14,25 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// </summary>
 internal static class SettingsCommand
 {
-    private const string TrustWarning =
+    private const string TrustReplicasWarning =
         "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and may delete complete copies in favour of those replicas.";
 
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() =>
-        new("settings", "Shows and changes the cluster's settings while it runs") { Get(), Set(), History() };
+        new("settings", "Shows and changes the cluster's settings while it runs") { BuildGet(), BuildSet(), BuildHistory() };
 
-    private static Command Get()
+    private static Command BuildGet()
     {
         var name = new Argument<string?>("name") { Description = "Show only this setting", Arity = ArgumentArity.ZeroOrOne };
         name.CompletionSources.Add(CompleteNames);
-        return new Command("get", "Shows the settings with their bounds") { name }.Reports(async (session, cancellationToken) =>
+        return new Command("get", "Shows the settings and their allowed ranges") { name }.WithReport(async (session, cancellationToken) =>
         {
-            var answer = await session.Admin.GetSettingsAsync(null, cancellationToken);
-            return SettingsReport.Of(answer.Value, session.Get(name));
+            var response = await session.Admin.GetSettingsAsync(null, cancellationToken);
+            return SettingsReport.Of(response.Value, session.Get(name));
         });
     }
 
-    private static Command Set()
+    private static Command BuildSet()
     {
         var values = new Argument<string[]>("name=value")
         {
@@ -40,12 +40,12 @@ internal static class SettingsCommand
             Arity = ArgumentArity.OneOrMore,
         };
         values.CompletionSources.Add(context => CompleteNames(context).Select(name => name + "="));
-        return new Command("set", "Changes settings atomically") { values, Change.DryRun, Confirmation.Yes }.Reports(
+        return new Command("set", "Changes settings atomically") { values, ChangeCommand.DryRun, Confirmation.Yes }.WithReport(
             async (session, cancellationToken) => await SetAsync(
-                session, session.GetRequired(values), session.Get(Change.DryRun), cancellationToken));
+                session, session.GetRequired(values), session.Get(ChangeCommand.DryRun), cancellationToken));
     }
 
-    private static Command History() => new Command("history", "Shows who changed which setting and when").Reports(
+    private static Command BuildHistory() => new Command("history", "Shows who changed which setting and when").WithReport(
         async (session, cancellationToken) => SettingsHistoryReport.Of(
             (await session.Admin.GetSettingsHistoryAsync(null, cancellationToken)).Value));
 
@@ -70,7 +70,7 @@ internal static class SettingsCommand
 
     private static async Task<IEnumerable<string>> FetchNamesAsync(ParseResult parsed)
     {
-        var client = Session.Connect(parsed, GlobalOptions.AddressesOf(parsed));
+        var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
         await using var scope = client;
         var callOptions = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = TimeSpan.FromSeconds(1) };
         return (await client.Admin.GetSettingsAsync(callOptions)).Value.Settings.Select(setting => setting.Name);
@@ -79,10 +79,10 @@ internal static class SettingsCommand
     private static async Task<Report> SetAsync(
         Session session, string[] values, bool dryRun, CancellationToken cancellationToken)
     {
-        var request = new UpdateSettingsRequest { By = Session.Operator, DryRun = dryRun };
+        var request = new UpdateSettingsRequest { By = Session.OperatorName, DryRun = dryRun };
         foreach (var text in values)
         {
-            var (name, value) = Parse(text);
+            var (name, value) = ParseAssignment(text);
             if (!request.Values.TryAdd(name, value))
             {
                 throw new UsageException($"{name} is given twice");
@@ -91,22 +91,22 @@ internal static class SettingsCommand
 
         if (request.Values.GetValueOrDefault("trust_replicas") == 1)
         {
-            Confirmation.Warn(session, TrustWarning, asks: !dryRun);
+            Confirmation.Warn(session, TrustReplicasWarning, shouldPrompt: !dryRun);
         }
 
-        var answer = await session.Admin.UpdateSettingsAsync(request, null, cancellationToken);
-        return SettingsChangeReport.Of(answer.Value, dryRun);
+        var response = await session.Admin.UpdateSettingsAsync(request, null, cancellationToken);
+        return SettingsChangeReport.Of(response.Value, dryRun);
     }
 
     // Time settings are in milliseconds, but also accept a value with a unit.
-    private static (string Name, long Value) Parse(string text)
+    private static (string Name, long Value) ParseAssignment(string text)
     {
-        var split = text.IndexOf('=', StringComparison.Ordinal);
-        var value = split < 1 ? "" : text[(split + 1)..];
+        var separatorIndex = text.IndexOf('=', StringComparison.Ordinal);
+        var value = separatorIndex < 1 ? "" : text[(separatorIndex + 1)..];
         return long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            ? (text[..split], number)
-            : Durations.Parse(value) is { } time && text[..split].EndsWith("_ms", StringComparison.Ordinal)
-                ? (text[..split], (long)time.TotalMilliseconds)
+            ? (text[..separatorIndex], number)
+            : Durations.Parse(value) is { } duration && text[..separatorIndex].EndsWith("_ms", StringComparison.Ordinal)
+                ? (text[..separatorIndex], (long)duration.TotalMilliseconds)
                 : throw new UsageException(
                     $"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
     }

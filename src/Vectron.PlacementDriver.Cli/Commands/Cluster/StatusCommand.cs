@@ -19,9 +19,9 @@ internal static class StatusCommand
     private static readonly TimeSpan TimeoutPerNode = TimeSpan.FromSeconds(2);
 
     /// <summary>Builds the command.</summary>
-    public static Command Build() => new Command("status", "Shows the cluster at a glance, and its problems").Reports(ReportAsync);
+    public static Command Build() => new Command("status", "Shows the cluster at a glance, and its problems").WithReport(BuildReportAsync);
 
-    private static async Task<Report> ReportAsync(Session session, CancellationToken cancellationToken)
+    private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
     {
         try
         {
@@ -56,7 +56,7 @@ internal static class StatusCommand
             new PlacementCallOptions
             {
                 Consistency = consistency,
-                Timeout = session.TimeoutOr(DefaultTimeout),
+                Timeout = session.GetTimeoutOrDefault(DefaultTimeout),
                 AttemptTimeout = TimeoutPerNode,
             },
             cancellationToken)).Value;

@@ -12,12 +12,12 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// </summary>
 internal static class VerifyCommand
 {
-    // While workers send heartbeats, nodes rarely return the same revision at the first attempt.
-    private const int Attempts = 5;
+    // Worker heartbeats keep changing the state, so the nodes rarely return the same revision on the first attempt.
+    private const int MaxAttempts = 5;
 
     /// <summary>Builds the command. The exit code is 7 if a check fails.</summary>
     public static Command Build() => new Command(
-        "verify", "Checks that every key belongs to one shard, that every shard has valid replicas, and that all nodes serve the same state").Reports(
+        "verify", "Checks that every key belongs to one shard, that every shard has valid replicas, and that all nodes serve the same state").WithReport(
         async (session, cancellationToken) =>
         {
             var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
@@ -28,10 +28,10 @@ internal static class VerifyCommand
             }
 
             var newest = pictures.MaxBy(item => item.Picture.Revision).Picture;
-            var (first, reference) = pictures[0];
+            var (referenceNode, referencePicture) = pictures[0];
             var findings = skipped
-                .Concat(pictures.Skip(1).SelectMany(item => SoundnessChecks.Compare(NameOf(item.Node), item.Picture, NameOf(first), reference)))
-                .Concat(SoundnessChecks.Run(newest));
+                .Concat(pictures.Skip(1).SelectMany(item => InvariantChecks.Compare(DescribeNode(item.Node), item.Picture, DescribeNode(referenceNode), referencePicture)))
+                .Concat(InvariantChecks.Run(newest));
             return new VerifyReport(
                 newest.Revision,
                 [.. pictures.Select(item => item.Node.NodeId)],
@@ -45,16 +45,16 @@ internal static class VerifyCommand
     private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Skipped)> FetchAllAsync(
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
-        var clients = status.Nodes.Where(node => node.Member && node.GrpcAddress.Length > 0).Select(node => (node, session.ClientOf(node.GrpcAddress))).ToArray();
+        var clients = status.Nodes.Where(node => node.Member && node.GrpcAddress.Length > 0).Select(node => (node, session.CreateNodeClient(node.GrpcAddress))).ToArray();
         try
         {
             for (var attempt = 1; ; attempt++)
             {
                 var results = await Task.WhenAll(clients.Select(item => FetchAsync(item.node, item.Item2, cancellationToken)));
                 var pictures = results.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
-                if (attempt == Attempts || HaveSameRevision(pictures))
+                if (attempt == MaxAttempts || HaveSameRevision(pictures))
                 {
-                    return (pictures, [.. results.Where(item => item.Problem is not null).Select(item => item.Problem!), .. FindUnannounced(status)]);
+                    return (pictures, [.. results.Where(item => item.Problem is not null).Select(item => item.Problem!), .. FindNodesWithoutAddress(status)]);
                 }
             }
         }
@@ -83,15 +83,15 @@ internal static class VerifyCommand
             return (node, null, new DoctorFinding(
                 node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",
-                $"{NameOf(node)} was not compared: {reason}",
+                $"{DescribeNode(node)} was not compared: {reason}",
                 node.WaitingFor.Length > 0
                     ? "see its log, and vectron-pd doctor"
                     : "run verify from a host that can reach the nodes' advertised addresses, for example from a container; see also: vectron-pd doctor"));
         }
     }
 
-    // A node that has never served has no address in the state. It cannot be compared, but must not go unmentioned.
-    private static IEnumerable<DoctorFinding> FindUnannounced(GetClusterStatusResponse status) => status.Nodes
+    // A node that has never served has no gRPC address in the state. It cannot be compared, but must still be reported.
+    private static IEnumerable<DoctorFinding> FindNodesWithoutAddress(GetClusterStatusResponse status) => status.Nodes
         .Where(node => node is { Member: true, GrpcAddress.Length: 0 } && node.Problem.Length + node.WaitingFor.Length > 0)
         .Select(node => new DoctorFinding(
             node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
@@ -102,5 +102,5 @@ internal static class VerifyCommand
     private static bool HaveSameRevision(List<(NodeStatus Node, ClusterPicture Picture)> pictures) =>
         pictures.Select(item => item.Picture.Revision).Distinct().Count() <= 1;
 
-    private static string NameOf(NodeStatus node) => $"node {node.NodeId} at {node.GrpcAddress}";
+    private static string DescribeNode(NodeStatus node) => $"node {node.NodeId} at {node.GrpcAddress}";
 }

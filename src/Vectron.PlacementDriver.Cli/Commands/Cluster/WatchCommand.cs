@@ -15,62 +15,62 @@ internal static class WatchCommand
 
     private static readonly Option<string> Collection = new("--collection") { Description = "Only this collection and its shards" };
     private static readonly Option<ulong> Worker = new("--worker") { Description = "Only this worker and its shards" };
-    private static readonly Option<string> For = new("--for") { Description = "Stop after this time, for example 30s" };
+    private static readonly Option<string> Duration = new("--for") { Description = "Stop after this time, for example 30s" };
     private static readonly Option<bool> Progress = new("--progress") { Description = "Also show the periodic 'up to date' messages" };
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        For.Validators.Add(result => Durations.Check("--for", result));
+        Duration.Validators.Add(result => Durations.Validate("--for", result));
         return new Command("watch", "Shows changes as they happen, until interrupted; with --output json, one object per line")
         {
-            Collection, Worker, For, Progress,
-        }.Runs(WatchAsync);
+            Collection, Worker, Duration, Progress,
+        }.WithAction(WatchAsync);
     }
 
     private static async Task<ExitCode> WatchAsync(Session session, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (Durations.Parse(session.Get(For)) is { } time)
+        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        if (Durations.Parse(session.Get(Duration)) is { } duration)
         {
-            limit.CancelAfter(time);
+            timeoutSource.CancelAfter(duration);
         }
 
         var request = new WatchRequest { Collection = session.Get(Collection) ?? "", WorkerId = session.Get(Worker) };
-        var before = default(ClusterPicture);
+        var previousPicture = default(ClusterPicture);
         try
         {
-            await foreach (var update in session.Client.WatchPicturesAsync(request, limit.Token))
+            await foreach (var update in session.Client.WatchPicturesAsync(request, timeoutSource.Token))
             {
-                Show(update, before, session);
-                before = update.Picture;
+                Show(update, previousPicture, session);
+                previousPicture = update.Picture;
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The time set with --for is over.
+            // The duration set with --for has elapsed.
         }
 
         return ExitCode.Done;
     }
 
-    private static void Show(PictureUpdate update, ClusterPicture? before, Session session)
+    private static void Show(PictureUpdate update, ClusterPicture? previousPicture, Session session)
     {
         if (update.Step == WatchStep.Progress && !session.Get(Progress))
         {
             return;
         }
 
-        if (session.Json)
+        if (session.IsJsonOutput)
         {
             var state = update.Step == WatchStep.Progress ? "null" : Formatter.Format(update.Changes);
             Console.Out.WriteLine($$"""{"step":"{{JsonNamingPolicy.CamelCase.ConvertName(update.Step.ToString())}}","revision":{{update.Picture.Revision}},"state":{{state}}}""");
             return;
         }
 
-        foreach (var line in ChangeLines.Of(update, before))
+        foreach (var line in WatchUpdateFormatter.Describe(update, previousPicture))
         {
-            Terminal.Results.MarkupLine($"[grey]{update.Picture.Revision}[/] {line}");
+            Terminal.StandardOutput.MarkupLine($"[grey]{update.Picture.Revision}[/] {line}");
         }
     }
 }

@@ -15,23 +15,23 @@ internal static class CollectionsCommand
         BuildDelete(),
         BuildProtect("protect", "Protects a collection from deletion, including by gateways", isProtected: true),
         BuildProtect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),
-    }.Reports(
+    }.WithReport(
         async (session, cancellationToken) =>
-            CollectionsReport.Of(await Pictures.FetchWithHealthAsync(session, cancellationToken)));
+            CollectionsReport.Of(await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken)));
 
     private static Command BuildProtect(string verb, string description, bool isProtected)
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
-        return new Change
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
             {
                 SetDeleteProtection = new SetDeleteProtectionRequest { Collection = session.GetRequired(name), DeleteProtected = isProtected },
             }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.SetDeleteProtectionAsync(change.SetDeleteProtection, null, cancellationToken);
-                return new Change.Done($"{session.GetRequired(name)} {(isProtected ? "is protected from deletion" : "can be deleted")}");
+                return new ChangeCommand.Result($"{session.GetRequired(name)} {(isProtected ? "is protected from deletion" : "can be deleted")}");
             },
         }.AttachTo(new Command(verb, description) { name });
     }
@@ -39,21 +39,21 @@ internal static class CollectionsCommand
     private static Command BuildDelete()
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
-        return new Change
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest { DeleteCollection = new DeleteCollectionRequest { Name = session.GetRequired(name) } }),
-            DescribeDestruction = async (session, cancellationToken) =>
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { DeleteCollection = new DeleteCollectionRequest { Name = session.GetRequired(name) } }),
+            DescribeIrreversibleEffects = async (session, cancellationToken) =>
             {
                 // Check that the collection exists before asking for confirmation.
                 var request = new GetCollectionStatusRequest { Name = session.GetRequired(name) };
                 await session.Client.GetCollectionStatusAsync(request, null, cancellationToken);
-                return $"{request.Name} and all its vectors will be deleted for good.";
+                return $"{request.Name} and all its vectors will be permanently deleted.";
             },
             Execute = async (session, change, cancellationToken) =>
             {
                 var collectionName = change.DeleteCollection.Name;
                 await session.Client.DeleteCollectionAsync(change.DeleteCollection, null, cancellationToken);
-                return new Change.Done(
+                return new ChangeCommand.Result(
                     $"{collectionName} is deleted; its workers are removing its shards",
                     $"retiring shards of {collectionName}",
                     picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && shard.Retiring),

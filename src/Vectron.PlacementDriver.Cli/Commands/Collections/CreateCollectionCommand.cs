@@ -16,22 +16,22 @@ internal static class CreateCollectionCommand
     private static readonly Option<bool> Protect = new("--protect") { Description = "Protect the collection from deletion" };
     private static readonly Option<bool> Force = new("--force") { Description = "Create the collection even if the replication factor is an even number or exceeds the number of eligible workers" };
 
-    private static readonly Option[] CustomOptions = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];
+    private static readonly Option[] CustomOptions = [Shards, PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.UseZone, PlacementRuleOptions.AvoidZone, Protect];
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var command = new Command("create", "Creates a collection; its shards are placed at once") { Name, Dimension, Distance };
+        var command = new Command("create", "Creates a collection; its shards are assigned to workers immediately") { Name, Dimension, Distance };
         foreach (var option in CustomOptions.Append(Force))
         {
             command.Options.Add(option);
         }
 
-        return new Change { BuildRequests = Change.SingleRequest(ToRequest), Execute = ExecuteAsync, ShowsWarnings = true, IsLongRunning = true }.AttachTo(command);
+        return new ChangeCommand { BuildRequests = ChangeCommand.SingleRequest(BuildRequest), Execute = ExecuteAsync, ShouldShowWarnings = true, IsLongRunning = true }.AttachTo(command);
     }
 
     // Without custom options, use the call that every version of the driver supports.
-    private static DryRunRequest ToRequest(Session session) => CustomOptions.All(option => session.Parsed.GetResult(option) is null or { Implicit: true })
+    private static DryRunRequest BuildRequest(Session session) => CustomOptions.All(option => session.ParseResult.GetResult(option) is null or { Implicit: true })
         ? new() { CreateCollection = new CreateCollectionRequest { Name = session.GetRequired(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
         : new()
         {
@@ -40,13 +40,13 @@ internal static class CreateCollectionCommand
                 Name = session.GetRequired(Name),
                 Dimension = session.Get(Dimension),
                 Distance = session.Get(Distance),
-                Shards = ReadCount(session, Shards),
+                Shards = GetNonZeroCount(session, Shards),
                 Rules = new PlacementRules
                 {
-                    ReplicationFactor = ReadCount(session, RuleOptions.Factor),
-                    RequiredCapabilities = { session.Get(RuleOptions.Require) ?? [] },
-                    UseZones = { session.Get(RuleOptions.UseZone) ?? [] },
-                    AvoidZones = { session.Get(RuleOptions.AvoidZone) ?? [] },
+                    ReplicationFactor = GetNonZeroCount(session, PlacementRuleOptions.ReplicationFactor),
+                    RequiredCapabilities = { session.Get(PlacementRuleOptions.RequiredCapabilities) ?? [] },
+                    UseZones = { session.Get(PlacementRuleOptions.UseZone) ?? [] },
+                    AvoidZones = { session.Get(PlacementRuleOptions.AvoidZone) ?? [] },
                 },
                 DeleteProtected = session.Get(Protect),
                 Force = session.Get(Force),
@@ -54,16 +54,16 @@ internal static class CreateCollectionCommand
         };
 
     // Reject 0, because the driver would treat it as "not set".
-    private static int ReadCount(Session session, Option<int?> option) =>
+    private static int GetNonZeroCount(Session session, Option<int?> option) =>
         session.Get(option) is 0 ? throw new UsageException($"{option.Name} is 0, must be at least 1") : session.Get(option) ?? 0;
 
-    private static async Task<Change.Done> ExecuteAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    private static async Task<ChangeCommand.Result> ExecuteAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         await (change.CreateCustomCollection is { } custom
             ? (Task)session.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken)
             : session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken));
         var collectionName = session.GetRequired(Name);
-        return new Change.Done(
+        return new ChangeCommand.Result(
             $"{collectionName} is created; to see its shards, run vectron-pd shards {collectionName}",
             $"shards of {collectionName} without a leader",
             picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && !shard.Retiring && shard.LeaderId == 0),

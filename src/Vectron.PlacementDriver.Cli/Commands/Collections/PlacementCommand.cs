@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
 /// <summary>
-/// <c>placement COLLECTION</c> and <c>placement set COLLECTION</c>: show and change a collection's replication factor
-/// and placement rules.
+/// <c>placement show COLLECTION</c> and <c>placement set COLLECTION</c>: show and change a collection's replication
+/// factor and placement rules.
 /// </summary>
 internal static class PlacementCommand
 {
@@ -21,8 +21,8 @@ internal static class PlacementCommand
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
         return new Command("placement", "Shows or changes how many replicas a collection has, and which workers may hold them")
         {
-            Set(),
-            new Command("show", "Shows the rules of a collection") { collection }.Reports(async (session, cancellationToken) =>
+            BuildSet(),
+            new Command("show", "Shows the rules of a collection") { collection }.WithReport(async (session, cancellationToken) =>
             {
                 var name = session.GetRequired(collection);
                 return PlacementReport.Of(name, "", await GetRulesAsync(session, name, cancellationToken));
@@ -30,11 +30,11 @@ internal static class PlacementCommand
         };
     }
 
-    private static Command Set()
+    private static Command BuildSet()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
-        var (factor, required, allowedZones, forbiddenZones) = (RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone);
-        var clear = RuleOptions.Many("--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
+        var (factor, required, allowedZones, forbiddenZones) = (PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.UseZone, PlacementRuleOptions.AvoidZone);
+        var clear = PlacementRuleOptions.CreateMultiValueOption("--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
         clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
         clear.Validators.Add(result =>
         {
@@ -44,34 +44,34 @@ internal static class PlacementCommand
             }
         });
         var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
-        return new Command("set", "Changes the given rules only. Each shard then moves its replicas one at a time")
+        return new Command("set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
         {
-            collection, factor, required, allowedZones, forbiddenZones, clear, force, Change.DryRun,
-        }.Reports(async (session, cancellationToken) =>
+            collection, factor, required, allowedZones, forbiddenZones, clear, force, ChangeCommand.DryRun,
+        }.WithReport(async (session, cancellationToken) =>
         {
             var name = session.GetRequired(collection);
             var rules = await GetRulesAsync(session, name, cancellationToken);
             var clearedRules = session.Get(clear) ?? [];
             rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;
-            Replace(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
-            Replace(rules.UseZones, session.Get(allowedZones), clearedRules.Contains(UseZoneRule));
-            Replace(rules.AvoidZones, session.Get(forbiddenZones), clearedRules.Contains(AvoidZoneRule));
+            UpdateRule(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
+            UpdateRule(rules.UseZones, session.Get(allowedZones), clearedRules.Contains(UseZoneRule));
+            UpdateRule(rules.AvoidZones, session.Get(forbiddenZones), clearedRules.Contains(AvoidZoneRule));
             var request = new SetPlacementRequest { Collection = name, Rules = rules, Force = session.Get(force), RequireEnoughWorkers = !session.Get(force) };
-            if (session.Get(Change.DryRun))
+            if (session.Get(ChangeCommand.DryRun))
             {
-                var dryRun = await Change.TryAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
+                var dryRun = await ChangeCommand.DryRunAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
                 return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
             }
 
-            var changed = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-            return PlacementReport.Of(name, "changed; to see the moves, run vectron-pd moves", rules) with { Warnings = [.. changed.Warnings] };
+            var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
+            return PlacementReport.Of(name, "changed; to see the moves, run vectron-pd moves", rules) with { Warnings = [.. response.Warnings] };
         });
     }
 
     private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>
         (await session.Admin.GetPlacementAsync(new GetPlacementRequest { Collection = collection }, null, cancellationToken)).Value.Clone();
 
-    private static void Replace(RepeatedField<string> rule, string[]? values, bool isCleared)
+    private static void UpdateRule(RepeatedField<string> rule, string[]? values, bool isCleared)
     {
         if (values is { Length: > 0 } || isCleared)
         {

@@ -12,13 +12,13 @@ internal static class RouteCommand
     {
         var collection = new Argument<string>("collection") { Description = "The collection" };
         var vector = new Argument<string>("vector") { Description = "The vector's id" };
-        return new Command("route", "Shows which worker serves a vector") { collection, vector }.Reports(
+        return new Command("route", "Shows which worker serves a vector") { collection, vector }.WithReport(
             async (session, cancellationToken) =>
             {
                 var request = new GetWorkerRequest { Collection = session.GetRequired(collection), VectorId = session.GetRequired(vector) };
-                var answer = await session.Client.GetWorkerAsync(request, null, cancellationToken);
+                var response = await session.Client.GetWorkerAsync(request, null, cancellationToken);
                 return new RouteReport(
-                    request.Collection, request.VectorId, answer.Value.ShardId, answer.Value.ShardEpoch, answer.Value.GrpcAddress);
+                    request.Collection, request.VectorId, response.Value.ShardId, response.Value.ShardEpoch, response.Value.GrpcAddress);
             });
     }
 }

@@ -15,12 +15,12 @@ internal static class ScrubCommand
         var collection = new Argument<string>("collection") { Description = "The collection" };
         return new Command("scrub", "Compares the replicas of a collection by sampling; routes then avoid the replicas that lack vectors")
         {
-            collection, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun,
-        }.Reports(async (session, cancellationToken) =>
+            collection, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun,
+        }.WithReport(async (session, cancellationToken) =>
         {
             var options = ScrubOptions.Of(session);
             var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = session.GetRequired(collection) }, cancellationToken);
-            return await Scrubber.RunAsync(session.Admin, listing.Shards, options, session.Get(Change.DryRun), cancellationToken);
+            return await Scrubber.RunAsync(session.Admin, listing.Shards, options, session.Get(ChangeCommand.DryRun), cancellationToken);
         });
     }
 }

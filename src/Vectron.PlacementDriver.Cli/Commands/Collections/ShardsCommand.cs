@@ -16,10 +16,10 @@ internal static class ShardsCommand
         };
         var worker = new Option<ulong?>("--worker") { Description = "Only shards with a replica on this worker" };
         var problems = new Option<bool>("--problems") { Description = "Only shards with a problem" };
-        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health") { collection, worker, problems }.Reports(
+        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health") { collection, worker, problems }.WithReport(
             async (session, cancellationToken) =>
             {
-                var picture = await Pictures.FetchWithHealthAsync(session, cancellationToken);
+                var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
                 return session.Get(collection) is { } name && !picture.Collections.ContainsKey(name)
                     ? throw new NotFoundException($"collection '{name}' not found")
                     : ShardsReport.Of(picture, session.Get(collection), session.Get(worker), session.Get(problems));

@@ -10,73 +10,73 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 internal static class MovesCommand
 {
     /// <summary>Builds the command and its subcommands.</summary>
-    public static Command Build() => new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left") { Start(), Cancel() }.Reports(
+    public static Command Build() => new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left") { BuildStart(), BuildCancel() }.WithReport(
         async (session, cancellationToken) => MovesReport.Of((await session.Admin.GetProgressAsync(
             new GetProgressRequest(), null, cancellationToken)).Value));
 
-    private static Command Start()
+    private static Command BuildStart()
     {
-        var shard = Shard();
+        var shard = CreateShardArgument();
         var from = new Option<ulong>("--from") { Description = "The source worker", Required = true };
         var to = new Option<ulong>("--to") { Description = "The target worker", Required = true };
-        return new Change
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
             {
                 MoveReplica = new MoveReplicaRequest
                 {
                     ShardId = session.GetRequired(shard),
-                    SourceWorkerId = Sheet.Of(session.Get(from)),
-                    TargetWorkerId = Sheet.Of(session.Get(to)),
+                    SourceWorkerId = Display.Format(session.Get(from)),
+                    TargetWorkerId = Display.Format(session.Get(to)),
                 },
             }),
             Execute = async (session, change, cancellationToken) =>
             {
                 var (id, source, target) = (session.GetRequired(shard), session.Get(from), session.Get(to));
-                var warning = AsSuffix((await session.Admin.MoveReplicaAsync(change.MoveReplica, null, cancellationToken)).Value.Warning);
-                return new Change.Done(
+                var warning = FormatWarningSuffix((await session.Admin.MoveReplicaAsync(change.MoveReplica, null, cancellationToken)).Value.Warning);
+                return new ChangeCommand.Result(
                     $"shard {id} is moving from worker {source} to worker {target}{warning}",
                     "moves",
                     picture => HasMoved(picture.Shards.GetValueOrDefault(id), source, target) ? 0 : 1,
                     $"shard {id} has moved from worker {source} to worker {target}{warning}")
                 {
-                    FindAbortReason = picture => MoveOf(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see history --shard {id}" : null,
+                    FindAbortReason = picture => FindMove(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see history --shard {id}" : null,
                 };
             },
             IsLongRunning = true,
         }.AttachTo(new Command("start", "Moves one replica, under the same safety rules as balancing") { shard, from, to });
     }
 
-    private static Command Cancel()
+    private static Command BuildCancel()
     {
-        var shard = Shard();
-        DryRunRequest Request(Session session) => new() { CancelMove = new CancelMoveRequest { ShardId = session.GetRequired(shard) } };
-        return new Change
+        var shard = CreateShardArgument();
+        DryRunRequest BuildRequest(Session session) => new() { CancelMove = new CancelMoveRequest { ShardId = session.GetRequired(shard) } };
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(Request),
-            DescribeRisk = async (session, cancellationToken) => (await Change.TryAsync(session, Request(session), cancellationToken)).Notes.FirstOrDefault(),
+            BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
+            DescribeRisk = async (session, cancellationToken) => (await ChangeCommand.DryRunAsync(session, BuildRequest(session), cancellationToken)).Notes.FirstOrDefault(),
             Execute = async (session, change, cancellationToken) =>
             {
                 var id = session.GetRequired(shard);
                 var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
                 return warning.Length == 0
-                    ? new Change.Done($"the move of shard {id} is cancelled")
-                    : new Change.Done(
-                        $"the move of shard {id} is being rolled back{AsSuffix(warning)}",
+                    ? new ChangeCommand.Result($"the move of shard {id} is cancelled")
+                    : new ChangeCommand.Result(
+                        $"the move of shard {id} is being rolled back{FormatWarningSuffix(warning)}",
                         "rollbacks",
-                        picture => MoveOf(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
+                        picture => FindMove(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
                         $"the move of shard {id} is rolled back");
             },
             IsLongRunning = true,
-        }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once its old replica is being removed") { shard });
+        }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once the removal of the old replica has started") { shard });
     }
 
     private static bool HasMoved(ShardView? shard, ulong source, ulong target) =>
         shard is not null && shard.Replicas.Contains(target) && !shard.Replicas.Contains(source) && shard.Move?.SourceWorkerId != source;
 
-    private static MoveView? MoveOf(ClusterPicture picture, ulong shardId) => picture.Shards.GetValueOrDefault(shardId)?.Move;
+    private static MoveView? FindMove(ClusterPicture picture, ulong shardId) => picture.Shards.GetValueOrDefault(shardId)?.Move;
 
-    private static string AsSuffix(string warning) => warning.Length == 0 ? "" : $". {warning}";
+    private static string FormatWarningSuffix(string warning) => warning.Length == 0 ? "" : $". {warning}";
 
-    private static Argument<ulong> Shard() => new("shard") { Description = "The shard's id" };
+    private static Argument<ulong> CreateShardArgument() => new("shard") { Description = "The shard's id" };
 }

@@ -11,14 +11,14 @@ internal static class PlanCommand
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build()
     {
-        var whole = new Option<bool>("--whole") { Description = "Show all moves, not only those that can start now" };
+        var showAll = new Option<bool>("--whole") { Description = "Show all moves, not only those that can start now" };
         var draining = new Option<string[]>("--drain") { Description = "Assume that this worker is draining; may be repeated" };
-        var down = new Option<string[]>("--down") { Description = "Assume that this worker is gone for good; may be repeated" };
-        return new Command("plan", "Shows what the driver would move") { whole, draining, down, Apply() }.Reports(
+        var down = new Option<string[]>("--down") { Description = "Assume that this worker is permanently down; may be repeated" };
+        return new Command("plan", "Shows what the driver would move") { showAll, draining, down, BuildApply() }.WithReport(
             async (session, cancellationToken) => PlanReport.Of((await session.Admin.PlanMovesAsync(
                 new PlanMovesRequest
                 {
-                    Whole = session.Get(whole),
+                    Whole = session.Get(showAll),
                     DrainingWorkerIds = { session.Get(draining) ?? [] },
                     DownWorkerIds = { session.Get(down) ?? [] },
                 },
@@ -26,28 +26,28 @@ internal static class PlanCommand
                 cancellationToken)).Value));
     }
 
-    private static Command Apply()
+    private static Command BuildApply()
     {
         var hash = new Argument<string>("hash") { Description = "Hash of the plan, as shown by 'vectron-pd plan'" };
-        return new Change
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.GetRequired(hash) } }),
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.GetRequired(hash) } }),
             Execute = async (session, change, cancellationToken) =>
             {
                 // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
                 // guarantees that the fetched plan is the plan being applied.
-                var plan = session.Get(Waiting.Wait)
+                var plan = session.Get(ChangeWaiter.WaitOption)
                     ? (await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, cancellationToken)).Value
                     : new PlanMovesResponse();
                 var plannedShardIds = plan.Moves.Select(move => move.ShardId).ToHashSet();
-                var answer = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
-                var startedMessage = answer.Value.Begun switch
+                var response = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
+                var startedMessage = response.Value.Begun switch
                 {
                     0 => "no moves are needed",
                     1 => "1 move has started",
-                    var moves => string.Create(CultureInfo.InvariantCulture, $"{moves} moves have started"),
+                    var moveCount => string.Create(CultureInfo.InvariantCulture, $"{moveCount} moves have started"),
                 };
-                return answer.Value.Begun == 0 ? new Change.Done(startedMessage) : new Change.Done(
+                return response.Value.Begun == 0 ? new ChangeCommand.Result(startedMessage) : new ChangeCommand.Result(
                     startedMessage,
                     "moves of the plan",
                     picture => picture.Shards.Values.Count(shard => shard.Move is not null && plannedShardIds.Contains(shard.ShardId)),

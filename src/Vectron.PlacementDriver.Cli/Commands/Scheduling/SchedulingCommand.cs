@@ -8,33 +8,33 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 internal static class SchedulingCommand
 {
     /// <summary>Builds the <c>scheduling</c> command and its subcommands.</summary>
-    public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling") { Pause(), Resume() }
-        .Reports(async (session, cancellationToken) => SchedulingReport.Of(await FetchSchedulingAsync(session, cancellationToken)));
+    public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling") { BuildPause(), BuildResume() }
+        .WithReport(async (session, cancellationToken) => SchedulingReport.Of(await FetchSchedulingAsync(session, cancellationToken)));
 
     /// <summary>Builds the <c>freeze</c> command and its subcommands.</summary>
-    public static Command BuildFreeze() => new("freeze", "Controls the freeze that protects workers from an outdated state") { Declare(), Leave() };
+    public static Command BuildFreeze() => new("freeze", "Controls the freeze that protects workers from an outdated state") { BuildFreezeDeclare(), BuildFreezeLeave() };
 
-    private static Command Pause()
+    private static Command BuildPause()
     {
-        var (kind, reason) = (Kind(), Reason());
-        return new Change
+        var (kind, reason) = (CreateKindArgument(), CreateReasonOption());
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
             {
                 PauseScheduling = new PauseSchedulingRequest { Kind = session.GetRequired(kind), Reason = session.Get(reason) ?? "" },
             }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.PauseSchedulingAsync(change.PauseScheduling, null, cancellationToken);
-                return new Change.Done($"{change.PauseScheduling.Kind} is paused");
+                return new ChangeCommand.Result($"{change.PauseScheduling.Kind} is paused");
             },
         }.AttachTo(new Command("pause", "Pauses one kind of move; moves already in progress continue") { kind, reason });
     }
 
-    private static Command Resume()
+    private static Command BuildResume()
     {
-        var kind = Kind("all");
-        return new Change
+        var kind = CreateKindArgument("all");
+        return new ChangeCommand
         {
             BuildRequests = async (session, cancellationToken) =>
             {
@@ -47,42 +47,42 @@ internal static class SchedulingCommand
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.ResumeSchedulingAsync(change.ResumeScheduling, null, cancellationToken);
-                return new Change.Done($"{change.ResumeScheduling.Kind} is resumed");
+                return new ChangeCommand.Result($"{change.ResumeScheduling.Kind} is resumed");
             },
             NoChangeMessage = "nothing was paused",
         }.AttachTo(new Command("resume", "Resumes one kind of move, or all kinds") { kind });
     }
 
-    private static Command Declare()
+    private static Command BuildFreezeDeclare()
     {
-        var reason = Reason();
-        return new Change
+        var reason = CreateReasonOption();
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
             {
                 DeclareRestore = new DeclareRestoreRequest { Reason = session.Get(reason) ?? "" },
             }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.DeclareRestoreAsync(change.DeclareRestore, null, cancellationToken);
-                return new Change.Done("the cluster is frozen");
+                return new ChangeCommand.Result("the cluster is frozen");
             },
         }.AttachTo(new Command("declare", "Declares that this driver was restored from a backup: workers get empty assignment lists until the freeze ends") { reason });
     }
 
-    private static Command Leave()
+    private static Command BuildFreezeLeave()
     {
-        var force = new Option<bool>("--force") { Description = "End the freeze despite the obstacles; data held only by lost or unknown members may be deleted" };
-        return new Change
+        var force = new Option<bool>("--force") { Description = "End the freeze even if safety checks fail; data held only by lost or unknown members may be deleted" };
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
-            DescribeDestruction = (session, cancellationToken) => DescribeConsequencesAsync(session, session.Get(force), cancellationToken),
-            DryRunNotes = async (session, cancellationToken) =>
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
+            DescribeIrreversibleEffects = (session, cancellationToken) => DescribeConsequencesAsync(session, session.Get(force), cancellationToken),
+            GetDryRunNotes = async (session, cancellationToken) =>
                 await DescribeConsequencesAsync(session, session.Get(force), cancellationToken) is { } consequences ? [consequences] : [],
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
-                return new Change.Done("the cluster is no longer frozen");
+                return new ChangeCommand.Result("the cluster is no longer frozen");
             },
         }.AttachTo(new Command("leave", "Ends a freeze; new ids and epochs start above the highest values that workers have reported") { force });
     }
@@ -98,17 +98,17 @@ internal static class SchedulingCommand
 
     private static string DescribeConsequences(ClusterFreeze freeze)
     {
-        var loss = freeze.Obstacles.Count == 0
+        var dataLossText = freeze.Obstacles.Count == 0
             ? ""
             : $" Data held only by lost or unknown members may be deleted: {string.Join("; ", freeze.Obstacles)}.";
-        var adopted = freeze.DivergingShardIds.Count == 0
+        var adoptedMembersText = freeze.DivergingShardIds.Count == 0
             ? ""
             : $" {freeze.DivergingShardIds.Count} shards adopt the members that their leaders report.";
-        return $"Workers will follow their assignment lists again, and delete the shards that are not listed.{adopted}{loss}";
+        return $"Workers will follow their assignment lists again, and delete the shards that are not listed.{adoptedMembersText}{dataLossText}";
     }
 
     // This list is used only for help and shell completion. The driver decides which kinds exist.
-    private static Argument<string> Kind(params string[] extraKinds)
+    private static Argument<string> CreateKindArgument(params string[] extraKinds)
     {
         string[] kinds = ["repair", "drain", "rebalance", "leader-balance", "split", "merge", .. extraKinds];
         var kind = new Argument<string>("kind") { Description = $"{string.Join(", ", kinds[..^1])} or {kinds[^1]}" };
@@ -116,5 +116,5 @@ internal static class SchedulingCommand
         return kind;
     }
 
-    private static Option<string> Reason() => new("--reason") { Description = "Reason to record in the history" };
+    private static Option<string> CreateReasonOption() => new("--reason") { Description = "Reason to record in the history" };
 }

@@ -13,7 +13,7 @@ internal static class CanStopCommand
         var workers = new Argument<string[]>("worker") { Description = "Worker ids", Arity = ArgumentArity.ZeroOrMore };
         var zone = new Option<string>("--zone") { Description = "All workers in this zone" };
         return new Command("can-stop", "Checks whether workers can be stopped safely: quorum, redundancy, and space for their replicas") { workers, zone }
-            .Reports(async (session, cancellationToken) =>
+            .WithReport(async (session, cancellationToken) =>
             {
                 var request = new CanStopRequest { WorkerIds = { session.Get(workers) ?? [] }, Zone = session.Get(zone) ?? "" };
                 return request.WorkerIds.Count == 0 && request.Zone.Length == 0

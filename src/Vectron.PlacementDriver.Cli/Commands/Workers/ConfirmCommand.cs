@@ -13,38 +13,38 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 /// </summary>
 internal static class ConfirmCommand
 {
-    private const string Caveat = "Sampling is not a proof: a few missing vectors can go unnoticed";
+    private const string SamplingCaveat = "Sampling is not a proof: a few missing vectors can go unnoticed";
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var id = WorkerCommand.Id();
+        var id = WorkerCommand.CreateIdArgument();
         return new Command("confirm", "Scrubs a worker's shards, then marks its current copies as complete")
         {
-            id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun, Confirmation.Yes,
-        }.Runs((session, cancellationToken) => RunAsync(session, session.GetRequired(id), cancellationToken));
+            id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun, Confirmation.Yes,
+        }.WithAction((session, cancellationToken) => RunAsync(session, session.GetRequired(id), cancellationToken));
     }
 
     private static async Task<ExitCode> RunAsync(Session session, string id, CancellationToken cancellationToken)
     {
-        var (options, dryRun) = (ScrubOptions.Of(session), session.Get(Change.DryRun));
+        var (options, dryRun) = (ScrubOptions.Of(session), session.Get(ChangeCommand.DryRun));
         var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { WorkerId = id }, cancellationToken);
-        var worker = ulong.Parse(id, CultureInfo.InvariantCulture);
+        var workerId = ulong.Parse(id, CultureInfo.InvariantCulture);
         if (listing.Shards.IsEmpty)
         {
-            CommandOutput.Show(new MessageReport($"worker {worker} holds no copies, so there is nothing to confirm"), session.Json);
+            CommandOutput.Show(new MessageReport($"worker {workerId} holds no copies, so there is nothing to confirm"), session.IsJsonOutput);
             return ExitCode.Done;
         }
 
-        var scrub = await Scrubber.RunAsync(session.Admin, ExcludeOtherSearchOnlyCopies(listing, worker), options, dryRun, cancellationToken);
-        if (scrub.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == worker && copy.Status != CopyStatus.Ok)) is { } failedCopy)
+        var scrubReport = await Scrubber.RunAsync(session.Admin, ExcludeOtherSearchOnlyCopies(listing, workerId), options, dryRun, cancellationToken);
+        if (scrubReport.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == workerId && copy.Status != CopyStatus.Ok)) is { } failedCopy)
         {
-            CommandOutput.Show(scrub, session.Json);
-            CommandOutput.WriteError($"worker {worker} is not confirmed: {failedCopy.Describe()}");
+            CommandOutput.Show(scrubReport, session.IsJsonOutput);
+            CommandOutput.WriteError($"worker {workerId} is not confirmed: {failedCopy.Describe()}");
             return ExitCode.Refused;
         }
 
-        foreach (var otherCopy in scrub.Copies.Where(copy => copy.Status != CopyStatus.Ok).DistinctBy(copy => copy.WorkerId))
+        foreach (var otherCopy in scrubReport.Copies.Where(copy => copy.Status != CopyStatus.Ok).DistinctBy(copy => copy.WorkerId))
         {
             CommandOutput.WriteError($"warning: {otherCopy.Describe()}");
         }
@@ -55,32 +55,32 @@ internal static class ConfirmCommand
             Revision = listing.Revision,
             Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
         };
-        var sampled = scrub.Copies.Where(copy => copy.WorkerId == worker).Sum(copy => (long)copy.Sampled);
-        var scrubSummary = $"Worker {worker} has all {sampled} sampled vectors of its {listing.Shards.Length} shards. {Caveat}";
+        var sampledCount = scrubReport.Copies.Where(copy => copy.WorkerId == workerId).Sum(copy => (long)copy.Sampled);
+        var scrubSummary = $"Worker {workerId} has all {sampledCount} sampled vectors of its {listing.Shards.Length} shards. {SamplingCaveat}";
         CommandOutput.Show(
             dryRun
-                ? DryRunReport.Of([await Change.TryAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [scrubSummary + "."])
+                ? DryRunReport.Of([await ChangeCommand.DryRunAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [scrubSummary + "."])
                 : await ConfirmAsync(session, request, scrubSummary, cancellationToken),
-            session.Json);
+            session.IsJsonOutput);
         return ExitCode.Done;
     }
 
     private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string scrubSummary, CancellationToken cancellationToken)
     {
         Confirmation.Require(session, $"{scrubSummary}. After you confirm, gateways will search these copies, and the driver may remove other copies.");
-        var answer = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
-        return new MessageReport($"the {answer.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {scrubSummary}");
+        var response = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
+        return new MessageReport($"the {response.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {scrubSummary}");
     }
 
     // Leaves out the copies of other search-only workers. They never serve as a reference, so an unreachable
     // search-only worker must not block the confirmation.
-    private static ImmutableArray<ShardCopies> ExcludeOtherSearchOnlyCopies(CopyListing listing, ulong worker) =>
+    private static ImmutableArray<ShardCopies> ExcludeOtherSearchOnlyCopies(CopyListing listing, ulong workerId) =>
     [
         .. listing.Shards.Select(shard =>
         {
             var filteredShard = shard.Clone();
             filteredShard.Copies.Clear();
-            filteredShard.Copies.AddRange(shard.Copies.Where(copy => !copy.SearchOnly || copy.WorkerId == worker));
+            filteredShard.Copies.AddRange(shard.Copies.Where(copy => !copy.SearchOnly || copy.WorkerId == workerId));
             return filteredShard;
         }),
     ];

@@ -16,49 +16,48 @@ internal static class DrainCommand
     public static Command Build()
     {
         var worker = new Argument<string>("worker") { Description = "The worker's id" };
-        return new Change
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } }),
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } }),
             Execute = async (session, change, cancellationToken) =>
             {
                 var id = change.DrainWorker.WorkerId;
                 await session.Client.DrainWorkerAsync(change.DrainWorker, null, cancellationToken);
-                var replicas = CountReplicas(await Pictures.FetchAsync(session, cancellationToken), id);
-                if (session.Get(Waiting.Wait))
+                var replicaCount = CountReplicas(await ClusterStateReader.FetchAsync(session, cancellationToken), id);
+                if (session.Get(ChangeWaiter.WaitOption))
                 {
-                    await ReportPauseAsync(session, cancellationToken);
+                    await WarnIfDrainPausedAsync(session, cancellationToken);
                 }
 
                 var worker = ulong.Parse(id, CultureInfo.InvariantCulture);
-                return new Change.Done(
-                    $"worker {id} is draining, {replicas} replicas to move",
+                return new ChangeCommand.Result(
+                    $"worker {id} is draining, {replicaCount} replicas to move",
                     $"replicas on worker {id}",
                     picture => CountHeldReplicas(picture, worker),
                     $"worker {id} no longer holds replicas: it may be stopped and removed")
                 {
-                    FindAbortReason = DetectUndrain(worker),
-                    ExplainStall = token => ExplainWaitAsync(session, worker, token),
+                    FindAbortReason = CreateUndrainDetector(worker),
+                    ExplainStall = token => ExplainStallAsync(session, worker, token),
                 };
             },
-            ShowsWarnings = true,
+            ShouldShowWarnings = true,
             IsLongRunning = true,
         }.AttachTo(new Command(
             "drain", "Moves every replica off a worker, which keeps serving until the moves finish. The worker can never hold these shards again under its current id") { worker });
     }
 
-    // Tells the operator if draining is paused.
-    private static async Task ReportPauseAsync(Session session, CancellationToken cancellationToken)
+    private static async Task WarnIfDrainPausedAsync(Session session, CancellationToken cancellationToken)
     {
         var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
         if (scheduling.Value.Pauses.FirstOrDefault(paused => paused.Kind == "drain") is { } pause)
         {
-            CommandOutput.Note($"draining has been paused since {Sheet.Time(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run scheduling resume drain");
+            CommandOutput.WriteNote($"draining has been paused since {Display.FormatTime(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run scheduling resume drain");
         }
     }
 
     // Explains what the worker's moves are waiting for. If the worker has no moves, returns the driver's health
     // findings about the worker.
-    private static async Task<IEnumerable<string>> ExplainWaitAsync(Session session, ulong worker, CancellationToken cancellationToken)
+    private static async Task<IEnumerable<string>> ExplainStallAsync(Session session, ulong worker, CancellationToken cancellationToken)
     {
         var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
         if (progress.Moves.Where(move => move.SourceWorkerId == worker).Take(MaxExplainedMoves).ToArray() is [_, ..] moves)
@@ -74,9 +73,10 @@ internal static class DrainCommand
     }
 
     /// <summary>
-    /// Detects that the drain was cancelled. Older drivers report draining only in the worker's state, or not at all.
+    /// Creates a function that returns a message once a cluster state shows that the drain was cancelled, and null
+    /// until then. Older drivers report draining only in the worker's <c>State</c> field, or not at all.
     /// </summary>
-    internal static Func<ClusterPicture, string?> DetectUndrain(ulong worker)
+    internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong worker)
     {
         var wasDraining = false;
         return picture =>
@@ -94,14 +94,14 @@ internal static class DrainCommand
     }
 
     /// <summary>
-    /// Counts the replicas that a worker must drop before it can be removed. This includes replicas that have already
-    /// left their shard's member list.
+    /// Counts the replicas that a worker must drop before it can be removed. This includes replicas of shards that no
+    /// longer list the worker as a member.
     /// </summary>
     internal static int CountHeldReplicas(ClusterPicture picture, ulong worker) =>
         picture.Workers.TryGetValue(worker, out var view) ? view.Replicas : 0;
 
     /// <summary>Counts a worker's replicas, excluding the replicas of deleted collections.</summary>
-    /// <param name="picture">The cluster.</param>
+    /// <param name="picture">The cluster state.</param>
     /// <param name="worker">The id of a current or former worker.</param>
     public static int CountReplicas(ClusterPicture picture, string worker)
     {

@@ -19,100 +19,100 @@ internal static class WorkerCommand
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new("worker", "Drains, removes or replaces one worker")
     {
-        DrainCommand.Build(), Undrain(), Remove(), MaintenanceCommand.Build(), DiskLost(), ConfirmCommand.Build(),
+        DrainCommand.Build(), BuildUndrain(), BuildRemove(), MaintenanceCommand.Build(), BuildDiskLost(), ConfirmCommand.Build(),
     };
 
-    private static Command Undrain()
+    private static Command BuildUndrain()
     {
-        var id = Id();
-        return new Change
+        var id = CreateIdArgument();
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = session.GetRequired(id) } }),
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = session.GetRequired(id) } }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.UndrainWorkerAsync(change.UndrainWorker, null, cancellationToken);
-                return new Change.Done($"worker {change.UndrainWorker.WorkerId} is no longer draining");
+                return new ChangeCommand.Result($"worker {change.UndrainWorker.WorkerId} is no longer draining");
             },
-            ShowsWarnings = true,
-        }.AttachTo(new Command("undrain", "Stops a drain. Replicas that have moved do not return: a shard never takes a former member back") { id });
+            ShouldShowWarnings = true,
+        }.AttachTo(new Command("undrain", "Stops a drain. Replicas that have already moved do not return, because a worker cannot rejoin a shard that it has left") { id });
     }
 
-    private static Command Remove()
+    private static Command BuildRemove()
     {
-        var id = Id();
-        return new Change
+        var id = CreateIdArgument();
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest { RemoveWorker = new RemoveWorkerRequest { WorkerId = session.GetRequired(id) } }),
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { RemoveWorker = new RemoveWorkerRequest { WorkerId = session.GetRequired(id) } }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Client.RemoveWorkerAsync(change.RemoveWorker, null, cancellationToken);
-                return new Change.Done($"worker {change.RemoveWorker.WorkerId} is removed");
+                return new ChangeCommand.Result($"worker {change.RemoveWorker.WorkerId} is removed");
             },
-        }.AttachTo(new Command("remove", "Removes a worker from the list; refused while it holds replicas") { id });
+        }.AttachTo(new Command("remove", "Removes a worker from the cluster; refused while it holds replicas") { id });
     }
 
-    private static Command DiskLost()
+    private static Command BuildDiskLost()
     {
-        var id = Id();
-        return new Change
+        var id = CreateIdArgument();
+        return new ChangeCommand
         {
-            BuildRequests = Change.SingleRequest(session => new DryRunRequest { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } }),
-            DescribeDestruction = async (session, cancellationToken) =>
-                $"This retires worker {session.GetRequired(id)} for good, and any data that exists only on its disk is lost.{await DescribeLastHeartbeatAsync(session, session.GetRequired(id), cancellationToken)}",
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } }),
+            DescribeIrreversibleEffects = async (session, cancellationToken) =>
+                $"This retires worker {session.GetRequired(id)} permanently, and any data that exists only on its disk is lost.{await DescribeLastHeartbeatAsync(session, session.GetRequired(id), cancellationToken)}",
             Execute = async (session, change, cancellationToken) =>
             {
                 var worker = change.DeclareDiskLost.WorkerId;
                 await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, null, cancellationToken);
-                return new Change.Done(
+                return new ChangeCommand.Result(
                     $"worker {worker} is retired; {RestartAdvice}",
                     $"replicas on worker {worker}",
                     picture => DrainCommand.CountReplicas(picture, worker),
                     $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}");
             },
-            DryRunNotes = (session, cancellationToken) => DescribeStopImpactAsync(session, session.GetRequired(id), cancellationToken),
+            GetDryRunNotes = (session, cancellationToken) => DescribeStopImpactAsync(session, session.GetRequired(id), cancellationToken),
             IsLongRunning = true,
-        }.AttachTo(new Command("disk-lost", "Declares that a worker's data disk is lost for good: its replicas are replaced") { id });
+        }.AttachTo(new Command("disk-lost", "Declares that a worker's data disk is permanently lost: its replicas are replaced") { id });
     }
 
     // A worker that lost its disk rarely sends heartbeats. If this worker is still healthy, the operator may have given
     // the wrong id.
     private static async Task<string> DescribeLastHeartbeatAsync(Session session, string id, CancellationToken cancellationToken)
     {
-        var picture = await Pictures.FetchAsync(session, cancellationToken);
-        return ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && picture.Workers.TryGetValue(number, out var worker) && worker.Healthy
+        var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+        return ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var workerId)
+            && picture.Workers.TryGetValue(workerId, out var worker) && worker.Healthy
             ? string.Create(CultureInfo.InvariantCulture, $" The worker is running at {worker.RaftAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right worker.")
             : "";
     }
 
     /// <summary>
-    /// Describes what the shards lose while a worker is away. Returns nothing for an unknown worker, because a worker
-    /// that the driver has forgotten holds no replicas.
+    /// Describes how stopping a worker would affect its shards. Returns an empty array for a worker that the driver
+    /// does not know, because such a worker holds no replicas.
     /// </summary>
     public static async Task<ImmutableArray<string>> DescribeStopImpactAsync(Session session, string id, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = await session.Admin.CanStopAsync(new CanStopRequest { WorkerIds = { id } }, null, cancellationToken);
-            return DescribeLoss(answer.Value);
+            var response = await session.Admin.CanStopAsync(new CanStopRequest { WorkerIds = { id } }, null, cancellationToken);
+            return DescribeLoss(response.Value);
         }
-        catch (PlacementDriverException unknown) when (unknown.StatusCode == StatusCode.NotFound)
+        catch (PlacementDriverException notFound) when (notFound.StatusCode == StatusCode.NotFound)
         {
             return [];
         }
     }
 
-    private static ImmutableArray<string> DescribeLoss(CanStopResponse forecast)
+    private static ImmutableArray<string> DescribeLoss(CanStopResponse stopImpact)
     {
-        (int Shards, string What)[] losses =
+        (int ShardCount, string Consequence)[] losses =
         [
-            (forecast.ShardsLosingQuorum, $"lose their quorum, including shards {string.Join(", ", forecast.LosingQuorum.Take(MaxListedShards))}"),
-            (forecast.ShardsLosingRedundancy, "serve with reduced redundancy"),
-            (forecast.ShardsWithoutRefill, "cannot get another replica, because no other worker is eligible"),
+            (stopImpact.ShardsLosingQuorum, $"lose their quorum, including shards {string.Join(", ", stopImpact.LosingQuorum.Take(MaxListedShards))}"),
+            (stopImpact.ShardsLosingRedundancy, "serve with reduced redundancy"),
+            (stopImpact.ShardsWithoutRefill, "cannot get another replica, because no other worker is eligible"),
         ];
-        return [.. losses.Where(loss => loss.Shards > 0).Select(loss => $"While it is away, {loss.Shards} shards {loss.What}.")];
+        return [.. losses.Where(loss => loss.ShardCount > 0).Select(loss => $"While it is away, {loss.ShardCount} shards {loss.Consequence}.")];
     }
 
     /// <summary>Creates the argument for the worker's id.</summary>
-    public static Argument<string> Id() => new("id") { Description = "The worker's id" };
+    public static Argument<string> CreateIdArgument() => new("id") { Description = "The worker's id" };
 }

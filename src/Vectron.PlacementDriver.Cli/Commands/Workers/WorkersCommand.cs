@@ -11,10 +11,10 @@ internal static class WorkersCommand
     public static Command Build()
     {
         var wide = new Option<bool>("--wide") { Description = "Also show the raft address, the role and the load" };
-        return new Command("workers", "Lists the workers: location, health, replicas, load") { wide }.Reports(async (session, cancellationToken) =>
+        return new Command("workers", "Lists the workers: location, health, replicas, load") { wide }.WithReport(async (session, cancellationToken) =>
         {
             var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
-            return WorkersReport.Of(await Pictures.FetchWithHealthAsync(session, cancellationToken), scheduling.Value) with { Wide = session.Get(wide) };
+            return WorkersReport.Of(await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken), scheduling.Value) with { ShowAllColumns = session.Get(wide) };
         });
     }
 }

@@ -7,13 +7,13 @@ internal sealed class AtRiskChecker : ShardChecker
 {
     public override string Name => "shards-at-risk";
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Majority > 1 && tally.Live == tally.Majority;
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Majority > 1 && tally.LiveCount == tally.Majority;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
-        $"{Wording.Shards(shardIds, "loses its", "lose their")} majority if one more worker fails",
+        $"{Wording.FormatShards(shardIds, "loses its", "lose their")} majority if one more worker fails",
         shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2)
             ? "a shard with two replicas needs both for a majority: run placement set to raise the replication factor to 3"
             : "bring the missing workers back before you stop another");

@@ -3,12 +3,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports the workers whose replicas cannot move, see <see cref="BasicWorkers"/>.</summary>
+/// <summary>
+/// Reports basic workers, whose heartbeats contain too little information to move their replicas safely. See
+/// <see cref="BasicWorkers"/>.
+/// </summary>
 internal sealed class BasicWorkerChecker : ClusterChecker
 {
     public override string Name => "basic-workers";
 
-    public override bool BlocksMoves => true;
+    public override bool CanBlockMoves => true;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
@@ -20,7 +23,7 @@ internal sealed class BasicWorkerChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Warning,
-                $"repairs, drains and balancing are blocked for the shards on {Wording.Workers(workers)}: their heartbeats report only shard leaders, so membership changes cannot be verified",
+                $"repairs, drains and balancing are blocked for the shards on {Wording.FormatWorkers(workers)}: their heartbeats report only shard leaders, so membership changes cannot be verified",
                 "use workers that send running_shards, shard_membership and shard_progress");
         }
     }

@@ -22,33 +22,34 @@ internal sealed class DiskChecker : WorkerChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
-    public override Violation? Check(HealthContext context, Worker worker) => IsFull(context.Snapshot, worker)
+    public override Violation? Check(HealthContext context, Worker worker) => IsAboveHighWaterMark(context.Snapshot, worker)
         ? new Violation(
             Severity.Warning,
-            Sentence.Of($"the disk of {NameOf(worker)} is {worker.Load.DiskMilliPercent / 1000}% full, so it gets no new replicas"),
+            InvariantText.Of($"the disk of {DescribeWorker(worker)} is {worker.Load.DiskMilliPercent / 1000}% full, so it gets no new replicas"),
             $"add workers and rebalance{(worker.Location.Zone.Length == 0 ? "" : $" (the new workers may have to be in zone {QuotedText.Of(worker.Location.Zone)})")}, or give this worker a larger disk",
-            Degrades: worker.Load.DiskMilliPercent >= CriticalMilliPercent)
+            DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent)
         : null;
 
-    // Large replicas first, so that few have to move. But shards that would lose their last spare worker come last.
+    // Large replicas come first, so that fewer replicas have to move. However, shards that would lose their last spare
+    // worker come last.
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
-        IsFull(planning.Snapshot, worker) && worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false }
-            ? WorkerCopies.ShardsOf(planning.Snapshot, worker)
-                .OrderBy(shard => SpareDecider.CountSpareWorkers(planning.Context, shard) < 2)
+        IsAboveHighWaterMark(planning.Snapshot, worker) && worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false }
+            ? WorkerCopies.GetShards(planning.Snapshot, worker)
+                .OrderBy(shard => SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2)
                 .ThenByDescending(shard => ReplicaSize.Of(planning.Snapshot, shard).ReportedBytes)
                 .ThenBy(shard => shard.LeaderId == worker.Id)
-                .TakeWhile(_ => StaysFull(planning, worker))
+                .TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker))
             : [];
 
-    public override Wait? Mend(MovePlanning planning, Worker worker, Shard shard) =>
+    public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) =>
         planning.FindWaitForOptionalMove(shard)
         ?? planning.TryAdd(shard, MoveKind.Rebalance, worker.Id, MessageCode.PlanFullDisk.With(worker.Id, worker.Load.DiskMilliPercent / 1000));
 
-    private static bool IsFull(PlacementSnapshot snapshot, Worker worker) =>
+    private static bool IsAboveHighWaterMark(PlacementSnapshot snapshot, Worker worker) =>
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
 
-    // Workers report no disk usage per replica, so each replica is assumed to free an equal part.
-    private static bool StaysFull(MovePlanning planning, Worker worker) =>
-        (long)worker.Load.DiskMilliPercent * planning.Context.InFlight.ReplicasOf(worker)
+    // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
+    private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker) =>
+        (long)worker.Load.DiskMilliPercent * planning.Context.InFlight.GetProjectedReplicaCount(worker)
         >= (long)planning.Snapshot.Settings.DiskHighWaterMilliPercent * (worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id));
 }

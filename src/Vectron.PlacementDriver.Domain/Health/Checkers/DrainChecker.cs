@@ -16,18 +16,18 @@ internal sealed class DrainChecker : WorkerChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Drain;
 
-    public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && worker.Shards.Count - worker.RetiringShards.Count is > 0 and var replicas
+    public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && worker.Shards.Count - worker.RetiringShards.Count is > 0 and var replicaCount
         ? new Violation(
             Severity.Warning,
-            $"{NameOf(worker)} is draining and still holds {Wording.Count(replicas, "replica")}",
-            Sentence.Of($"keep it running until it is empty; to stop the drain, run worker undrain {worker.Id}"))
+            $"{DescribeWorker(worker)} is draining and still holds {Wording.FormatCount(replicaCount, "replica")}",
+            InvariantText.Of($"keep it running until it is empty; to stop the drain, run worker undrain {worker.Id}"))
         : null;
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
-        IsDraining(worker) ? WorkerCopies.ShardsOf(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id)) : [];
+        IsDraining(worker) ? WorkerCopies.GetShards(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id)) : [];
 
-    public override Wait? Mend(MovePlanning planning, Worker worker, Shard shard) =>
-        planning.FindWaitUnlessAllLive(shard)
+    public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) =>
+        planning.FindWaitForBusyOrDegradedShard(shard)
         ?? (shard.Replicas.Length > shard.ReplicationFactor
             ? new Wait(WaitReason.NotIntact, shard)
             : planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id)));

@@ -11,7 +11,7 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker) => worker is { IsDraining: true, IsServing: true, Shards.IsEmpty: true }
         ? new Violation(
             Severity.Warning,
-            $"{NameOf(worker)} is drained and holds no replicas",
-            Sentence.Of($"stop it and run worker remove {worker.Id}; to reuse the worker: stop it, empty its data directory, run worker disk-lost {worker.Id}, and start it"))
+            $"{DescribeWorker(worker)} is drained and holds no replicas",
+            InvariantText.Of($"stop it and run worker remove {worker.Id}; to reuse the worker: stop it, empty its data directory, run worker disk-lost {worker.Id}, and start it"))
         : null;
 }

@@ -5,24 +5,25 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Warns of shards whose replicas stay in place because a new replica might be empty, see <see cref="CopyRule"/>.
+/// Warns about shards whose replicas cannot move, because a new replica might receive a Raft snapshot without vectors.
+/// See <see cref="CopyRule"/>.
 /// </summary>
 internal sealed class EmptySnapshotChecker : ShardChecker
 {
     public override string Name => "copies";
 
-    public override bool BlocksMoves => true;
+    public override bool CanBlockMoves => true;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.Bootstrapped
         && (CopyRule.NewReplicaMayBeEmpty(context.Snapshot, tally.Shard)
-            || (tally.Live < tally.Shard.Replicas.Length && KeepsDeadReplica(context.Snapshot, tally.Shard)));
+            || (tally.LiveCount < tally.Shard.Replicas.Length && KeepsDeadReplica(context.Snapshot, tally.Shard)));
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"new replicas of {Wording.Shards(shardIds)} might be empty, so the current replicas stay where they are, even on dead workers; see docs/vectron-workers.md",
+        $"new replicas of {Wording.FormatShards(shardIds)} might be empty, so the current replicas stay where they are, even on dead workers; see docs/vectron-workers.md",
         "use workers that announce full_snapshots");
 
     private static bool KeepsDeadReplica(PlacementSnapshot snapshot, Shard shard) =>

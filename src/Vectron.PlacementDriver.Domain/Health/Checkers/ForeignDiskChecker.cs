@@ -8,12 +8,12 @@ internal sealed class ForeignDiskChecker : WorkerChecker
 {
     public override string Name => "worker-disk";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override Violation? Check(HealthContext context, Worker worker) => worker is { StrangeShardId: not 0, ShowsLaterState: not true }
         ? new Violation(
             Severity.Error,
-            Sentence.Of($"{NameOf(worker)} is impaired: it runs shard {worker.StrangeShardId}, which was never assigned to it"),
+            InvariantText.Of($"{DescribeWorker(worker)} is impaired: it runs shard {worker.StrangeShardId}, which was never assigned to it"),
             "its data directory belongs to another worker or cluster: mount the right one")
         : null;
 }

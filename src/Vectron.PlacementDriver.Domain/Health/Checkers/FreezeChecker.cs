@@ -8,7 +8,7 @@ internal sealed class FreezeChecker : ClusterChecker
 {
     public override string Name => "frozen";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
@@ -17,7 +17,7 @@ internal sealed class FreezeChecker : ClusterChecker
             var obstacles = FreezeReview.Of(context.Snapshot, freeze).Obstacles;
             yield return new Violation(
                 Severity.Error,
-                $"the cluster has been frozen since {Wording.Time(freeze.SinceUnixMs)}, so nothing is placed, moved or removed: {freeze.Reason}",
+                $"the cluster has been frozen since {Wording.FormatTime(freeze.SinceUnixMs)}, so nothing is placed, moved or removed: {freeze.Reason}",
                 obstacles.Any()
                     ? $"resolve this before you run freeze leave: {string.Join("; ", obstacles)}"
                     : "check that every worker is back, then run freeze leave");

@@ -8,12 +8,12 @@ internal sealed class HungWorkerChecker : WorkerChecker
 {
     public override string Name => "worker-hung";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
-    public override Violation? Check(HealthContext context, Worker worker) => worker.HungShards is { } hung
+    public override Violation? Check(HealthContext context, Worker worker) => worker.HungShards is { } hungShardIds
         ? new Violation(
             Severity.Error,
-            $"{NameOf(worker)} is impaired: it sends heartbeats, but does not serve {Wording.Shards(hung)}",
+            $"{DescribeWorker(worker)} is impaired: it sends heartbeats, but does not serve {Wording.FormatShards(hungShardIds)}",
             "check its log and restart it; meanwhile, requests go to other replicas")
         : null;
 }

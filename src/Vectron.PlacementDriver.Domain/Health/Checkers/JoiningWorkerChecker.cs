@@ -7,12 +7,12 @@ internal sealed class JoiningWorkerChecker : WorkerChecker
 {
     public override string Name => "worker-joining";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Joining
         ? new Violation(
             Severity.Warning,
-            $"{NameOf(worker)} is joining: it has registered, but has sent no heartbeat since",
+            $"{DescribeWorker(worker)} is joining: it has registered, but has sent no heartbeat since",
             "see its log: a worker should send a heartbeat every 5 s")
         : null;
 }

@@ -9,18 +9,18 @@ internal sealed class LastCopyChecker : ShardChecker
 {
     public override string Name => "last-copy";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally is { Live: > 0, CompleteCopies: <= 1, Shard.ReplicationFactor: > 1 };
+        tally is { LiveCount: > 0, CompleteCount: <= 1, Shard.ReplicationFactor: > 1 };
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        tally.CompleteCopies == 0 ? "no complete copy is live" : "only one complete copy is left";
+        tally.CompleteCount == 0 ? "no complete copy is live" : "only one complete copy is left";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
-        shardIds.Count(id => ShardTally.Of(context.Snapshot, context.Snapshot.Shards[id]).CompleteCopies == 0) is var withoutCompleteCopy && withoutCompleteCopy == shardIds.Count
-            ? $"{Wording.Shards(shardIds, "has", "have")} no complete copy on a live worker"
-            : $"{Wording.Shards(shardIds, "has", "have")} {(withoutCompleteCopy == 0 ? "only" : "at most")} one complete copy left on a live worker",
+        shardIds.Count(id => ShardTally.Of(context.Snapshot, context.Snapshot.Shards[id]).CompleteCount == 0) is var withoutCompleteCopy && withoutCompleteCopy == shardIds.Count
+            ? $"{Wording.FormatShards(shardIds, "has", "have")} no complete copy on a live worker"
+            : $"{Wording.FormatShards(shardIds, "has", "have")} {(withoutCompleteCopy == 0 ? "only" : "at most")} one complete copy left on a live worker",
         "do not stop or wipe the workers that hold these copies; run explain SHARD to see what each replica needs");
 }

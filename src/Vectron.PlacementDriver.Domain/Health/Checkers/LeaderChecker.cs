@@ -8,17 +8,17 @@ internal sealed class LeaderChecker : ShardChecker
 {
     public override string Name => "shards-leaderless";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLeader;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.Shard.LeaderId == 0
             ? "no leader yet"
-            : Sentence.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(HealthOf.Replica(snapshot, tally.Shard, tally.Shard.LeaderId))}");
+            : InvariantText.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(HealthOf.Replica(snapshot, tally.Shard, tally.Shard.LeaderId))}");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
-        $"{Wording.Shards(shardIds, "has", "have")} no serving leader, so writes fail",
-        "see shards --problems; a shard needs a majority of its replicas running");
+        $"{Wording.FormatShards(shardIds, "has", "have")} no serving leader, so writes fail",
+        "run shards --problems for details; a shard needs a majority of its replicas running");
 }

@@ -7,14 +7,14 @@ internal sealed class MajorityChecker : ShardChecker
 {
     public override string Name => "shards-no-majority";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Health >= ShardHealth.NoMajority;
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => tally.Live == 0 ? "no live replica" : "no live majority";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => tally.LiveCount == 0 ? "no live replica" : "no live majority";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
-        $"{Wording.Shards(shardIds, "has", "have")} no live majority, so writes fail",
+        $"{Wording.FormatShards(shardIds, "has", "have")} no live majority, so writes fail",
         "bring the missing workers back: a shard without a majority cannot replace its replicas");
 }

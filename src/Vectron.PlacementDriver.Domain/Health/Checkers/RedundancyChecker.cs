@@ -20,7 +20,7 @@ internal sealed class RedundancyChecker : ShardChecker
 {
     public override string Name => "shards-under-replicated";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Repair;
 
@@ -33,74 +33,74 @@ internal sealed class RedundancyChecker : ShardChecker
         [
             .. shard.Replicas.Select(id => (Id: id, Health: HealthOf.Replica(snapshot, shard, id)))
                 .Where(replica => replica.Health != ReplicaHealth.Live)
-                .Select(replica => Sentence.Of($"{HealthNames.Of(replica.Health)} on worker {replica.Id}")),
+                .Select(replica => InvariantText.Of($"{HealthNames.Of(replica.Health)} on worker {replica.Id}")),
         ];
         return tally.Describe() + (notLive.Length == 0 ? "" : $" ({string.Join(", ", notLive)})");
     }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"{Wording.Shards(shardIds, "has", "have")} too few replicas that are live and complete",
-        "see shards --problems, and explain SHARD");
+        $"{Wording.FormatShards(shardIds, "has", "have")} too few replicas that are live and complete",
+        "for details, run shards --problems, then explain SHARD");
 
-    public override Wait? Mend(MovePlanning planning, Shard shard)
+    public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        var live = planning.Snapshot.CountLive(shard);
-        return !planning.IsFree(shard) ? new Wait(WaitReason.Busy, shard)
-            : live <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
-            : live < shard.Replicas.Length ? Repair(planning, shard, live)
-            : live < shard.ReplicationFactor
-                ? planning.TryAdd(shard, MoveKind.FillUp, 0, MessageCode.PlanReplicasWanted.With(shard.Id, live, shard.ReplicationFactor))
+        var liveCount = planning.Snapshot.CountLiveReplicas(shard);
+        return !planning.CanPlanMove(shard) ? new Wait(WaitReason.Busy, shard)
+            : liveCount <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
+            : liveCount < shard.Replicas.Length ? PlanRepair(planning, shard, liveCount)
+            : liveCount < shard.ReplicationFactor
+                ? planning.TryAdd(shard, MoveKind.FillUp, 0, MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor))
             : new Wait(WaitReason.NeedsOperator, shard);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
-        var found = new SortedSet<(bool IsOnlyShort, int Live, ulong ShardId)>();
+        var shardsByUrgency = new SortedSet<(bool HasNoDeadReplica, int LiveCount, ulong ShardId)>();
         foreach (var worker in snapshot.Workers.Values)
         {
             foreach (var id in worker.IsDown ? worker.Shards : worker.StoppedShards.Select(stopped => stopped.ShardId))
             {
                 if (snapshot.FindShard(id) is { } shard && shard.Replicas.Contains(worker.Id) && snapshot.IsDead(shard, worker.Id))
                 {
-                    found.Add((false, snapshot.CountLive(shard), id));
+                    shardsByUrgency.Add((false, snapshot.CountLiveReplicas(shard), id));
                 }
             }
         }
 
-        found.UnionWith(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
-            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLive(shard) == shard.Replicas.Length)
+        shardsByUrgency.UnionWith(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLiveReplicas(shard) == shard.Replicas.Length)
             .Select(shard => (true, shard.Replicas.Length, shard.Id)));
-        return found.Select(entry => snapshot.Shards[entry.ShardId]);
+        return shardsByUrgency.Select(entry => snapshot.Shards[entry.ShardId]);
     }
 
-    private static Wait? Repair(MovePlanning planning, Shard shard, int live)
+    private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)
     {
-        var (dead, source, wait) = (0, 0UL, (Wait?)null);
+        var (deadCount, sourceId, wait) = (0, 0UL, (Wait?)null);
         foreach (var id in shard.Replicas.Sort())
         {
             if (!planning.Snapshot.IsLive(shard, id))
             {
                 var reason = FindReasonToKeep(planning, shard, id);
-                dead += reason is WaitReason.NotDeadYet or WaitReason.CutOff ? 0 : 1;
-                source = source == 0 && reason is null ? id : source;
+                deadCount += reason is WaitReason.NotDeadYet or WaitReason.CutOff ? 0 : 1;
+                sourceId = sourceId == 0 && reason is null ? id : sourceId;
                 wait ??= reason is null ? null : new Wait(reason.Value, shard, id);
             }
         }
 
-        var explanation = MessageCode.PlanDeadReplica.With(source, live, shard.Replicas.Length);
-        return source == 0 ? wait
-            : dead > 1 ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanMoreDead.With(explanation, dead))
+        var explanation = MessageCode.PlanDeadReplica.With(sourceId, liveCount, shard.Replicas.Length);
+        return sourceId == 0 ? wait
+            : deadCount > 1 ? planning.TryRemove(shard, MoveKind.Repair, sourceId, MessageCode.PlanMoreDead.With(explanation, deadCount))
             : shard.Replicas.Length > shard.ReplicationFactor
-                ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanFewerWanted.With(explanation, shard.ReplicationFactor))
-            : planning.TryAdd(shard, MoveKind.Repair, source, explanation);
+                ? planning.TryRemove(shard, MoveKind.Repair, sourceId, MessageCode.PlanFewerWanted.With(explanation, shard.ReplicationFactor))
+            : planning.TryAdd(shard, MoveKind.Repair, sourceId, explanation);
     }
 
     private static WaitReason? FindReasonToKeep(MovePlanning planning, Shard shard, ulong workerId) =>
         !planning.Snapshot.IsDead(shard, workerId) ? WaitReason.NotDeadYet
         : planning.IsCutOff(workerId) ? WaitReason.CutOff
         : !CopyRule.MayReplace(planning.Snapshot, shard, MoveKind.Repair, workerId, target: null) ? WaitReason.CopyKept
-        : GracePeriod.FindEnd(planning.Snapshot, shard, workerId) != 0 ? WaitReason.GracePeriod
+        : GracePeriod.FindEndUnixMs(planning.Snapshot, shard, workerId) != 0 ? WaitReason.GracePeriod
         : null;
 }

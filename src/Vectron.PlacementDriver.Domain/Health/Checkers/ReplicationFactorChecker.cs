@@ -12,13 +12,13 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        var wanted = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor)
+        var maxReplicationFactor = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor)
             .Append(context.Snapshot.Settings.ReplicationFactor).Max();
-        if (context.HealthyStorageWorkers < wanted)
+        if (context.HealthyStorageWorkerCount < maxReplicationFactor)
         {
             yield return new Violation(
                 Severity.Error,
-                $"shards should have {Wording.Count(wanted, "replica")}, but the cluster has {Wording.Count(context.HealthyStorageWorkers, "healthy worker")} that can hold replicas",
+                $"shards should have {Wording.FormatCount(maxReplicationFactor, "replica")}, but the cluster has {Wording.FormatCount(context.HealthyStorageWorkerCount, "healthy worker")} that can hold replicas",
                 "start more workers, or lower replication_factor for new collections");
         }
     }

@@ -3,17 +3,17 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports workers whose disk is lost, as long as they are listed.</summary>
+/// <summary>Reports workers whose disk is lost, for as long as they remain in the worker list.</summary>
 internal sealed class RetiredWorkerChecker : WorkerChecker
 {
     public override string Name => "worker-retired";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Retired
         ? new Violation(
             Severity.Warning,
-            $"{NameOf(worker)} is retired, with {Wording.Count(worker.Shards.Count, "replica")} still to replace",
-            "see moves; if no other worker is eligible, stop this worker, empty its data directory and start it: it gets a new id and can take the replicas")
+            $"{DescribeWorker(worker)} is retired, with {Wording.FormatCount(worker.Shards.Count, "replica")} still to replace",
+            "run moves to follow the repair; if no other worker is eligible, stop this worker, empty its data directory and start it: it gets a new id and can take the replicas")
         : null;
 }

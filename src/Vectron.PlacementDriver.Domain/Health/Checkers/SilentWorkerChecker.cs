@@ -9,7 +9,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
 {
     public override string Name => "worker-down";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
@@ -18,13 +18,13 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             return null;
         }
 
-        var silence = Wording.Duration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
-        var problem = $"{NameOf(worker)} is {HealthNames.Of(health)}: it has sent no heartbeat for {silence} and holds ";
+        var silenceDuration = Wording.FormatDuration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
+        var problemPrefix = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}: it has sent no heartbeat for {silenceDuration} and holds ";
         return worker.Shards.IsEmpty
-            ? new Violation(Severity.Warning, problem + "no replicas", "start it, or remove it if it is no longer needed")
+            ? new Violation(Severity.Warning, problemPrefix + "no replicas", "start it, or remove it if it is no longer needed")
             : new Violation(
                 Severity.Error,
-                problem + Wording.Count(worker.Shards.Count, "replica"),
-                Sentence.Of($"start it again; if its disk is lost, run worker disk-lost {worker.Id} so that its replicas are replaced"));
+                problemPrefix + Wording.FormatCount(worker.Shards.Count, "replica"),
+                InvariantText.Of($"start it again; if its disk is lost, run worker disk-lost {worker.Id} so that its replicas are replaced"));
     }
 }

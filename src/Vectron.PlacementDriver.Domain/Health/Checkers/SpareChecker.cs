@@ -3,27 +3,28 @@ using Vectron.PlacementDriver.Domain.Answers;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Warns of shards that have no worker left for a repair. A group never readmits a former member, so every move uses up one worker.
+/// Warns about shards that have no spare worker for a repair. A former member can never rejoin a shard's Raft group, so
+/// every move uses up one of the shard's spare workers.
 /// </summary>
 internal sealed class SpareChecker : ShardChecker
 {
-    /// <summary>What it means to have no spare worker.</summary>
-    public const string Consequence = "a dead replica can be replaced only after you add a worker";
+    /// <summary>The text that tells operators the consequence of having no spare worker.</summary>
+    public const string ConsequenceMessage = "a dead replica can be replaced only after you add a worker";
 
     public override string Name => "no-spare";
 
-    public override bool BlocksMoves => true;
+    public override bool CanBlockMoves => true;
 
-    // A cluster that is simply too small is reported once, by RoomChecker or ReplicationFactorChecker.
+    // A cluster that is simply too small is reported once, by RepairHeadroomChecker or ReplicationFactorChecker.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.ReplicationFactor > 1
-        && !context.WorkersFor(tally.Shard).HasSpare(tally.Shard)
-        && (context.HealthyStorageWorkers > tally.Shard.ReplicationFactor || tally.Shard.FormerHosts.Any(former => former.WasMember));
+        && !context.GetMatchingWorkers(tally.Shard).HasSpare(tally.Shard)
+        && (context.HealthyStorageWorkerCount > tally.Shard.ReplicationFactor || tally.Shard.FormerHosts.Any(formerHost => formerHost.WasMember));
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no spare worker";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"{Wording.Shards(shardIds, "has", "have")} no spare worker: {Consequence}",
+        $"{Wording.FormatShards(shardIds, "has", "have")} no spare worker: {ConsequenceMessage}",
         "add a worker: former members of a shard cannot rejoin it; with reserve_spare_worker=1, balancing leaves each shard one spare");
 }

@@ -12,39 +12,40 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Moves a replica out of a crowded zone or rack if a less crowded zone or rack is available.</summary>
 /// <remarks>
-/// After each move, fewer replicas share a zone or, failing that, fewer share a rack. Balancing never worsens the spread
-/// (<see cref="SpreadDecider"/>), so nothing moves back.
+/// Each move reduces the number of replicas that share a zone, or else the number that share a rack. Balancing never
+/// worsens the spread (see <see cref="SpreadDecider"/>), so it never undoes these moves.
 /// </remarks>
 internal abstract class SpreadChecker : ShardChecker
 {
-    // When limits hold back this many moves, the targets are busy, and the remaining shards can wait for a later plan.
-    private const int MaxHeldBack = 1_000;
+    // Planning stops once the concurrency limits have blocked this many moves. The target workers are busy then, so the
+    // remaining shards are left for a later plan.
+    private const int MaxThrottledMoves = 1_000;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => IsCrowded(context, tally.Shard) && FindCrowdedWorkers(context, tally.Shard).Any();
 
-    public override Wait? Mend(MovePlanning planning, Shard shard)
+    public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        if (planning.FindWaitForOptionalMove(shard) is { } notReady)
+        if (planning.FindWaitForOptionalMove(shard) is { } wait)
         {
-            return notReady;
+            return wait;
         }
 
         var snapshot = planning.Snapshot;
         var source = FindCrowdedWorkers(planning.Health, shard)
             .MaxBy(worker => (
                 Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
-                planning.Context.InFlight.ReplicasOf(worker),
+                planning.Context.InFlight.GetProjectedReplicaCount(worker),
                 worker.Id != shard.LeaderId,
                 worker.Id))!;
         var neighbours = Topology.CountNeighbours(snapshot, shard, source.Location, source.Id);
-        return planning.TryAdd(shard, MoveKind.Rebalance, source.Id, Explain(shard, source.Location, neighbours), LimitFor(neighbours));
+        return planning.TryAdd(shard, MoveKind.Rebalance, source.Id, DescribeMoveReason(shard, source.Location, neighbours), GetNeighbourLimit(neighbours));
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
-        planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes && HasEnoughLocations(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
-            ? planning.Health.Shards.TakeWhile(_ => !planning.IsBalancingLimitReached && planning.HeldBackCount < MaxHeldBack)
+        planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes && HasEnoughLocations(planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible)
+            ? planning.Health.Shards.TakeWhile(_ => !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves)
                 .Where(shard => IsCrowded(planning.Health, shard) && planning.CanCopySafely(shard.Id))
                 .Where(shard => FindCrowdedWorkers(planning.Health, shard).Any())
             : [];
@@ -55,34 +56,34 @@ internal abstract class SpreadChecker : ShardChecker
     /// <summary>Whether too many replicas of a shard share a zone or rack.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="workers">The workers that satisfy the rules of the shard's collection.</param>
-    /// <param name="colocated">The number of the shard's replicas in a zone and in a named rack.</param>
+    /// <param name="colocated">How many of the shard's replicas share a zone, and how many share a named rack.</param>
     protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated);
 
     /// <summary>
-    /// Returns the neighbour counts that the target must stay below, given those of the source. Neighbours are the
-    /// shard's other replicas in the same zone or rack.
+    /// Computes the exclusive upper limit for the target's neighbour counts from the source's neighbour counts.
+    /// A replica's neighbours are the shard's other replicas in the same zone or rack.
     /// </summary>
-    protected abstract (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours);
+    protected abstract (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours);
 
     /// <summary>The reason for moving a replica away from a location.</summary>
-    protected abstract CodedMessage Explain(Shard shard, WorkerLocation place, (int InZone, int InRack) neighbours);
+    protected abstract CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours);
 
     // A moving shard has an extra replica for a while, which is not a violation.
     private bool IsCrowded(HealthContext context, Shard shard) =>
-        context.WorkersFor(shard).Known is var workers
+        context.GetMatchingWorkers(shard).Known is var workers
         && HasEnoughLocations(workers)
         && shard.Replicas.Length <= shard.ReplicationFactor
         && IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
 
     private IEnumerable<Worker> FindCrowdedWorkers(HealthContext context, Shard shard)
     {
-        var workers = context.WorkersFor(shard).Known;
+        var workers = context.GetMatchingWorkers(shard).Known;
         foreach (var id in shard.Replicas)
         {
             var worker = context.Snapshot.Workers[id];
             var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker.Location, id);
             if (IsCrowded(shard, workers, (neighbours.InZone + 1, worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1))
-                && workers.HasLocationWithinLimit(context.Snapshot, shard, id, LimitFor(neighbours)))
+                && workers.HasLocationWithinLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
             {
                 yield return worker;
             }

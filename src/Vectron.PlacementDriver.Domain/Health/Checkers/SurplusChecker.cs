@@ -19,14 +19,14 @@ internal sealed class SurplusChecker : ShardChecker
         tally.Shard.Replicas.Length > tally.Shard.ReplicationFactor && tally.Shard.Move is null or { Kind: MoveKind.Trim };
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        Sentence.Of($"{tally.Shard.Replicas.Length} replicas instead of {tally.Shard.ReplicationFactor}");
+        InvariantText.Of($"{tally.Shard.Replicas.Length} replicas instead of {tally.Shard.ReplicationFactor}");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"{Wording.Shards(shardIds, "has", "have")} more replicas than the replication factor",
-        "see moves");
+        $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor",
+        "run vectron-pd moves to follow the removal of the extra replicas");
 
-    public override Wait? Mend(MovePlanning planning, Shard shard) => planning.FindWaitUnlessAllLive(shard) ?? planning.TryRemove(
+    public override Wait? PlanFix(MovePlanning planning, Shard shard) => planning.FindWaitForBusyOrDegradedShard(shard) ?? planning.TryRemove(
         shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.MisreplicatedShards
@@ -35,7 +35,8 @@ internal sealed class SurplusChecker : ShardChecker
         .OrderBy(shard => shard.Replicas.Length);
 
     // Chooses the replica to remove. In order of preference: a replica that may be empty, a replica that must leave
-    // anyway, the replica in the most crowded zone or rack, a follower, and the replica on the fullest worker.
+    // its worker anyway, the replica in the most crowded zone or rack, a follower, and the replica on the worker with
+    // the most replicas.
     private static ulong ChooseReplicaToRemove(MovePlanning planning, Shard shard)
     {
         var snapshot = planning.Snapshot;
@@ -46,7 +47,7 @@ internal sealed class SurplusChecker : ShardChecker
             rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
             worker.Id != shard.LeaderId,
-            planning.Context.InFlight.ReplicasOf(worker),
+            planning.Context.InFlight.GetProjectedReplicaCount(worker),
             worker.Id))!.Id;
     }
 }

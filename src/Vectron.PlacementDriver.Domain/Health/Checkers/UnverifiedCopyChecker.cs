@@ -9,26 +9,26 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
 {
     public override string Name => "copies";
 
-    public override bool Degrades => true;
+    public override bool DegradesCluster => true;
 
-    public override bool BlocksMoves => true;
+    public override bool CanBlockMoves => true;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally is { Unverified: > 0, Shard: { Bootstrapped: true, Move: null } };
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally is { UnverifiedCount: > 0, Shard: { Bootstrapped: true, Move: null } };
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        $"unverified copy on {Wording.Workers(FindUnverifiedWorkers(snapshot, tally.Shard))}";
+        $"unverified copy on {Wording.FormatWorkers(FindWorkersWithUnverifiedCopy(snapshot, tally.Shard))}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var first = context.Snapshot.Shards[shardIds[0]];
-        var worker = FindUnverifiedWorkers(context.Snapshot, first)[0];
+        var firstShard = context.Snapshot.Shards[shardIds[0]];
+        var workerId = FindWorkersWithUnverifiedCopy(context.Snapshot, firstShard)[0];
         return new Violation(
             Severity.Warning,
-            $"{Wording.Shards(shardIds, "has", "have")} an unverified replica that might lack vectors"
-                + (shardIds.Count == 1 ? Sentence.Of($" on worker {worker}") : Sentence.Of($", such as shard {first.Id} on worker {worker}")),
-            Sentence.Of($"check it with vectron-pd scrub {QuotedText.Of(first.Collection)}, then run vectron-pd worker confirm {worker}"));
+            $"{Wording.FormatShards(shardIds, "has", "have")} an unverified replica that might lack vectors"
+                + (shardIds.Count == 1 ? InvariantText.Of($" on worker {workerId}") : InvariantText.Of($", such as shard {firstShard.Id} on worker {workerId}")),
+            InvariantText.Of($"check it with vectron-pd scrub {QuotedText.Of(firstShard.Collection)}, then run vectron-pd worker confirm {workerId}"));
     }
 
-    private static ulong[] FindUnverifiedWorkers(PlacementSnapshot snapshot, Shard shard) =>
+    private static ulong[] FindWorkersWithUnverifiedCopy(PlacementSnapshot snapshot, Shard shard) =>
         [.. shard.Replicas.Where(id => HealthOf.Copy(snapshot, shard, id) == CopyHealth.Unverified)];
 }

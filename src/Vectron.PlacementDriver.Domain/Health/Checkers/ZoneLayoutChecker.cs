@@ -5,19 +5,19 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Warns of workers without a zone, and of a zone that is much smaller than the others, which suggests a misspelt name.
+/// Warns about workers without a zone, and about a zone that is much smaller than the others (often a misspelt name).
 /// Spreading replicas over zones takes priority over balance, so the few workers in a small zone get many replicas.
 /// </summary>
 internal sealed class ZoneLayoutChecker : ClusterChecker
 {
-    private const int SmallerByFactor = 3;
+    private const int SmallZoneRatio = 3;
 
     public override string Name => "zone-layout";
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        var workers = context.WorkersFor(CollectionPlacement.Anywhere).Known;
-        if (workers.Zones < 2)
+        var workers = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
+        if (workers.ZoneCount < 2)
         {
             yield break;
         }
@@ -26,22 +26,22 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
         [
             .. workers.Workers.GroupBy(worker => worker.Location.Zone, StringComparer.Ordinal).Select(zone => (zone.Key, zone.Select(worker => worker.Id).ToArray())),
         ];
-        var largest = zones.MaxBy(zone => zone.WorkerIds.Length);
+        var largestZone = zones.MaxBy(zone => zone.WorkerIds.Length);
         foreach (var (name, workerIds) in zones.Length < 2 ? [] : zones)
         {
             if (name.Length == 0)
             {
                 yield return new Violation(
                     Severity.Warning,
-                    $"{Wording.Workers(workerIds)} {(workerIds.Length == 1 ? "reports" : "report")} no zone, but other workers do",
+                    $"{Wording.FormatWorkers(workerIds)} {(workerIds.Length == 1 ? "reports" : "report")} no zone, but other workers do",
                     "set a zone on every worker");
             }
-            else if (workerIds.Length * SmallerByFactor <= largest.WorkerIds.Length && largest.Name.Length > 0)
+            else if (workerIds.Length * SmallZoneRatio <= largestZone.WorkerIds.Length && largestZone.Name.Length > 0)
             {
                 yield return new Violation(
                     Severity.Warning,
-                    $"zone {QuotedText.Of(name)} has only {Wording.Workers(workerIds)}, but zone {QuotedText.Of(largest.Name)} has "
-                        + $"{Wording.Count(largest.WorkerIds.Length, "worker")}, so the small zone may get far more replicas per worker",
+                    $"zone {QuotedText.Of(name)} has only {Wording.FormatWorkers(workerIds)}, but zone {QuotedText.Of(largestZone.Name)} has "
+                        + $"{Wording.FormatCount(largestZone.WorkerIds.Length, "worker")}, so the small zone may get far more replicas per worker",
                     "check the spelling of the zone, or add workers to it");
             }
         }

@@ -8,32 +8,32 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Spreads shards that have more replicas in one zone than they would have if spread evenly over the zones.
+/// Moves replicas out of a zone that holds more than its even share of a shard's replicas.
 /// </summary>
 internal sealed class ZoneSpreadChecker : SpreadChecker
 {
     public override string Name => "zone-spread";
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        Sentence.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InZone} replicas in one zone");
+        InvariantText.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InZone} replicas in one zone");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var shardsAtRisk = shardIds.Count(id => !Topology.SurvivesAnyZone(context.Snapshot, context.Snapshot.Shards[id]));
+        var shardsAtRisk = shardIds.Count(id => !Topology.SurvivesAnyZoneFailure(context.Snapshot, context.Snapshot.Shards[id]));
         return new Violation(
             Severity.Warning,
-            $"{Wording.Shards(shardIds, "has", "have")} too many replicas in one zone"
-                + (shardsAtRisk == 0 ? "" : shardsAtRisk == shardIds.Count ? " and would stop if that zone failed" : Sentence.Of($"; {shardsAtRisk} of them would stop if that zone failed")),
+            $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one zone"
+                + (shardsAtRisk == 0 ? "" : shardsAtRisk == shardIds.Count ? " and would stop if that zone failed" : InvariantText.Of($"; {shardsAtRisk} of them would stop if that zone failed")),
             "add workers to the other zones; former members of a shard cannot rejoin it");
     }
 
-    protected override bool HasEnoughLocations(Topology workers) => workers.Zones > 1;
+    protected override bool HasEnoughLocations(Topology workers) => workers.ZoneCount > 1;
 
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
-        colocated.InZone > (shard.Replicas.Length + workers.Zones - 1) / workers.Zones;
+        colocated.InZone > (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
 
-    protected override (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
+    protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
 
-    protected override CodedMessage Explain(Shard shard, WorkerLocation place, (int InZone, int InRack) neighbours) =>
-        MessageCode.PlanCrowdedZone.With(shard.Id, neighbours.InZone + 1, place.Zone);
+    protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>
+        MessageCode.PlanCrowdedZone.With(shard.Id, neighbours.InZone + 1, location.Zone);
 }

@@ -9,15 +9,15 @@ internal sealed class AliveDecider : IDecider
     public string Name => "alive";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersUnhealthy.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersUnhealthy.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Worker.Healthy ? Verdict.Yes : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Worker.Healthy ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        question.Worker.Healthy
-            ? MessageCode.DeciderAlive.With(question.Worker.Id)
-            : MessageCode.DeciderSilent.With(question.Worker.Id, (question.Context.State.ClockUnixMs - question.Worker.LastHeartbeatUnixMs) / 1000);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        request.Worker.Healthy
+            ? MessageCode.DeciderAlive.With(request.Worker.Id)
+            : MessageCode.DeciderSilent.With(request.Worker.Id, (request.Context.State.ClockUnixMs - request.Worker.LastHeartbeatUnixMs) / 1000);
 }

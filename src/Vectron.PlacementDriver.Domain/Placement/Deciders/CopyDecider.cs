@@ -9,18 +9,18 @@ internal sealed class CopyDecider : IDecider
     public string Name => "copy";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersWithoutCopy.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersWithoutCopy.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Kind is not { } kind
-        || CopyRule.MayReplace(question.Context.State, question.Shard!, kind, question.SourceId, question.Worker)
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Kind is not { } kind
+        || CopyRule.MayReplace(request.Context.State, request.Shard!, kind, request.SourceId, request.Worker)
             ? Verdict.Yes
             : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        Evaluate(question) == Verdict.Yes
-            ? MessageCode.DeciderCopy.With(question.Worker.Id, question.Shard!.Id)
-            : CopyRule.ExplainWhyKept(question.Context.State, question.Shard!, question.SourceId);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        Evaluate(request) == Verdict.Yes
+            ? MessageCode.DeciderCopy.With(request.Worker.Id, request.Shard!.Id)
+            : CopyRule.ExplainWhyKept(request.Context.State, request.Shard!, request.SourceId);
 }

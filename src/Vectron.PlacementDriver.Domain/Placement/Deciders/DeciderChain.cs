@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <summary>The single chain of deciders, used for creation, repair, drain, balancing, dry runs and explanations.</summary>
 public static class DeciderChain
 {
-    /// <summary>Deciders that look only at the worker, in the order in which they are asked.</summary>
+    /// <summary>Deciders that look only at the worker, in evaluation order.</summary>
     public static ImmutableArray<IDecider> WorkerDeciders { get; } =
     [
         new JoinedDecider(),
@@ -14,10 +14,10 @@ public static class DeciderChain
         new DrainOrMaintenanceDecider(),
         new RoleDecider(),
         new ForeignDiskDecider(),
-        new DiskDecider(),
+        new DiskUsageDecider(),
     ];
 
-    /// <summary>Deciders that look at the worker and the shard, in the order in which they are asked.</summary>
+    /// <summary>Deciders that look at the worker and the shard, in evaluation order.</summary>
     public static ImmutableArray<IDecider> ShardDeciders { get; } =
     [
         new MemberDecider(),
@@ -25,53 +25,53 @@ public static class DeciderChain
         new ProtocolDecider(),
         new CopyDecider(),
         new FailedStartDecider(),
-        new SteadyDecider(),
-        new RulesDecider(),
+        new FrequentRestartDecider(),
+        new CollectionRulesDecider(),
         new SpreadDecider(),
-        new SpareDecider(),
-        new ListDecider(),
+        new SpareWorkerDecider(),
+        new AssignmentListSizeDecider(),
         new DiskSpaceDecider(),
         new MoveLimitDecider(),
     ];
 
     /// <summary>The verdict of the worker deciders: the first objection, or Yes.</summary>
-    public static Verdict EvaluateWorker(in PlacementQuestion question) => Evaluate(WorkerDeciders, question);
+    public static Verdict EvaluateWorker(in PlacementRequest request) => Evaluate(WorkerDeciders, request);
 
     /// <summary>The verdict of the shard deciders: the first objection, or Yes.</summary>
-    public static Verdict EvaluateShard(in PlacementQuestion question) => Evaluate(ShardDeciders, question);
+    public static Verdict EvaluateShard(in PlacementRequest request) => Evaluate(ShardDeciders, request);
 
     /// <summary>The verdict of the whole chain: the first objection, or Yes.</summary>
-    public static Verdict Evaluate(in PlacementQuestion question)
+    public static Verdict Evaluate(in PlacementRequest request)
     {
-        var verdict = EvaluateWorker(question);
-        return verdict == Verdict.Yes && question.Shard is not null ? EvaluateShard(question) : verdict;
+        var verdict = EvaluateWorker(request);
+        return verdict == Verdict.Yes && request.Shard is not null ? EvaluateShard(request) : verdict;
     }
 
     /// <summary>The first decider that objects; null when none does.</summary>
-    public static IDecider? FindRefusal(in PlacementQuestion question) =>
-        FindRefusal(WorkerDeciders, question)
-        ?? (question.Shard is null ? null : FindRefusal(ShardDeciders, question));
+    public static IDecider? FindObjectingDecider(in PlacementRequest request) =>
+        FindObjectingDecider(WorkerDeciders, request)
+        ?? (request.Shard is null ? null : FindObjectingDecider(ShardDeciders, request));
 
-    /// <summary>Returns the answer of every decider, with its reason.</summary>
-    public static ImmutableArray<Decision> Explain(in PlacementQuestion question)
+    /// <summary>Returns the verdict of every decider, with its reason.</summary>
+    public static ImmutableArray<Decision> Explain(in PlacementRequest request)
     {
         var decisions = ImmutableArray.CreateBuilder<Decision>();
-        foreach (var decider in question.Shard is null ? WorkerDeciders : WorkerDeciders.AddRange(ShardDeciders))
+        foreach (var decider in request.Shard is null ? WorkerDeciders : WorkerDeciders.AddRange(ShardDeciders))
         {
-            decisions.Add(new Decision(decider.Name, decider.Evaluate(question), decider.Explain(question)));
+            decisions.Add(new Decision(decider.Name, decider.Evaluate(request), decider.Explain(request)));
         }
 
         return decisions.ToImmutable();
     }
 
-    private static Verdict Evaluate(ImmutableArray<IDecider> deciders, in PlacementQuestion question) =>
-        FindRefusal(deciders, question)?.Evaluate(question) ?? Verdict.Yes;
+    private static Verdict Evaluate(ImmutableArray<IDecider> deciders, in PlacementRequest request) =>
+        FindObjectingDecider(deciders, request)?.Evaluate(request) ?? Verdict.Yes;
 
-    private static IDecider? FindRefusal(ImmutableArray<IDecider> deciders, in PlacementQuestion question)
+    private static IDecider? FindObjectingDecider(ImmutableArray<IDecider> deciders, in PlacementRequest request)
     {
         foreach (var decider in deciders)
         {
-            if (decider.Evaluate(question) != Verdict.Yes)
+            if (decider.Evaluate(request) != Verdict.Yes)
             {
                 return decider;
             }

@@ -9,15 +9,15 @@ internal sealed class DrainOrMaintenanceDecider : IDecider
     public string Name => "staying";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersStaying.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersStaying.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Worker.IsDraining || question.Worker.IsInMaintenance ? Verdict.No : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Worker.IsDraining || request.Worker.IsInMaintenance ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        question.Worker.IsDraining ? MessageCode.DeciderDraining.With(question.Worker.Id)
-        : question.Worker.IsInMaintenance ? MessageCode.DeciderInMaintenance.With(question.Worker.Id)
-        : MessageCode.DeciderStays.With(question.Worker.Id);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        request.Worker.IsDraining ? MessageCode.DeciderDraining.With(request.Worker.Id)
+        : request.Worker.IsInMaintenance ? MessageCode.DeciderInMaintenance.With(request.Worker.Id)
+        : MessageCode.DeciderStays.With(request.Worker.Id);
 }

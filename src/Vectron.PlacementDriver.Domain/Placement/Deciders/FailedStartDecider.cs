@@ -11,24 +11,24 @@ internal sealed class FailedStartDecider : IDecider
     public string Name => "failed-start";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersThatFailed.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersThatFailed.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question)
+    public Verdict Evaluate(in PlacementRequest request)
     {
-        var now = question.Context.State.ClockUnixMs;
-        if (question.Kind == MoveKind.Rebalance
-            && question.Worker.StartFailedUnixMs is var failedUnixMs and not 0
-            && now - failedUnixMs < MoveLimits.BalancingCooldownMs)
+        var nowUnixMs = request.Context.State.ClockUnixMs;
+        if (request.Kind == MoveKind.Rebalance
+            && request.Worker.StartFailedUnixMs is var failedUnixMs and not 0
+            && nowUnixMs - failedUnixMs < MoveLimits.BalancingCooldownMs)
         {
             return Verdict.No;
         }
 
-        foreach (var former in question.Shard!.FormerHosts)
+        foreach (var formerHost in request.Shard!.FormerHosts)
         {
-            if (!former.WasMember
-                && former.WorkerId == question.Worker.Id
-                && now - former.UnixMs < MoveLimits.FailureCooldownMs)
+            if (!formerHost.WasMember
+                && formerHost.WorkerId == request.Worker.Id
+                && nowUnixMs - formerHost.UnixMs < MoveLimits.FailureCooldownMs)
             {
                 return Verdict.No;
             }
@@ -38,21 +38,21 @@ internal sealed class FailedStartDecider : IDecider
     }
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        Evaluate(question) == Verdict.Yes
-            ? MessageCode.DeciderStartsWell.With(question.Worker.Id)
-            : HasNoRecentFailure(question)
-            ? MessageCode.DeciderMoveEndedLately.With(question.Worker.Id, question.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)
+    public CodedMessage Explain(in PlacementRequest request) =>
+        Evaluate(request) == Verdict.Yes
+            ? MessageCode.DeciderStartsWell.With(request.Worker.Id)
+            : HasNoRecentFailure(request)
+            ? MessageCode.DeciderMoveEndedLately.With(request.Worker.Id, request.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)
             : MessageCode.DeciderStartFailed.With(
-                question.Worker.Id,
-                question.Shard!.Id,
+                request.Worker.Id,
+                request.Shard!.Id,
                 MoveLimits.FailureCooldownMs / 60_000,
                 MoveLimits.BalancingCooldownMs / 60_000);
 
     // A cancelled move also blocks the worker for a while, so that the same move is not planned again at once. But a
     // cancellation does not count as a failure.
-    private static bool HasNoRecentFailure(in PlacementQuestion question) =>
-        question.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
-        && (question.Worker.StartFailedUnixMs == 0
-            || question.Context.State.ClockUnixMs - question.Worker.StartFailedUnixMs >= MoveLimits.BalancingCooldownMs);
+    private static bool HasNoRecentFailure(in PlacementRequest request) =>
+        request.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
+        && (request.Worker.StartFailedUnixMs == 0
+            || request.Context.State.ClockUnixMs - request.Worker.StartFailedUnixMs >= MoveLimits.BalancingCooldownMs);
 }

@@ -2,24 +2,26 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects workers whose disk holds data of another cluster, or of a newer state of this cluster.</summary>
+/// <summary>
+/// Rejects workers whose disk holds data from another cluster, or data that is newer than this cluster's state.
+/// </summary>
 internal sealed class ForeignDiskDecider : IDecider
 {
     /// <inheritdoc/>
     public string Name => "history";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersOfAnotherHistory.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersOfAnotherHistory.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Worker.IsHeldBack ? Verdict.No : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Worker.AreAssignmentsWithheld ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        question.Worker is { StrangeShardId: 0, ShowsLaterState: true }
-            ? MessageCode.WorkerShowsLaterState.With(question.Worker.Id)
-        : question.Worker.StrangeShardId == 0
-            ? MessageCode.DeciderOwnHistory.With(question.Worker.Id)
-            : MessageCode.DeciderStrangeShard.With(question.Worker.Id, question.Worker.StrangeShardId);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        request.Worker is { StrangeShardId: 0, ShowsLaterState: true }
+            ? MessageCode.WorkerShowsLaterState.With(request.Worker.Id)
+        : request.Worker.StrangeShardId == 0
+            ? MessageCode.DeciderOwnHistory.With(request.Worker.Id)
+            : MessageCode.DeciderStrangeShard.With(request.Worker.Id, request.Worker.StrangeShardId);
 }

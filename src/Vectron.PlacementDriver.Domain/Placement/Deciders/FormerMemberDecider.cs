@@ -3,33 +3,35 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects former members of a group, and workers at the address of a current member.</summary>
+/// <summary>
+/// Rejects former members of the shard's Raft group, and workers that have the same address as a current member.
+/// </summary>
 internal sealed class FormerMemberDecider : IDecider
 {
     /// <inheritdoc/>
     public string Name => "former-member";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersFormerMembers.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersFormerMembers.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        WasMember(question) || IsAddressInUse(question) ? Verdict.No : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        WasMember(request) || IsAddressInUse(request) ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        Evaluate(question) == Verdict.Yes
-            ? MessageCode.DeciderNeverMember.With(question.Worker.Id, question.Shard!.Id)
-            : (WasMember(question) || !MatchesByIdOnly(question) ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse)
-                .With(question.Worker.Id, question.Worker.RaftAddress, question.Shard!.Id);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        Evaluate(request) == Verdict.Yes
+            ? MessageCode.DeciderNeverMember.With(request.Worker.Id, request.Shard!.Id)
+            : (WasMember(request) || !IdentifiesMembersByIdOnly(request) ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse)
+                .With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id);
 
-    private static bool WasMember(in PlacementQuestion question)
+    private static bool WasMember(in PlacementRequest request)
     {
-        var worker = question.Worker;
-        var matchesByIdOnly = MatchesByIdOnly(question);
-        foreach (var former in question.Shard!.FormerHosts)
+        var worker = request.Worker;
+        var matchesByIdOnly = IdentifiesMembersByIdOnly(request);
+        foreach (var formerHost in request.Shard!.FormerHosts)
         {
-            if (former.WasMember && (former.WorkerId == worker.Id || (!matchesByIdOnly && former.RaftAddress == worker.RaftAddress)))
+            if (formerHost.WasMember && (formerHost.WorkerId == worker.Id || (!matchesByIdOnly && formerHost.RaftAddress == worker.RaftAddress)))
             {
                 return true;
             }
@@ -39,14 +41,14 @@ internal sealed class FormerMemberDecider : IDecider
     }
 
     // A worker may have taken over the address of a member whose disk was lost. That member must leave first.
-    private static bool IsAddressInUse(in PlacementQuestion question)
+    private static bool IsAddressInUse(in PlacementRequest request)
     {
-        foreach (var host in question.Shard!.Hosts)
+        foreach (var hostId in request.Shard!.Hosts)
         {
-            if (host != question.Worker.Id
-                && question.Context.State.FindWorker(host) is { } other
-                && other.RaftAddress == question.Worker.RaftAddress
-                && !(MatchesByIdOnly(question) && host == question.SourceId && other.IsRetired))
+            if (hostId != request.Worker.Id
+                && request.Context.State.FindWorker(hostId) is { } otherWorker
+                && otherWorker.RaftAddress == request.Worker.RaftAddress
+                && !(IdentifiesMembersByIdOnly(request) && hostId == request.SourceId && otherWorker.IsRetired))
             {
                 return true;
             }
@@ -55,6 +57,6 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    private static bool MatchesByIdOnly(in PlacementQuestion question) =>
-        question.Context.State.FeatureLevel >= FeatureLevels.FormerMembersById;
+    private static bool IdentifiesMembersByIdOnly(in PlacementRequest request) =>
+        request.Context.State.FeatureLevel >= FeatureLevels.FormerMembersById;
 }

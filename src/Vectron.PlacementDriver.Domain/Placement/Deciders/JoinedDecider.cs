@@ -10,15 +10,15 @@ internal sealed class JoinedDecider : IDecider
     public string Name => "joined";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersJoining.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersJoining.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Worker.State == WorkerState.Joining ? Verdict.No : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Worker.State == WorkerState.Joining ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        question.Worker.State == WorkerState.Joining
-            ? MessageCode.DeciderNotHeardYet.With(question.Worker.Id)
-            : MessageCode.DeciderJoined.With(question.Worker.Id);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        request.Worker.State == WorkerState.Joining
+            ? MessageCode.DeciderNotHeardYet.With(request.Worker.Id)
+            : MessageCode.DeciderJoined.With(request.Worker.Id);
 }

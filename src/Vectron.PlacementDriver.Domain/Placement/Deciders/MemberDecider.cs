@@ -9,17 +9,17 @@ internal sealed class MemberDecider : IDecider
     public string Name => "member";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersHavingShard.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersHavingShard.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Shard!.IsHost(question.Worker.Id) || question.Shard.Move?.TargetId == question.Worker.Id
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Shard!.IsHost(request.Worker.Id) || request.Shard.Move?.TargetId == request.Worker.Id
             ? Verdict.No
             : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        Evaluate(question) == Verdict.Yes
-            ? MessageCode.DeciderNothingOfShard.With(question.Worker.Id, question.Shard!.Id)
-            : MessageCode.DeciderHasShard.With(question.Worker.Id, question.Shard!.Id);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        Evaluate(request) == Verdict.Yes
+            ? MessageCode.DeciderNothingOfShard.With(request.Worker.Id, request.Shard!.Id)
+            : MessageCode.DeciderHasShard.With(request.Worker.Id, request.Shard!.Id);
 }

@@ -9,31 +9,31 @@ internal sealed class MoveLimitDecider : IDecider
     public string Name => "move-limits";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersBusy.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersBusy.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        FindLimit(question) is null ? Verdict.Yes : Verdict.Throttle;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        FindReachedLimit(request) is null ? Verdict.Yes : Verdict.Throttle;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        FindLimit(question) ?? MessageCode.DeciderMovesInFlight.With(
-            question.Context.InFlight.Total, question.Context.InFlight.CountForWorker(question.Worker.Id), question.Worker.Id);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        FindReachedLimit(request) ?? MessageCode.DeciderMovesInFlight.With(
+            request.Context.InFlight.Total, request.Context.InFlight.CountForWorker(request.Worker.Id), request.Worker.Id);
 
-    private static CodedMessage? FindLimit(in PlacementQuestion question)
+    private static CodedMessage? FindReachedLimit(in PlacementRequest request)
     {
-        var (context, shard) = (question.Context, question.Shard!);
-        if (!context.IsLimited)
+        var (context, shard) = (request.Context, request.Shard!);
+        if (!context.EnforcesMoveLimits)
         {
             return null;
         }
 
         var (moves, settings) = (context.InFlight, context.State.Settings);
-        return moves.FindLimit(settings, shard.LeaderId, question.SourceId)
-            ?? (moves.CountForWorker(question.Worker.Id) >= settings.MaxMovesPerWorker
-                ? MessageCode.TooManyMovesOfWorker.With(question.Worker.Id, settings.MaxMovesPerWorker)
-                : moves.CountIntoZone(question.Worker.Location) >= settings.MaxMovesPerZone
-                    ? MessageCode.TooManyMovesIntoZone.With(question.Worker.Location.Zone, settings.MaxMovesPerZone)
+        return moves.FindReachedLimit(settings, shard.LeaderId, request.SourceId)
+            ?? (moves.CountForWorker(request.Worker.Id) >= settings.MaxMovesPerWorker
+                ? MessageCode.TooManyMovesOfWorker.With(request.Worker.Id, settings.MaxMovesPerWorker)
+                : moves.CountIntoZone(request.Worker.Location) >= settings.MaxMovesPerZone
+                    ? MessageCode.TooManyMovesIntoZone.With(request.Worker.Location.Zone, settings.MaxMovesPerZone)
                     : null);
     }
 }

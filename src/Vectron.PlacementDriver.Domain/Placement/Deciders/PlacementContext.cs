@@ -10,18 +10,18 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <summary>The input of the deciders: one state and the moves in progress. Not thread-safe.</summary>
 public sealed class PlacementContext
 {
-    private readonly SortedDictionary<ulong, long> listBytes = [];
-    private ImmutableArray<Worker> eligible;
+    private readonly SortedDictionary<ulong, long> listBytesByWorkerId = [];
+    private ImmutableArray<Worker> eligibleWorkers;
 
     /// <summary>Creates the context for a state.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="isLimited">
+    /// <param name="enforcesMoveLimits">
     /// Whether the limits on concurrent moves apply. False when planning all the moves that are eventually needed.
     /// </param>
-    public PlacementContext(IPlacementState state, bool isLimited = true)
+    public PlacementContext(IPlacementState state, bool enforcesMoveLimits = true)
     {
         State = state;
-        IsLimited = isLimited;
+        EnforcesMoveLimits = enforcesMoveLimits;
         InFlight = MovesInFlight.Of(state);
     }
 
@@ -29,43 +29,43 @@ public sealed class PlacementContext
     public IPlacementState State { get; }
 
     /// <summary>Whether the limits on concurrent moves apply.</summary>
-    public bool IsLimited { get; }
+    public bool EnforcesMoveLimits { get; }
 
     /// <summary>The moves in progress, including those of the plan that is being made.</summary>
     public MovesInFlight InFlight { get; }
 
-    /// <summary>The workers that pass the worker deciders, in order of their ids.</summary>
+    /// <summary>The workers that all worker deciders accept, in order of their ids.</summary>
     public ImmutableArray<Worker> Eligible
     {
         get
         {
-            if (eligible.IsDefault)
+            if (eligibleWorkers.IsDefault)
             {
-                eligible = [.. State.AllWorkers.Where(worker =>
-                    DeciderChain.EvaluateWorker(new PlacementQuestion(this, worker)) == Verdict.Yes)];
+                eligibleWorkers = [.. State.AllWorkers.Where(worker =>
+                    DeciderChain.EvaluateWorker(new PlacementRequest(this, worker)) == Verdict.Yes)];
             }
 
-            return eligible;
+            return eligibleWorkers;
         }
     }
 
     /// <summary>
-    /// Whether a worker's assignment list stays within the size limit after adding shards like this one. Sizes are
-    /// cached, because measuring a long list is slow.
+    /// Whether a worker's assignment list stays within the size limit after adding shards of the given shard's
+    /// size. List sizes are cached, because measuring a long list is slow.
     /// </summary>
-    internal bool HasRoomInList(Worker worker, Shard shard, int added = 1)
+    internal bool HasRoomInAssignmentList(Worker worker, Shard shard, int addedShardCount = 1)
     {
-        var additionalShards = InFlight.ArrivingAt(worker.Id) + added;
-        if (State.FeatureLevel < FeatureLevels.DeliverableLists || worker.Shards.Count + additionalShards <= ListSize.ShardsThatAlwaysFit)
+        var additionalShards = InFlight.CountArrivingReplicas(worker.Id) + addedShardCount;
+        if (State.FeatureLevel < FeatureLevels.AssignmentListSizeLimit || worker.Shards.Count + additionalShards <= AssignmentListSize.ShardsThatAlwaysFit)
         {
             return true;
         }
 
-        if (!listBytes.TryGetValue(worker.Id, out var bytes))
+        if (!listBytesByWorkerId.TryGetValue(worker.Id, out var bytes))
         {
-            listBytes.Add(worker.Id, bytes = ListSize.Of(State, worker));
+            listBytesByWorkerId.Add(worker.Id, bytes = AssignmentListSize.Estimate(State, worker));
         }
 
-        return bytes + (additionalShards * ListSize.Of(State, shard)) <= ListSize.MaxBytes;
+        return bytes + (additionalShards * AssignmentListSize.Estimate(State, shard)) <= AssignmentListSize.MaxBytes;
     }
 }

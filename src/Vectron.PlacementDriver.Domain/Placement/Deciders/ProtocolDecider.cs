@@ -12,18 +12,18 @@ internal sealed class ProtocolDecider : IDecider
     public string Name => "protocol";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersBasic.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersBasic.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) => FindBasicWorker(question) == 0 ? Verdict.Yes : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request) => FindBasicWorkerId(request) == 0 ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) => FindBasicWorker(question) is var id and not 0
-        ? MessageCode.BasicWorkerInShard.With(id, question.Shard!.Id)
-        : MessageCode.DeciderReportsMembers.With(question.Shard!.Id);
+    public CodedMessage Explain(in PlacementRequest request) => FindBasicWorkerId(request) is var id and not 0
+        ? MessageCode.BasicWorkerInShard.With(id, request.Shard!.Id)
+        : MessageCode.DeciderReportsMembers.With(request.Shard!.Id);
 
-    private static ulong FindBasicWorker(in PlacementQuestion question) =>
-        question.Kind is null ? 0
-        : question.Worker.IsBasic ? question.Worker.Id
-        : BasicWorkers.FindHost(question.Context.State, question.Shard!);
+    private static ulong FindBasicWorkerId(in PlacementRequest request) =>
+        request.Kind is null ? 0
+        : request.Worker.IsBasic ? request.Worker.Id
+        : BasicWorkers.FindBasicHost(request.Context.State, request.Shard!);
 }

@@ -9,15 +9,15 @@ internal sealed class RoleDecider : IDecider
     public string Name => "role";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersSearchOnly.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersSearchOnly.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Worker.IsSearchOnly ? Verdict.No : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Worker.IsSearchOnly ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        question.Worker.IsSearchOnly
-            ? MessageCode.DeciderSearchOnly.With(question.Worker.Id)
-            : MessageCode.DeciderHoldsReplicas.With(question.Worker.Id);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        request.Worker.IsSearchOnly
+            ? MessageCode.DeciderSearchOnly.With(request.Worker.Id)
+            : MessageCode.DeciderHoldsReplicas.With(request.Worker.Id);
 }

@@ -9,15 +9,15 @@ internal sealed class ServingDecider : IDecider
     public string Name => "serving";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersHanging.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersHanging.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Worker.HungShards is null ? Verdict.Yes : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Worker.HungShards is null ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) =>
-        question.Worker.HungShards is { } hung
-            ? MessageCode.DeciderHanging.With(question.Worker.Id, hung.Count, hung[0])
-            : MessageCode.DeciderServing.With(question.Worker.Id);
+    public CodedMessage Explain(in PlacementRequest request) =>
+        request.Worker.HungShards is { } hungShardIds
+            ? MessageCode.DeciderHanging.With(request.Worker.Id, hungShardIds.Count, hungShardIds[0])
+            : MessageCode.DeciderServing.With(request.Worker.Id);
 }

@@ -5,7 +5,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Keeps balancing from placing replicas closer together than they were. Other kinds of moves are not restricted.
+/// Rejects a balancing move that would put more replicas of a shard into the same zone or rack. Other kinds of moves
+/// are not restricted.
 /// </summary>
 internal sealed class SpreadDecider : IDecider
 {
@@ -13,31 +14,31 @@ internal sealed class SpreadDecider : IDecider
     public string Name => "spread";
 
     /// <inheritdoc/>
-    public CodedMessage Short { get; } = MessageCode.WorkersTooClose.With();
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersTooClose.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementQuestion question)
+    public Verdict Evaluate(in PlacementRequest request)
     {
-        if (question.Kind != MoveKind.Rebalance)
+        if (request.Kind != MoveKind.Rebalance)
         {
             return Verdict.Yes;
         }
 
-        var source = question.Context.State.FindWorker(question.SourceId);
-        return source is null || CountNearbyReplicas(question, question.Worker).CompareTo(CountNearbyReplicas(question, source)) <= 0
+        var source = request.Context.State.FindWorker(request.SourceId);
+        return source is null || CountNearbyReplicas(request, request.Worker).CompareTo(CountNearbyReplicas(request, source)) <= 0
             ? Verdict.Yes
             : Verdict.No;
     }
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question)
+    public CodedMessage Explain(in PlacementRequest request)
     {
-        var (zone, rack) = CountNearbyReplicas(question, question.Worker);
-        var answer = Evaluate(question) == Verdict.Yes ? MessageCode.DeciderSpread : MessageCode.DeciderTooClose;
-        return answer.With(question.Worker.Id, zone, rack);
+        var (replicasInZone, replicasInRack) = CountNearbyReplicas(request, request.Worker);
+        var code = Evaluate(request) == Verdict.Yes ? MessageCode.DeciderSpread : MessageCode.DeciderTooClose;
+        return code.With(request.Worker.Id, replicasInZone, replicasInRack);
     }
 
     /// <summary>Counts the other replicas of the shard in the zone and in the rack of a worker.</summary>
-    public static (int InZone, int InRack) CountNearbyReplicas(in PlacementQuestion question, Worker worker) =>
-        Topology.CountNeighbours(question.Context.State, question.Shard!, worker.Location, question.SourceId, worker.Id);
+    public static (int InZone, int InRack) CountNearbyReplicas(in PlacementRequest request, Worker worker) =>
+        Topology.CountNeighbours(request.Context.State, request.Shard!, worker.Location, request.SourceId, worker.Id);
 }

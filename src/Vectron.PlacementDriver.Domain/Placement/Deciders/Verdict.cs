@@ -6,9 +6,9 @@ public enum Verdict
     /// <summary>No objection.</summary>
     Yes,
 
-    /// <summary>Not now: too many moves are in progress.</summary>
+    /// <summary>The move must wait, because too many moves are in progress.</summary>
     Throttle,
 
-    /// <summary>No, until something changes.</summary>
+    /// <summary>The worker is rejected for as long as the cause persists.</summary>
     No,
 }

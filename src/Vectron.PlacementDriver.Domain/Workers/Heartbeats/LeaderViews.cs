@@ -4,9 +4,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 internal static class LeaderViews
 {
     /// <summary>
-    /// Collects the views, in order of shard id. A worker that reports a shard's members implicitly claims to be its
-    /// leader. An explicit leader report takes precedence, because the worker collects leader reports after membership
-    /// reports. If two reports conflict, the higher leader id wins.
+    /// Returns the worker's view of who leads each shard, in order of shard id. A worker that reports a shard's members
+    /// implicitly claims to be its leader. An explicit leader report takes precedence because it is more recent: the
+    /// worker collects leader reports last. If two leader reports conflict, the higher leader id wins.
     /// </summary>
     public static List<ShardLeaderReport> Of(RecordHeartbeat heartbeat)
     {
@@ -31,25 +31,25 @@ internal static class LeaderViews
         return views;
     }
 
-    private static int Compare(ShardLeaderReport one, ShardLeaderReport other)
+    private static int Compare(ShardLeaderReport left, ShardLeaderReport right)
     {
-        var order = one.ShardId.CompareTo(other.ShardId);
-        return order != 0 ? order : one.LeaderId.CompareTo(other.LeaderId);
+        var order = left.ShardId.CompareTo(right.ShardId);
+        return order != 0 ? order : left.LeaderId.CompareTo(right.LeaderId);
     }
 
-    // Whether the sorted part of the views contains the shard.
+    // Binary search for the shard in the first sortedCount views.
     private static bool ContainsShard(List<ShardLeaderReport> views, int sortedCount, ulong shardId)
     {
-        var from = 0;
-        while (from < sortedCount)
+        var low = 0;
+        while (low < sortedCount)
         {
-            var middle = (from + sortedCount) / 2;
+            var middle = (low + sortedCount) / 2;
             if (views[middle].ShardId == shardId)
             {
                 return true;
             }
 
-            (from, sortedCount) = views[middle].ShardId < shardId ? (middle + 1, sortedCount) : (from, middle);
+            (low, sortedCount) = views[middle].ShardId < shardId ? (middle + 1, sortedCount) : (low, middle);
         }
 
         return false;

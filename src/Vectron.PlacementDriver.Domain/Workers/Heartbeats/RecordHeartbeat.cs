@@ -15,8 +15,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>
 /// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the id is
-/// unknown, removed or retired. A heartbeat that shows a state newer than the driver's can freeze the cluster, even if
-/// it is rejected.
+/// unknown, removed or retired. If a heartbeat shows that the worker knows a newer state than the driver, the cluster
+/// may be frozen, even if the heartbeat is rejected.
 /// </summary>
 public sealed record RecordHeartbeat(
     ulong WorkerId,
@@ -49,26 +49,26 @@ public sealed record RecordHeartbeat(
     {
         // The size of a 64-bit number and its JSON property name.
         const int BytesPerNumber = 36;
-        var numbers = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length));
+        var numberCount = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length));
         foreach (var report in Memberships)
         {
-            numbers += 2 + report.Members.Length;
+            numberCount += 2 + report.Members.Length;
         }
 
-        return base.EstimateBytes() + (BytesPerNumber * numbers);
+        return base.EstimateBytes() + (BytesPerNumber * numberCount);
     }
 
-    /// <summary>The cost depends on what the worker reports and hosts, not on the size of the cluster.</summary>
+    /// <summary>Applies the heartbeat. The cost depends only on the worker's shards, not on the cluster's size.</summary>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var showsNewerState = FreezeEvidence.Evaluate(draft, this);
         if (FindSender(draft) is not { } worker)
         {
-            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerIdentity.Refuse(draft, WorkerId));
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerIdentity.ExplainHeartbeatRejection(draft, WorkerId));
         }
 
-        var protocol = BasicWorkers.Detect(draft, worker, this);
-        var heartbeat = protocol == WorkerProtocol.Basic ? this with { RunningShards = BasicWorkers.FindRunning(this) } : this;
+        var protocol = BasicWorkers.DetectProtocol(draft, worker, this);
+        var heartbeat = protocol == WorkerProtocol.Basic ? this with { RunningShards = BasicWorkers.FindRunningShards(this) } : this;
         heartbeat.Record(draft, worker, protocol, showsNewerState);
         return CommandOutcome.Accepted(WorkerId);
     }
@@ -76,7 +76,7 @@ public sealed record RecordHeartbeat(
     private void Record(PlacementDraft draft, Worker worker, WorkerProtocol? protocol, bool showsNewerState)
     {
         var unassignedShardId = FindUnassignedShard(draft, worker);
-        if ((unassignedShardId != 0 || showsNewerState) != worker.IsHeldBack)
+        if ((unassignedShardId != 0 || showsNewerState) != worker.AreAssignmentsWithheld)
         {
             draft.MarkListChanged(worker.Id);
         }
@@ -89,10 +89,10 @@ public sealed record RecordHeartbeat(
             Healthy = true,
             Protocol = protocol,
             UnheardSinceMaintenance = null,
-            LastReturn = WorkerReturn.AfterHeartbeat(draft, worker),
+            LastReturn = WorkerRestartHistory.UpdateOnHeartbeat(draft, worker),
             LastHeartbeatUnixMs = draft.ClockUnixMs,
-            Load = Load.Clamped(),
-            DiskWasFull = DiskSpaceDecider.WasFull(draft, worker, Load.DiskMilliPercent) ? true : null,
+            Load = Load.Clamp(),
+            DiskWasFull = DiskSpaceDecider.ComputeDiskWasFull(draft, worker, Load.DiskMilliPercent) ? true : null,
             ShardLoads = ReplicaLoads.Merge(worker, ShardLoads),
             Indexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? ReplicaIndexes.Merge(worker, Progress) : null,
             StrangeShardId = unassignedShardId,
@@ -117,20 +117,20 @@ public sealed record RecordHeartbeat(
         ShardRetirement.ApplyHeartbeat(draft, worker, this);
     }
 
-    // A forgotten worker returns with its first heartbeat, because it may never register again on its own.
+    // A heartbeat from a forgotten worker adds the worker to the list again, because it may never re-register.
     private Worker? FindSender(PlacementDraft draft)
     {
-        if (draft.FindWorker(WorkerId) is { } known)
+        if (draft.FindWorker(WorkerId) is { } worker)
         {
-            return known.IsRetired ? null : known;
+            return worker.IsRetired ? null : worker;
         }
 
-        if (draft.FindAbsent(WorkerId) is not { Removed: false, Worker: var forgotten })
+        if (draft.FindAbsentWorker(WorkerId) is not { Removed: false, Worker: var forgotten })
         {
             return null;
         }
 
-        draft.Index(forgotten);
+        draft.PutAndIndex(forgotten);
         return forgotten;
     }
 
@@ -138,7 +138,7 @@ public sealed record RecordHeartbeat(
     {
         if (!before.Healthy && before.State == WorkerState.Ready)
         {
-            draft.Note(
+            draft.AddHistoryEntry(
                 HistorySubject.Worker,
                 (before.IsDown ? MessageCode.WorkerBackFromDown : MessageCode.WorkerBack)
                     .With(before.Id, (draft.ClockUnixMs - before.LastHeartbeatUnixMs) / 1000),
@@ -160,10 +160,10 @@ public sealed record RecordHeartbeat(
         ulong unassignedShardId = 0;
         foreach (var id in RunningShards)
         {
-            var known = worker.Shards.Contains(id)
+            var isExpected = worker.Shards.Contains(id)
                 || (id > 0 && id < draft.NextShardId
-                    && (worker.IsSearchOnly || IsGone(draft, id) || draft.FindShard(id)?.IsFormerHost(worker.Id) == true));
-            if (!known && (unassignedShardId == 0 || id < unassignedShardId))
+                    && (worker.IsSearchOnly || IsShardDeleted(draft, id) || draft.FindShard(id)?.IsFormerHost(worker.Id) == true));
+            if (!isExpected && (unassignedShardId == 0 || id < unassignedShardId))
             {
                 unassignedShardId = Math.Max(id, 1);
             }
@@ -172,7 +172,7 @@ public sealed record RecordHeartbeat(
         return unassignedShardId;
     }
 
-    private static bool IsGone(PlacementDraft draft, ulong shardId) =>
+    private static bool IsShardDeleted(PlacementDraft draft, ulong shardId) =>
         draft.FindShard(shardId) is null && !IdRange.Contains(draft.SkippedShardIds, shardId);
 
     private void RecordLeaderViews(PlacementDraft draft, Worker worker)
@@ -186,15 +186,15 @@ public sealed record RecordHeartbeat(
             }
         }
 
-        var next = 0;
+        var viewIndex = 0;
         foreach (var id in worker.Shards)
         {
-            while (next < views.Count && views[next].ShardId < id)
+            while (viewIndex < views.Count && views[viewIndex].ShardId < id)
             {
-                next++;
+                viewIndex++;
             }
 
-            var isUnreported = next == views.Count || views[next].ShardId != id;
+            var isUnreported = viewIndex == views.Count || views[viewIndex].ShardId != id;
             if (isUnreported && draft.FindShard(id) is { } shard)
             {
                 ShardLeadership.RecordView(draft, shard, worker.Id, 0);

@@ -4,6 +4,6 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>A replica's view of who leads its shard.</summary>
 /// <param name="ShardId">The shard.</param>
-/// <param name="LeaderId">A worker id; 0 when the replica knows no leader.</param>
+/// <param name="LeaderId">The leader's worker id; 0 if the replica does not know of a leader.</param>
 [method: JsonConstructor]
 public readonly record struct ShardLeaderReport(ulong ShardId, ulong LeaderId);

@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
-/// <summary>A shard leader's view of its group.</summary>
+/// <summary>The members of a shard's Raft group, as the shard's leader reports them.</summary>
 /// <param name="ShardId">The shard.</param>
 /// <param name="ConfigChangeId">Grows with every configuration change of the group.</param>
-/// <param name="Members">Worker ids.</param>
+/// <param name="Members">The worker ids of the members.</param>
 [method: JsonConstructor]
 public readonly record struct ShardMembershipReport(
     ulong ShardId, ulong ConfigChangeId, ImmutableArray<ulong> Members);

@@ -2,9 +2,11 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
-/// <summary>The progress of a replica.</summary>
+/// <summary>The progress of a replica, as its worker reports it in a heartbeat.</summary>
 /// <param name="ShardId">The shard.</param>
-/// <param name="AppliedIndex">0 until the worker's process has written to the shard.</param>
+/// <param name="AppliedIndex">
+/// The last log index that the replica has applied; 0 until the worker's process has written to the shard.
+/// </param>
 /// <param name="ShardEpoch">The epoch that the worker has adopted; 0 when unknown.</param>
 [method: JsonConstructor]
 public readonly record struct ShardProgressReport(ulong ShardId, ulong AppliedIndex, ulong ShardEpoch);

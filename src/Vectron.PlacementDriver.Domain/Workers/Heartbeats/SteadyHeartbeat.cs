@@ -7,47 +7,48 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <summary>
 /// Decides whether a heartbeat is steady, which means that it changes only routine data (see
 /// <see cref="Worker.DiffersOnlyInHeartbeatData"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
-/// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
+/// records many heartbeats in one entry (<see cref="RecordSteadyHeartbeats"/>).
 /// </summary>
 /// <remarks>
 /// <para>The heartbeat is applied to a draft, so the rules of <see cref="RecordHeartbeat"/> are not repeated
-/// here.</para> <para>Data that affects decisions about other workers must reach the log at once. So a heartbeat is
-/// never steady if the cluster is frozen, or if the worker is starting, silent, held back or in maintenance. A
-/// heartbeat is not steady either if one of the worker's shards is moving, splitting, retiring or without a leader, or
-/// has a replica that is unproven or may be cut off.</para>
+/// here.</para>
+/// <para>Data that affects decisions about other workers must reach the log at once. So a heartbeat is never steady if
+/// the cluster is frozen, or if the worker is starting, is silent, is in maintenance, or reports state that the driver
+/// does not know. Nor is it steady if one of the worker's shards is moving, splitting, retiring or leaderless, or has a
+/// replica that is not proven complete or may be cut off from its Raft group.</para>
 /// </remarks>
 public static class SteadyHeartbeat
 {
     /// <summary>Checks whether a heartbeat is steady. Costs about as much as applying the heartbeat.</summary>
     /// <param name="state">The state that the response will be based on.</param>
     /// <param name="heartbeat">What the worker reports.</param>
-    /// <param name="heard">The worker after its last steady heartbeat; null if there was none.</param>
+    /// <param name="bufferedWorker">The worker after its last steady heartbeat; null if there was none.</param>
     /// <param name="unixMs">The current time, by the cluster clock.</param>
     /// <returns>The worker after the heartbeat; null when the heartbeat has to go through the log.</returns>
-    public static Worker? Evaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? heard, long unixMs)
+    public static Worker? Evaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? bufferedWorker, long unixMs)
     {
         if (state.FeatureLevel < FeatureLevels.SteadyHeartbeats
             || state.Freeze is not null
             || heartbeat.Validate() is not null
             || state.FindWorker(heartbeat.WorkerId) is not { } worker
-            || !IsSettled(state, worker))
+            || !IsStable(state, worker))
         {
             return null;
         }
 
         var draft = new PlacementDraft(state, unixMs);
-        draft.Put(worker.WithHeartbeatDataOf(heard));
-        return heartbeat.Apply(draft).IsAccepted && draft.ChangedOnlyHeartbeatData() ? draft.FindWorker(worker.Id) : null;
+        draft.Put(worker.WithHeartbeatDataOf(bufferedWorker));
+        return heartbeat.Apply(draft).IsAccepted && draft.HasChangedOnlyHeartbeatData() ? draft.FindWorker(worker.Id) : null;
     }
 
-    private static bool IsSettled(PlacementSnapshot state, Worker worker)
+    private static bool IsStable(PlacementSnapshot state, Worker worker)
     {
         if (worker is not
             {
                 IsServing: true,
                 IsDown: false,
                 IsRetired: false,
-                IsHeldBack: false,
+                AreAssignmentsWithheld: false,
                 IsInMaintenance: false,
                 StoppedShards.IsEmpty: true,
                 MovingShards.IsEmpty: true,
@@ -61,7 +62,7 @@ public static class SteadyHeartbeat
 
         foreach (var id in worker.Shards)
         {
-            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard || !HasProvenCopies(state, shard))
+            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard || !AreReplicasProvenComplete(state, shard))
             {
                 return false;
             }
@@ -70,7 +71,7 @@ public static class SteadyHeartbeat
         return true;
     }
 
-    private static bool HasProvenCopies(PlacementSnapshot state, Shard shard)
+    private static bool AreReplicasProvenComplete(PlacementSnapshot state, Shard shard)
     {
         foreach (var id in shard.Replicas)
         {

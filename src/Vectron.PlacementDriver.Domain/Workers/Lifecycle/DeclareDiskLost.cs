@@ -15,7 +15,7 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
 {
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var worker = draft.FindWorker(WorkerId) ?? draft.FindAbsent(WorkerId)?.Worker;
+        var worker = draft.FindWorker(WorkerId) ?? draft.FindAbsentWorker(WorkerId)?.Worker;
         if (worker is null)
         {
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
@@ -23,7 +23,7 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
 
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.DiskLossNotDeclared.With(WorkerId));
+            return freeze.Reject(MessageCode.DiskLossNotDeclared.With(WorkerId));
         }
 
         if (!worker.IsRetired)

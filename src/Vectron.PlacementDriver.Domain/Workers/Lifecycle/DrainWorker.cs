@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
-/// <see cref="RejectionReason.FailedPrecondition"/> if a replica has nowhere to go.
+/// <see cref="RejectionReason.FailedPrecondition"/> if no other worker can take one of the replicas.
 /// </remarks>
 public sealed record DrainWorker(ulong WorkerId) : Command
 {
@@ -30,12 +30,12 @@ public sealed record DrainWorker(ulong WorkerId) : Command
         if (DrainCheck.FindObstacle(draft, worker) is { } obstacle)
         {
             return draft is { Freeze: { } freeze, FeatureLevel: >= FeatureLevels.CodedMessages }
-                ? freeze.Refuse(MessageCode.WorkerNotDrained.With(WorkerId))
+                ? freeze.Reject(MessageCode.WorkerNotDrained.With(WorkerId))
                 : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
         }
 
         draft.Put(worker with { DrainingSinceUnixMs = draft.ClockUnixMs });
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Worker,
             MessageCode.WorkerDraining.With(WorkerId, worker.Shards.Count),
             WorkerId);

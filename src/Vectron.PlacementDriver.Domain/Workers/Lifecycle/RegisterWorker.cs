@@ -10,14 +10,15 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 /// <summary>
 /// Registers a worker, or updates the gRPC address, capabilities, resources and location of a known worker. The outcome
-/// is the worker's id, which is always the same for the same raft address. The worker is joining until its next
-/// heartbeat.
+/// is the worker's id, which is always the same for the same raft address. The worker stays in the Joining state
+/// until its next heartbeat.
 /// </summary>
 /// <remarks>
 /// A changed <c>data_incarnation</c> means a different worker, and the old id is retired: see
-/// <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> beyond the maximum number of
-/// workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a worker with replicas registers as
-/// search-only (it would drop its replicas), or if a new id is needed while the cluster is frozen.
+/// <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> if a new worker would exceed
+/// the maximum number of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a worker with
+/// replicas registers as search-only (it would drop its replicas), or if a new id is needed while the cluster is
+/// frozen.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -37,16 +38,16 @@ public sealed record RegisterWorker(
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        if (WorkerIdentity.FindKnown(draft, this) is { } known)
+        if (WorkerIdentity.FindKnownWorker(draft, this) is { } known)
         {
             return FindConflict(known) is { } conflict
                 ? CommandOutcome.Rejected(RejectionReason.FailedPrecondition, conflict)
-                : Add(draft, known);
+                : AddOrUpdate(draft, known);
         }
 
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.NoIdForWorker.With(RaftAddress));
+            return freeze.Reject(MessageCode.NoIdForWorker.With(RaftAddress));
         }
 
         if (draft.WorkerCount >= draft.Settings.MaxWorkers)
@@ -56,10 +57,10 @@ public sealed record RegisterWorker(
                 MessageCode.TooManyWorkers.With(draft.WorkerCount, draft.Settings.MaxWorkers));
         }
 
-        return Add(draft, new Worker { Id = draft.AllocateWorkerId(), GrpcAddress = "", RaftAddress = RaftAddress });
+        return AddOrUpdate(draft, new Worker { Id = draft.AllocateWorkerId(), GrpcAddress = "", RaftAddress = RaftAddress });
     }
 
-    private CommandOutcome Add(PlacementDraft draft, Worker before)
+    private CommandOutcome AddOrUpdate(PlacementDraft draft, Worker before)
     {
         WorkerIdentity.RetirePreviousOwner(draft, this, before);
 
@@ -84,20 +85,21 @@ public sealed record RegisterWorker(
                 : [],
             HungShards = null,
             ShardLoads = [],
-            // Keep the indexes from before the restart, even across further restarts, until it is clear what the worker missed.
-            EarlierIndexes = CopyEvidence.IndexesBeforeRestart(draft, before),
+            // Keep the applied indexes from before the restart, even across further restarts, until the driver knows
+            // which log entries the worker missed.
+            EarlierIndexes = CopyEvidence.GetIndexesBeforeRestart(draft, before),
             Indexes = null,
             RetiredSinceUnixMs = 0,
-            LastReturn = WorkerReturn.AfterRegistration(draft, before),
+            LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
         };
         if (worker.HasFullSnapshots && !before.HasFullSnapshots && !before.Shards.IsEmpty)
         {
             CopyEvidence.HandleUpgrade(draft, before);
         }
 
-        Note(draft, before, worker.Id);
-        draft.Index(worker);
-        MoveEvidence.Forget(draft, worker);
+        RecordRegistration(draft, before, worker.Id);
+        draft.PutAndIndex(worker);
+        MoveEvidence.ClearEvidence(draft, worker);
         if (worker.IsSearchOnly != before.IsSearchOnly)
         {
             draft.MarkListChanged(worker.Id);
@@ -106,15 +108,15 @@ public sealed record RegisterWorker(
         return CommandOutcome.Accepted(worker.Id);
     }
 
-    private void Note(PlacementDraft draft, Worker before, ulong id)
+    private void RecordRegistration(PlacementDraft draft, Worker before, ulong id)
     {
-        var known = before.RegisteredUnixMs != 0;
-        var message = !known ? MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress)
+        var wasRegistered = before.RegisteredUnixMs != 0;
+        var message = !wasRegistered ? MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress)
             : draft.FindWorker(id) is null || before.IsRetired ? MessageCode.WorkerRegisteredAndBack.With(id, GrpcAddress, RaftAddress)
             : before.GrpcAddress != GrpcAddress
                 ? MessageCode.WorkerRegisteredElsewhere.With(id, GrpcAddress, RaftAddress, before.GrpcAddress)
             : MessageCode.WorkerRegisteredAgain.With(id, GrpcAddress, RaftAddress);
-        draft.Note(HistorySubject.Worker, message, id);
+        draft.AddHistoryEntry(HistorySubject.Worker, message, id);
     }
 
     private CodedMessage? FindConflict(Worker known) => !known.Shards.IsEmpty && Capabilities.Contains(WorkerCapability.SearchOnly)

@@ -17,7 +17,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var worker = draft.FindWorker(WorkerId)
-            ?? (draft.FindAbsent(WorkerId) is { Removed: false, Worker: var forgotten } ? forgotten : null);
+            ?? (draft.FindAbsentWorker(WorkerId) is { Removed: false, Worker: var forgotten } ? forgotten : null);
         if (worker is null)
         {
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
@@ -25,7 +25,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 
         if (draft.Freeze is { } freeze)
         {
-            return freeze.Refuse(MessageCode.WorkerNotRemoved.With(WorkerId));
+            return freeze.Reject(MessageCode.WorkerNotRemoved.With(WorkerId));
         }
 
         if (!worker.Shards.IsEmpty)
@@ -34,7 +34,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
         }
 
         draft.PutAbsent(new AbsentWorker(worker, draft.ClockUnixMs, Removed: true));
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Worker,
             MessageCode.WorkerRemoved.With(WorkerId),
             WorkerId);
@@ -43,18 +43,18 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 
     private static CodedMessage ExplainRemainingReplicas(PlacementDraft draft, Worker worker)
     {
-        var refusal = worker switch
+        var messageCode = worker switch
         {
             { IsDown: true } when MayHoldNeededCopy(draft, worker) => MessageCode.HoldsCopiesDown,
             { IsDraining: true } => MessageCode.HoldsReplicasDraining,
             { IsDown: true } => MessageCode.HoldsReplicasDown,
             _ => MessageCode.HoldsReplicas,
         };
-        return refusal.With(worker.Id, worker.Shards.Count, worker.Shards.Min);
+        return messageCode.With(worker.Id, worker.Shards.Count, worker.Shards.Min);
     }
 
-    // Whether a dead worker keeps a replica because its disk may hold a complete copy. Waiting does not help in that
-    // case.
+    // Whether a replica stays assigned to a worker that is down, because the worker's disk may hold a complete copy.
+    // In that case, waiting for the replica to be replaced does not help.
     private static bool MayHoldNeededCopy(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
         draft.FindShard(id) is { Retiring: false } shard
         && shard.Replicas.Contains(worker.Id)

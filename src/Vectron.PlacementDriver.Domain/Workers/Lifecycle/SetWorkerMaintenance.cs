@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 /// <summary>
 /// Starts maintenance for a planned restart. Until the given time, the worker keeps its replicas even if it is silent,
-/// and gets no new replicas. Routes leave the worker out if other workers can serve the shard. This also applies to a
-/// worker that is already down. A time of 0 ends maintenance early.
+/// and gets no new replicas. A shard's route omits the worker if other workers can serve the shard. A worker that is
+/// already down can be put into maintenance too. A time of 0 ends maintenance early.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, with
@@ -15,7 +15,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// <see cref="RejectionReason.FailedPrecondition"/> if the worker's disk is lost.
 /// </remarks>
 /// <param name="WorkerId">The worker.</param>
-/// <param name="UntilUnixMs">0, or a time at most <see cref="MaxDurationMs"/> ahead of the cluster clock.</param>
+/// <param name="UntilUnixMs">
+/// When maintenance ends, at most <see cref="MaxDurationMs"/> ahead of the cluster clock; 0 to end it now.
+/// </param>
 public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Command
 {
     /// <summary>Seven days. A worker that is away for longer should be drained instead.</summary>
@@ -50,13 +52,13 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
                 DownSinceUnixMs = UntilUnixMs == 0 ? worker.DownSinceUnixMs : 0,
                 UnheardSinceMaintenance = UntilUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance ? true : null,
             });
-            draft.Note(HistorySubject.Worker, Describe(draft.ClockUnixMs), WorkerId);
+            draft.AddHistoryEntry(HistorySubject.Worker, CreateHistoryMessage(draft.ClockUnixMs), WorkerId);
         }
 
         return CommandOutcome.Accepted(WorkerId);
     }
 
-    private CodedMessage Describe(long nowUnixMs) => UntilUnixMs == 0
+    private CodedMessage CreateHistoryMessage(long nowUnixMs) => UntilUnixMs == 0
         ? MessageCode.MaintenanceEnded.With(WorkerId)
         : MessageCode.MaintenanceBegun.With(WorkerId, (UntilUnixMs - nowUnixMs) / 1000);
 }

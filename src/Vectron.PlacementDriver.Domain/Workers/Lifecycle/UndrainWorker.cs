@@ -19,7 +19,7 @@ public sealed record UndrainWorker(ulong WorkerId) : Command
         if (worker.IsDraining)
         {
             draft.Put(worker with { DrainingSinceUnixMs = 0 });
-            draft.Note(
+            draft.AddHistoryEntry(
                 HistorySubject.Worker,
                 MessageCode.WorkerUndrained.With(WorkerId, worker.Shards.Count),
                 WorkerId);

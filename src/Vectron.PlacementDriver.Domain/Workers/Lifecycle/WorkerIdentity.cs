@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 /// <summary>Decides which worker an id belongs to.</summary>
 /// <remarks>
-/// An id is bound to the disk of the worker that it was assigned to. A worker fails if it starts on another worker's
-/// disk, and could vote twice if it kept its id on an empty disk. The raft address identifies the disk, unless an
-/// operator declares the disk lost or the <c>data_incarnation</c> changes.
+/// A worker id is bound to the worker's disk, for two reasons. A worker fails if it starts on a disk that was written
+/// under another id. A worker that kept its id on an empty disk could vote twice in a Raft election. The Raft address
+/// identifies the disk, unless an operator declares the disk lost or the <c>data_incarnation</c> changes.
 /// </remarks>
 internal static class WorkerIdentity
 {
@@ -18,7 +18,7 @@ internal static class WorkerIdentity
     /// </summary>
     /// <param name="draft">The state.</param>
     /// <param name="worker">The worker, in the form in which it should be stored.</param>
-    /// <param name="reason">For the history.</param>
+    /// <param name="reason">Why the id is retired; recorded in the cluster's history.</param>
     public static void Retire(PlacementDraft draft, Worker worker, CodedMessage reason)
     {
         var retired = worker with
@@ -41,7 +41,7 @@ internal static class WorkerIdentity
             ShardRetirement.HandleSilentWorker(draft, retired);
         }
 
-        draft.Note(
+        draft.AddHistoryEntry(
             HistorySubject.Worker,
             MessageCode.WorkerRetired.With(worker.Id, reason, worker.Shards.Count),
             worker.Id);
@@ -49,42 +49,42 @@ internal static class WorkerIdentity
 
     /// <summary>
     /// Finds the known worker that a registration belongs to. Normally this is the owner of the Raft address. If the
-    /// disk has changed, it is the retired worker that had this disk, if there is one.
+    /// registration names a different disk, the result is the retired worker that had that disk, if there is one.
     /// </summary>
     /// <returns>Null if the worker needs a new id.</returns>
-    public static Worker? FindKnown(PlacementDraft draft, RegisterWorker registration)
+    public static Worker? FindKnownWorker(PlacementDraft draft, RegisterWorker registration)
     {
         var known = draft.FindByRaftAddress(registration.RaftAddress);
-        return known is not null && !IsAnotherDisk(known, registration.DataIncarnation) ? known
+        return known is not null && !HasDiskChanged(known, registration.DataIncarnation) ? known
             : registration.DataIncarnation.Length == 0 ? null
-            : draft.FindRetired(registration.RaftAddress, registration.DataIncarnation);
+            : draft.FindRetiredWorker(registration.RaftAddress, registration.DataIncarnation);
     }
 
     /// <summary>
     /// Retires the previous owner of the registering worker's Raft address, if that is a different worker.
     /// </summary>
-    public static void RetirePreviousOwner(PlacementDraft draft, RegisterWorker registration, Worker now)
+    public static void RetirePreviousOwner(PlacementDraft draft, RegisterWorker registration, Worker registeringWorker)
     {
-        if (draft.FindByRaftAddress(registration.RaftAddress) is { } former && former.Id != now.Id)
+        if (draft.FindByRaftAddress(registration.RaftAddress) is { } previousOwner && previousOwner.Id != registeringWorker.Id)
         {
             Retire(
                 draft,
-                former,
-                MessageCode.OtherDiskAtAddress.With(former.RaftAddress, registration.DataIncarnation, former.DataIncarnation));
+                previousOwner,
+                MessageCode.OtherDiskAtAddress.With(previousOwner.RaftAddress, registration.DataIncarnation, previousOwner.DataIncarnation));
         }
     }
 
     /// <summary>Explains why a heartbeat with this id is refused.</summary>
-    public static CodedMessage Refuse(PlacementDraft draft, ulong id)
+    public static CodedMessage ExplainHeartbeatRejection(PlacementDraft draft, ulong id)
     {
-        var retired = draft.FindWorker(id) is { IsRetired: true }
-            || draft.FindAbsent(id) is { Worker.IsRetired: true };
-        var refusal = retired ? MessageCode.HeartbeatOfRetired
-            : draft.FindAbsent(id) is not null ? MessageCode.HeartbeatOfRemoved
+        var isRetired = draft.FindWorker(id) is { IsRetired: true }
+            || draft.FindAbsentWorker(id) is { Worker.IsRetired: true };
+        var messageCode = isRetired ? MessageCode.HeartbeatOfRetired
+            : draft.FindAbsentWorker(id) is not null ? MessageCode.HeartbeatOfRemoved
             : MessageCode.HeartbeatOfUnknown;
-        return refusal.With(id);
+        return messageCode.With(id);
     }
 
-    private static bool IsAnotherDisk(Worker known, string incarnation) =>
+    private static bool HasDiskChanged(Worker known, string incarnation) =>
         incarnation.Length > 0 && known.DataIncarnation.Length > 0 && incarnation != known.DataIncarnation;
 }

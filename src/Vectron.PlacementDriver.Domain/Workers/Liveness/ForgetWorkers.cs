@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>
-/// Removes from the worker list all workers that are down and hold no replicas. This happens after the configured
-/// silence, or at once if the id is retired. A forgotten worker gets its previous state back when it sends a heartbeat
-/// or registers.
+/// Removes the given workers from the worker list if they are down and hold no replicas. A worker is removed once it
+/// has been silent for the configured time, or immediately if its id is retired. A forgotten worker gets its previous
+/// state back when it sends a heartbeat or registers.
 /// </summary>
 public sealed record ForgetWorkers(ImmutableArray<SilentWorker> Workers) : Command
 {
@@ -16,14 +16,14 @@ public sealed record ForgetWorkers(ImmutableArray<SilentWorker> Workers) : Comma
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        foreach (var finding in Workers)
+        foreach (var silentWorker in Workers)
         {
-            if (draft.FindWorker(finding.WorkerId) is { } worker
-                && worker.LastHeartbeatUnixMs == finding.LastHeartbeatUnixMs
-                && LivenessCheck.MayBeForgotten(worker, draft.ClockUnixMs, draft.Settings))
+            if (draft.FindWorker(silentWorker.WorkerId) is { } worker
+                && worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs
+                && LivenessCheck.CanBeForgotten(worker, draft.ClockUnixMs, draft.Settings))
             {
                 draft.PutAbsent(new AbsentWorker(worker, draft.ClockUnixMs, Removed: worker.IsRetired));
-                draft.Note(
+                draft.AddHistoryEntry(
                     HistorySubject.Worker,
                     (worker.IsRetired ? MessageCode.RetiredWorkerForgotten : MessageCode.WorkerForgotten).With(worker.Id),
                     worker.Id);

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>Finds workers that have gone silent. Runs on the leader.</summary>
 /// <remarks>
-/// Silence counts only while the leader is able to receive heartbeats. Until then, the driver itself may have been
+/// Silence counts only while the leader is able to receive heartbeats. Before that, the driver itself may have been
 /// down, and workers may take minutes to reconnect. So the leader reports a worker only after it has been listening for
 /// the whole timeout.
 /// </remarks>
@@ -17,7 +17,7 @@ public static class LivenessCheck
     /// <param name="listeningSinceUnixMs">
     /// When the leader could first apply heartbeats in its term, by the same clock.
     /// </param>
-    /// <returns>In order of their ids; empty when no worker is silent.</returns>
+    /// <returns>The workers, sorted by id; empty if there are none.</returns>
     public static ImmutableArray<SilentWorker> FindSilent(
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
         Find(snapshot, nowUnixMs, listeningSinceUnixMs, snapshot.Settings.UnhealthyAfterMs, worker => worker.Healthy);
@@ -33,7 +33,7 @@ public static class LivenessCheck
             snapshot,
             nowUnixMs,
             listeningSinceUnixMs,
-            snapshot.Settings.SilenceUntilDownMs,
+            snapshot.Settings.EffectiveDownAfterMs,
             worker => !worker.IsDown && nowUnixMs >= worker.MaintenanceUntilUnixMs);
 
     /// <summary>
@@ -48,18 +48,18 @@ public static class LivenessCheck
             nowUnixMs,
             listeningSinceUnixMs,
             snapshot.Settings.UnhealthyAfterMs,
-            worker => MayBeForgotten(worker, nowUnixMs, snapshot.Settings));
+            worker => CanBeForgotten(worker, nowUnixMs, snapshot.Settings));
 
     /// <summary>Whether a worker no longer needs to be listed at the given time.</summary>
-    internal static bool MayBeForgotten(Worker worker, long unixMs, ClusterSettings settings) =>
+    internal static bool CanBeForgotten(Worker worker, long unixMs, ClusterSettings settings) =>
         worker.IsDown
         && worker.Shards.IsEmpty
-        && (worker.IsRetired || unixMs - worker.LastHeartbeatUnixMs >= settings.SilenceUntilForgottenMs);
+        && (worker.IsRetired || unixMs - worker.LastHeartbeatUnixMs >= settings.EffectiveForgottenAfterMs);
 
     private static ImmutableArray<SilentWorker> Find(
-        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long limitMs, Func<Worker, bool> isCandidate)
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long timeoutMs, Func<Worker, bool> isCandidate)
     {
-        var cutoffUnixMs = nowUnixMs - limitMs;
+        var cutoffUnixMs = nowUnixMs - timeoutMs;
         if (listeningSinceUnixMs > cutoffUnixMs)
         {
             return [];

@@ -16,26 +16,26 @@ public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Com
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        foreach (var finding in Workers)
+        foreach (var silentWorker in Workers)
         {
-            if (draft.FindWorker(finding.WorkerId) is { IsDown: false } worker
-                && worker.LastHeartbeatUnixMs == finding.LastHeartbeatUnixMs
-                && draft.ClockUnixMs - finding.LastHeartbeatUnixMs >= draft.Settings.SilenceUntilDownMs
+            if (draft.FindWorker(silentWorker.WorkerId) is { IsDown: false } worker
+                && worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs
+                && draft.ClockUnixMs - silentWorker.LastHeartbeatUnixMs >= draft.Settings.EffectiveDownAfterMs
                 && draft.ClockUnixMs >= worker.MaintenanceUntilUnixMs)
             {
-                Mark(draft, worker);
+                MarkDown(draft, worker);
             }
         }
 
         return CommandOutcome.Accepted();
     }
 
-    private static void Mark(PlacementDraft draft, Worker worker)
+    private static void MarkDown(PlacementDraft draft, Worker worker)
     {
-        var down = worker with { Healthy = false, DownSinceUnixMs = draft.ClockUnixMs, MaintenanceUntilUnixMs = 0 };
-        draft.Put(down);
-        ShardRetirement.HandleSilentWorker(draft, down);
-        draft.Note(
+        var downWorker = worker with { Healthy = false, DownSinceUnixMs = draft.ClockUnixMs, MaintenanceUntilUnixMs = 0 };
+        draft.Put(downWorker);
+        ShardRetirement.HandleSilentWorker(draft, downWorker);
+        draft.AddHistoryEntry(
             HistorySubject.Worker,
             MessageCode.WorkerDown.With(worker.Id, (draft.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000, worker.Shards.Count),
             worker.Id);

@@ -22,10 +22,10 @@ public sealed record MarkWorkersUnhealthy(ImmutableArray<SilentWorker> Workers) 
                 && worker.LastHeartbeatUnixMs == lastHeartbeatUnixMs
                 && draft.ClockUnixMs - lastHeartbeatUnixMs >= draft.Settings.UnhealthyAfterMs)
             {
-                var silent = worker with { Healthy = false };
-                draft.Put(silent);
-                ShardRetirement.HandleSilentWorker(draft, silent);
-                draft.Note(
+                var unhealthyWorker = worker with { Healthy = false };
+                draft.Put(unhealthyWorker);
+                ShardRetirement.HandleSilentWorker(draft, unhealthyWorker);
+                draft.AddHistoryEntry(
                     HistorySubject.Worker,
                     MessageCode.WorkerUnhealthy.With(workerId, (draft.ClockUnixMs - lastHeartbeatUnixMs) / 1000),
                     workerId);

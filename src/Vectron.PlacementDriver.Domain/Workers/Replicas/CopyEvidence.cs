@@ -16,8 +16,8 @@ internal static class CopyEvidence
     // Long enough for every other member to report after the restart: heartbeats come every 5 s.
     private const long RestartCheckDelayMs = 10_000;
 
-    /// <summary>The indexes that a worker's replicas had applied before it restarted; null when none is known.</summary>
-    public static ImmutableArray<ReplicaIndex>? IndexesBeforeRestart(PlacementDraft draft, Worker worker)
+    /// <summary>The indexes that a worker's replicas had applied before it restarted; null if unknown.</summary>
+    public static ImmutableArray<ReplicaIndex>? GetIndexesBeforeRestart(PlacementDraft draft, Worker worker)
     {
         if (worker.EarlierIndexes is not null || worker.Indexes is null)
         {
@@ -27,20 +27,22 @@ internal static class CopyEvidence
         var indexes = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
         foreach (var id in worker.Shards)
         {
-            if (draft.FindShard(id) is { } shard && FindApplied(draft, worker, shard) is { } applied)
+            if (draft.FindShard(id) is { } shard && FindAppliedIndex(draft, worker, shard) is { } appliedIndex)
             {
-                indexes.Add(new ReplicaIndex(id, applied));
+                indexes.Add(new ReplicaIndex(id, appliedIndex));
             }
         }
 
         return indexes.Count == 0 ? null : indexes.ToImmutable();
     }
 
-    /// <summary>Evaluates a heartbeat whose report is already in the draft.</summary>
+    /// <summary>
+    /// Re-evaluates which of a worker's replicas are complete. The draft must already contain the heartbeat's data.
+    /// </summary>
     /// <param name="draft">The state.</param>
     /// <param name="before">The worker before the heartbeat.</param>
-    /// <param name="running">The shards that it reports as running.</param>
-    public static void ApplyHeartbeat(PlacementDraft draft, Worker before, ImmutableArray<ulong> running)
+    /// <param name="runningShardIds">The shards that the worker reports as running.</param>
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker before, ImmutableArray<ulong> runningShardIds)
     {
         var workerId = before.Id;
         if (draft.FeatureLevel < FeatureLevels.CompleteCopies || draft.FindWorker(workerId) is not { } worker)
@@ -48,23 +50,23 @@ internal static class CopyEvidence
             return;
         }
 
-        if (worker.EarlierIndexes is { } earlier && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
+        if (worker.EarlierIndexes is { } earlierIndexes && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
         {
-            foreach (var (shardId, applied) in earlier)
+            foreach (var (shardId, appliedIndex) in earlierIndexes)
             {
-                CheckMissedEntries(draft, workerId, shardId, applied);
+                CheckMissedEntries(draft, workerId, shardId, appliedIndex);
             }
 
-            draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlier) });
+            draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlierIndexes) });
         }
 
         // A worker with many shards takes a while to start them all, and the other replicas keep writing in the
         // meantime.
         foreach (var stopped in before.StoppedShards)
         {
-            if (ReplicaIndexes.Find(before.Indexes, stopped.ShardId) is var applied and > 0)
+            if (ReplicaIndexes.Find(before.Indexes, stopped.ShardId) is var appliedIndex and > 0)
             {
-                CheckMissedEntries(draft, workerId, stopped.ShardId, applied);
+                CheckMissedEntries(draft, workerId, stopped.ShardId, appliedIndex);
             }
         }
 
@@ -74,7 +76,7 @@ internal static class CopyEvidence
             CheckLateStart(draft, worker, stopped.ShardId);
         }
 
-        foreach (var id in running)
+        foreach (var id in runningShardIds)
         {
             if (draft.FindShard(id) is { } shard && shard.BootstrapMembers.Contains(workerId))
             {
@@ -100,9 +102,9 @@ internal static class CopyEvidence
     {
         foreach (var worker in draft.AllWorkers.Where(worker => worker.EarlierIndexes is not null).ToArray())
         {
-            foreach (var (shardId, applied) in worker.EarlierIndexes!.Value.Where(index => before.Shards.Contains(index.ShardId)))
+            foreach (var (shardId, appliedIndex) in worker.EarlierIndexes!.Value.Where(index => before.Shards.Contains(index.ShardId)))
             {
-                CheckMissedEntries(draft, worker.Id, shardId, applied);
+                CheckMissedEntries(draft, worker.Id, shardId, appliedIndex);
             }
         }
     }
@@ -114,7 +116,7 @@ internal static class CopyEvidence
         {
             if (draft.FindShard(id) is { } shard)
             {
-                CheckUnlessLastCopy(draft, worker, shard);
+                CheckMissedEntriesUnlessLastCopy(draft, worker, shard);
             }
         }
     }
@@ -125,10 +127,10 @@ internal static class CopyEvidence
     /// </summary>
     public static bool MayBeCutOff(IPlacementState state, Shard shard, Worker worker) =>
         shard.Bootstrapped
-        && shard.LeaderViewOf(worker.Id) == 0
+        && shard.GetLeaderView(worker.Id) == 0
         && worker.Healthy
         && shard.IsCompleteOn(worker.Id)
-        && FindApplied(state, worker, shard) is not null
+        && FindAppliedIndex(state, worker, shard) is not null
         && !ReceivesFullSnapshots(state, shard, worker.Id);
 
     // A hung replica may fall behind only later, when the other replicas accept writes. So check the hung replica for
@@ -149,42 +151,42 @@ internal static class CopyEvidence
                 continue;
             }
 
-            if (!before.Healthy && FindApplied(draft, worker, shard) is { } applied)
+            if (!before.Healthy && FindAppliedIndex(draft, worker, shard) is { } appliedIndex)
             {
-                CheckMissedEntries(draft, worker.Id, id, applied);
+                CheckMissedEntries(draft, worker.Id, id, appliedIndex);
             }
             else if (MayBeCutOff(draft, shard, worker) && IsStalled(id))
             {
-                CheckUnlessLastCopy(draft, worker, shard);
+                CheckMissedEntriesUnlessLastCopy(draft, worker, shard);
             }
         }
 
         bool IsStalled(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
     }
 
-    // Keep the last complete replica marked as complete: it has the most data, and a failed request is better than an
-    // empty result.
-    private static void CheckUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
+    // The last complete replica of a shard always stays complete, because it has the most data. Requests to that
+    // replica may fail, but that is better than empty results from an incomplete replica.
+    private static void CheckMissedEntriesUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
-        if (FindApplied(draft, worker, shard) is { } applied
-            && shard.Replicas.Any(other => other != worker.Id && CopyProof.WasProven(draft, shard, other)))
+        if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex
+            && shard.Replicas.Any(other => other != worker.Id && CopyProof.WasProvenComplete(draft, shard, other)))
         {
-            CheckMissedEntries(draft, worker.Id, shard.Id, applied);
+            CheckMissedEntries(draft, worker.Id, shard.Id, appliedIndex);
         }
     }
 
     // A worker reports no index until something is written. If the worker has run the shard since the shard was
     // created, a missing index means 0; otherwise the index is unknown. A basic worker never reports an index.
-    private static ulong? FindApplied(IPlacementState state, Worker worker, Shard shard) =>
-        ReplicaIndexes.Find(worker.Indexes, shard.Id) is var applied and > 0 ? applied
-        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && RegisteredBeforeShard(state, worker, shard) ? 0
+    private static ulong? FindAppliedIndex(IPlacementState state, Worker worker, Shard shard) =>
+        ReplicaIndexes.Find(worker.Indexes, shard.Id) is var appliedIndex and > 0 ? appliedIndex
+        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && WasRegisteredBeforeShardCreation(state, worker, shard) ? 0
         : null;
 
     // A restarted worker reports no index for a shard until the next write. Until then, keep the index from before the
     // restart.
-    private static ImmutableArray<ReplicaIndex> MergeIndexes(PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlier) =>
+    private static ImmutableArray<ReplicaIndex> MergeIndexes(PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlierIndexes) =>
     [
-        .. earlier.Where(index => index.Applied > 0
+        .. earlierIndexes.Where(index => index.Applied > 0
             && ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
             && draft.FindShard(index.ShardId) is { } shard
             && !CopyProof.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
@@ -199,25 +201,26 @@ internal static class CopyEvidence
         if (!isJoining
             && !shard.Retiring
             && !shard.IsCompleteOn(workerId)
-            && CopyProof.Prove(draft, shard, workerId) is var evaluated
+            && CopyProof.MarkCompleteIfProven(draft, shard, workerId) is var evaluated
             && evaluated != shard)
         {
             draft.Put(evaluated);
         }
     }
 
-    // An initial member that starts after its shard is already serving may get a snapshot instead of the first log entries.
+    // An initial member that starts after its shard is already serving may get a snapshot instead of the first log
+    // entries. That snapshot may contain no vectors.
     private static void CheckLateStart(PlacementDraft draft, Worker worker, ulong shardId)
     {
         if (draft.FindShard(shardId) is { Bootstrapped: true, Retiring: false } shard
             && shard.BootstrapMembers.Contains(worker.Id)
             && shard.IsCompleteOn(worker.Id)
-            && shard.LeaderViewOf(worker.Id) == 0
+            && shard.GetLeaderView(worker.Id) == 0
             && ReplicaIndexes.Find(worker.Indexes, shardId) == 0
-            && RegisteredBeforeShard(draft, worker, shard)
+            && WasRegisteredBeforeShardCreation(draft, worker, shard)
             && !ReceivesFullSnapshots(draft, shard, worker.Id))
         {
-            draft.Put(shard.WithCopy(worker.Id, isComplete: false));
+            draft.Put(shard.WithCopyCompleteness(worker.Id, isComplete: false));
         }
     }
 
@@ -227,23 +230,23 @@ internal static class CopyEvidence
         shard.Replicas.All(id => state.FindWorker(id) is { HasFullSnapshots: true }
             && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || (shard.IsCompleteOn(id) && !shard.IsMarkedOn(id))));
 
-    // Whether the worker has been running since before the shard existed. After a restore or import, which raise the
-    // epochs, this is unknown.
-    private static bool RegisteredBeforeShard(IPlacementState state, Worker worker, Shard shard) =>
-        shard.Epoch < EpochBump.Step
+    // Whether the worker has been running since before the shard existed. After a restore or import (recognized by
+    // the raised shard epoch) this is unknown, so the result is false.
+    private static bool WasRegisteredBeforeShardCreation(IPlacementState state, Worker worker, Shard shard) =>
+        shard.Epoch < EpochBump.Increment
         && state.FindCollection(shard.Collection) is { } collection
         && worker.RegisteredUnixMs < collection.CreatedUnixMs;
 
     // A member that missed more entries than the log retains gets a snapshot instead, which may contain no vectors.
-    private static void CheckMissedEntries(PlacementDraft draft, ulong workerId, ulong shardId, ulong applied)
+    private static void CheckMissedEntries(PlacementDraft draft, ulong workerId, ulong shardId, ulong appliedIndex)
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard
             && shard.IsCompleteOn(workerId)
-            && CopyProof.MayNeedSnapshot(draft, shard, workerId, applied)
+            && CopyProof.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
             && !ReceivesFullSnapshots(draft, shard, workerId))
         {
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };
-            draft.Put(shard.WithCopy(workerId, isComplete: false) with
+            draft.Put(shard.WithCopyCompleteness(workerId, isComplete: false) with
             {
                 Move = isSender ? shard.Move! with { SentVectors = false } : shard.Move,
             });

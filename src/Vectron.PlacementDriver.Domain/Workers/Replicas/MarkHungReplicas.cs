@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 /// <summary>
-/// Records the replicas that do not serve although their workers send heartbeats. Each list replaces the worker's
-/// previous list, so an empty list means that the worker has recovered.
+/// Records the replicas that do not respond to requests although their workers send heartbeats. Each list replaces the
+/// worker's previous list, so an empty list means that the worker has recovered.
 /// </summary>
 /// <remarks>
 /// Routes use other replicas of these shards, and the worker gets no new replicas. Nothing is moved, because restarting
@@ -21,7 +21,7 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
         Workers.IsDefault || Workers.Any(worker => worker.Shards.IsDefault) ? "a list is missing" : null;
 
     /// <inheritdoc/>
-    public override int SinceFeatureLevel() => FeatureLevels.HungReplicas;
+    public override int GetRequiredFeatureLevel() => FeatureLevels.HungReplicas;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -39,7 +39,7 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
             }
 
             draft.Put(worker with { HungShards = hung.IsEmpty ? null : hung });
-            draft.Note(
+            draft.AddHistoryEntry(
                 HistorySubject.Worker,
                 hung.IsEmpty ? MessageCode.ReplicasServeAgain.With(workerId) : MessageCode.ReplicasHung.With(workerId, hung.Count, hung[0]),
                 workerId);

@@ -9,10 +9,13 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 /// </summary>
 internal static class ReplicaIndexes
 {
-    /// <summary>Merges a report. The cost depends on what the worker reports and hosts.</summary>
+    /// <summary>
+    /// Merges reported indexes into the worker's stored indexes. The cost depends only on the number of shards that
+    /// the worker reports and hosts.
+    /// </summary>
     /// <param name="worker">The worker before the heartbeat.</param>
-    /// <param name="reported">In any order; reports on shards that the worker does not host are ignored.</param>
-    /// <returns>Ascending by shard, without unknown indexes; the same instance when nothing changed.</returns>
+    /// <param name="reported">The reports, in any order. Shards that the worker does not host are ignored.</param>
+    /// <returns>The known indexes, sorted by shard id; the existing array if nothing changed.</returns>
     public static ImmutableArray<ReplicaIndex>? Merge(Worker worker, ImmutableArray<ShardProgressReport> reported)
     {
         var known = worker.Indexes ?? [];
@@ -44,9 +47,9 @@ internal static class ReplicaIndexes
             : merged.ToImmutable();
     }
 
-    /// <summary>The index of one shard; 0 when unknown.</summary>
+    /// <summary>Returns the applied index for one shard, or 0 if it is unknown.</summary>
     public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId) =>
-        IOfShard.Find(indexes.GetValueOrDefault().AsSpan(), shardId)?.Applied ?? 0;
+        IShardKeyed.Find(indexes.GetValueOrDefault().AsSpan(), shardId)?.Applied ?? 0;
 
     private static ImmutableArray<ShardProgressReport> SortByShard(ImmutableArray<ShardProgressReport> reported)
     {

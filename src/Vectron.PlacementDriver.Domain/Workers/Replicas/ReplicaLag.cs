@@ -11,9 +11,9 @@ public static class ReplicaLag
     /// another replica.
     /// </summary>
     /// <returns>Null when the replica is not that far behind, or when its index is unknown.</returns>
-    public static ulong? Find(PlacementSnapshot state, Shard shard, Worker worker)
+    public static ulong? FindLaggingIndex(PlacementSnapshot state, Shard shard, Worker worker)
     {
         var applied = ReplicaIndexes.Find(worker.Indexes, shard.Id);
-        return applied != 0 && CopyProof.HighestIndex(state, shard, exceptId: worker.Id) >= applied + CopyProof.CompactionStartIndex ? applied : null;
+        return applied != 0 && CopyProof.GetHighestAppliedIndex(state, shard, exceptId: worker.Id) >= applied + CopyProof.CompactionStartIndex ? applied : null;
     }
 }

@@ -5,16 +5,20 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 /// <summary>Merges the replica loads that a worker reports.</summary>
 internal static class ReplicaLoads
 {
-    // Each heartbeat moves a rate a quarter of the way to the reported value, so peaks of a few seconds trigger no moves.
-    private const int Smoothing = 4;
+    // Each heartbeat adjusts the stored query rate by a quarter of its difference from the reported rate. So a spike of
+    // a few seconds does not cause replicas to be moved.
+    private const int SmoothingDivisor = 4;
 
-    /// <summary>Merges a report. The cost depends on what the worker reports and hosts.</summary>
+    /// <summary>
+    /// Merges reported loads into the worker's stored loads. The cost depends only on the number of shards that the
+    /// worker reports and hosts.
+    /// </summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">
-    /// In any order. Reports on shards that the worker does not host are ignored. If a shard is reported twice, the
-    /// last report counts. Empty when the worker reports no loads, which changes nothing.
+    /// The reported loads, in any order. Shards that the worker does not host are ignored. If a shard is reported
+    /// twice, the last report wins. An empty array leaves the stored loads unchanged.
     /// </param>
-    /// <returns>Ascending by shard; the same instance when nothing changed.</returns>
+    /// <returns>The loads, sorted by shard id; the existing array if nothing changed.</returns>
     public static ImmutableArray<ShardLoad> Merge(Worker worker, ImmutableArray<ShardLoad> reported)
     {
         if (reported.IsEmpty)
@@ -24,7 +28,7 @@ internal static class ReplicaLoads
 
         var known = worker.ShardLoads.AsSpan();
         var merged = ImmutableArray.CreateBuilder<ShardLoad>(Math.Min(reported.Length, worker.Shards.Count));
-        var next = 0;
+        var nextKnown = 0;
         foreach (var report in SortByShard(reported))
         {
             if (!worker.Shards.Contains(report.ShardId))
@@ -37,21 +41,21 @@ internal static class ReplicaLoads
                 merged.RemoveAt(merged.Count - 1);
             }
 
-            while (next < known.Length && known[next].ShardId < report.ShardId)
+            while (nextKnown < known.Length && known[nextKnown].ShardId < report.ShardId)
             {
-                next++;
+                nextKnown++;
             }
 
-            var isKnown = next < known.Length && known[next].ShardId == report.ShardId;
-            merged.Add(isKnown ? Smooth(known[next], report.Clamped()) : report.Clamped());
+            var isKnown = nextKnown < known.Length && known[nextKnown].ShardId == report.ShardId;
+            merged.Add(isKnown ? Smooth(known[nextKnown], report.Clamp()) : report.Clamp());
         }
 
         return merged.Count == known.Length && known.SequenceEqual(merged.ToArray()) ? worker.ShardLoads : merged.ToImmutable();
     }
 
-    private static ShardLoad Smooth(ShardLoad before, ShardLoad now) => now with
+    private static ShardLoad Smooth(ShardLoad previous, ShardLoad current) => current with
     {
-        MilliQueriesPerSecond = before.MilliQueriesPerSecond + ((now.MilliQueriesPerSecond - before.MilliQueriesPerSecond) / Smoothing),
+        MilliQueriesPerSecond = previous.MilliQueriesPerSecond + ((current.MilliQueriesPerSecond - previous.MilliQueriesPerSecond) / SmoothingDivisor),
     };
 
     private static IEnumerable<ShardLoad> SortByShard(ImmutableArray<ShardLoad> reported)

@@ -7,9 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 internal static class RunningReplicas
 {
     /// <summary>
-    /// Clears the list of stopped shards of a worker that was silent for the down timeout, which gives the worker the
-    /// full time to start its shards again. The worker is not always marked down by then: it may have been in
-    /// maintenance, or the driver's leader may have been elected recently.
+    /// Clears a worker's list of stopped shards if the worker was silent for at least the down timeout. The worker then
+    /// gets the full timeout to start its shards again. Such a worker has not always been marked down: it may have been
+    /// in maintenance, or the driver's leader may have been elected only recently.
     /// </summary>
     public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker) =>
         draft.FeatureLevel >= FeatureLevels.FailingWorkers && draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.DownAfterMs
@@ -18,18 +18,18 @@ internal static class RunningReplicas
 
     /// <summary>Finds the shards that the worker should host but does not run.</summary>
     /// <param name="worker">The worker before the heartbeat.</param>
-    /// <param name="running">The shards that it reports as running.</param>
+    /// <param name="running">The shards that the worker reports as running.</param>
     /// <param name="unixMs">The time of the heartbeat, by the cluster clock.</param>
-    /// <returns>Ascending by shard; the same instance when nothing changed.</returns>
+    /// <returns>The stopped shards, sorted by shard id; the existing array if nothing changed.</returns>
     public static ImmutableArray<StoppedShard> FindStopped(Worker worker, ImmutableArray<ulong> running, long unixMs)
     {
-        var hosted = 0;
+        var runningAssignedCount = 0;
         foreach (var id in running)
         {
-            hosted += worker.Shards.Contains(id) ? 1 : 0;
+            runningAssignedCount += worker.Shards.Contains(id) ? 1 : 0;
         }
 
-        if (hosted == worker.Shards.Count)
+        if (runningAssignedCount == worker.Shards.Count)
         {
             return worker.StoppedShards.IsEmpty ? worker.StoppedShards : [];
         }

@@ -4,11 +4,11 @@ using Vectron.PlacementDriver.Domain;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
-/// <summary>Sets the response trailer that holds the log index of the state that a call saw.</summary>
+/// <summary>Sets the response trailer that holds the log index of the state used by a call.</summary>
 internal static class AppliedIndexTrailer
 {
     // Cached, because thousands of responses between two writes carry the same index.
-    private static IndexTrailer newest = new(0);
+    private static IndexTrailer cachedTrailer = new(0);
 
     /// <summary>Sets the trailer, replacing any previous value.</summary>
     public static void Set(ServerCallContext call, PlacementSnapshot snapshot)
@@ -22,11 +22,11 @@ internal static class AppliedIndexTrailer
             }
         }
 
-        trailers.Add(TrailerOf(snapshot.AppliedIndex));
+        trailers.Add(GetOrCreateTrailer(snapshot.AppliedIndex));
     }
 
     /// <summary>Sets the trailer unless it is already set.</summary>
-    public static void SetDefault(ServerCallContext call, PlacementSnapshot snapshot)
+    public static void SetIfMissing(ServerCallContext call, PlacementSnapshot snapshot)
     {
         foreach (var trailer in call.ResponseTrailers)
         {
@@ -36,15 +36,15 @@ internal static class AppliedIndexTrailer
             }
         }
 
-        call.ResponseTrailers.Add(TrailerOf(snapshot.AppliedIndex));
+        call.ResponseTrailers.Add(GetOrCreateTrailer(snapshot.AppliedIndex));
     }
 
-    private static Metadata.Entry TrailerOf(long index)
+    private static Metadata.Entry GetOrCreateTrailer(long index)
     {
-        var cached = Volatile.Read(ref newest);
+        var cached = Volatile.Read(ref cachedTrailer);
         if (cached.Index != index)
         {
-            Volatile.Write(ref newest, cached = new IndexTrailer(index));
+            Volatile.Write(ref cachedTrailer, cached = new IndexTrailer(index));
         }
 
         return cached.Entry;

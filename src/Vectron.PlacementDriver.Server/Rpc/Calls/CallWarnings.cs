@@ -7,15 +7,15 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
-/// <summary>Logs the <see cref="ChangeWarnings"/> of a call, and keeps them for its response.</summary>
+/// <summary>Logs the <see cref="ChangeWarnings"/> of a call, and stores them for the call's response.</summary>
 internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
 {
-    // Gateways create collections in bulk and the response to a gateway has no field for warnings, so only a sample of
-    // those calls is checked and logged.
-    private static readonly TimeSpan CreationInterval = TimeSpan.FromSeconds(1);
+    // Only a sample of the CreateCollection calls is checked and logged. Gateways create collections in bulk, and the
+    // response to that call has no field for warnings.
+    private static readonly TimeSpan CreationSampleInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock sync = new();
-    private long? creationCheckedAt;
+    private long? lastCreationSampleTimestamp;
 
     /// <summary>The warnings about the change that a call made, or would make in a dry run.</summary>
     public static ImmutableArray<string> Of(ServerCallContext call) =>
@@ -24,7 +24,7 @@ internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
     /// <summary>Whether a command should be checked for warnings.</summary>
     public bool ShouldCheck(Command command, ServerCallContext call) => command switch
     {
-        CreateCollection { Options: null } => DryRunContext.Of(call) is not null || IsCreationDue(),
+        CreateCollection { Options: null } => DryRunContext.Of(call) is not null || ShouldSampleCreation(),
         CreateCollection or SetCollectionPlacement or DrainWorker or UndrainWorker => true,
         _ => false,
     };
@@ -54,12 +54,12 @@ internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
         _ => command.GetType().Name,
     };
 
-    private bool IsCreationDue()
+    private bool ShouldSampleCreation()
     {
         lock (sync)
         {
-            var isDue = creationCheckedAt is not { } last || time.GetElapsedTime(last) >= CreationInterval;
-            creationCheckedAt = isDue ? time.GetTimestamp() : creationCheckedAt;
+            var isDue = lastCreationSampleTimestamp is not { } last || time.GetElapsedTime(last) >= CreationSampleInterval;
+            lastCreationSampleTimestamp = isDue ? time.GetTimestamp() : lastCreationSampleTimestamp;
             return isDue;
         }
     }

@@ -8,69 +8,69 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
 /// The context of one <c>DryRun</c> call. Proposed commands run on a copy of the state, and their results are
-/// collected for the answer.
+/// collected for the response.
 /// </summary>
-internal sealed class DryRunContext(bool withPlan)
+internal sealed class DryRunContext(bool includePlan)
 {
-    private const int MaxListed = 1_000;
-    private const string Method = "/vectron.placementdriver.admin.v1.DryRunService/DryRun";
+    private const int MaxHistoryEntries = 1_000;
+    private const string DryRunMethod = "/vectron.placementdriver.admin.v1.DryRunService/DryRun";
 
-    private readonly DryRunResponse answer = new();
+    private readonly DryRunResponse response = new();
 
-    /// <summary>The results so far.</summary>
-    public DryRunResponse Answer => answer;
+    /// <summary>The response, with the results collected so far.</summary>
+    public DryRunResponse Response => response;
 
     /// <summary>Marks a call as a dry run.</summary>
     /// <exception cref="InvalidOperationException">
     /// The call is not <c>DryRun</c>, so <c>Of</c> would not find its context.
     /// </exception>
-    public static DryRunContext Begin(ServerCallContext call, bool withPlan)
+    public static DryRunContext Begin(ServerCallContext call, bool includePlan)
     {
-        if (call.Method != Method)
+        if (call.Method != DryRunMethod)
         {
             throw new InvalidOperationException($"{call.Method} is not a dry run");
         }
 
-        var dryRun = new DryRunContext(withPlan);
+        var dryRun = new DryRunContext(includePlan);
         call.UserState[typeof(DryRunContext)] = dryRun;
         return dryRun;
     }
 
-    /// <summary>The context of a dry run; null when the call is a real one.</summary>
-    public static DryRunContext? Of(ServerCallContext call) => call.Method == Method ? (DryRunContext)call.UserState[typeof(DryRunContext)] : null;
+    /// <summary>Returns the call's dry-run context; null if the call is not a dry run.</summary>
+    public static DryRunContext? Of(ServerCallContext call) => call.Method == DryRunMethod ? (DryRunContext)call.UserState[typeof(DryRunContext)] : null;
 
     /// <summary>Runs a command on a copy of the state.</summary>
     /// <param name="command">The command.</param>
     /// <param name="before">The state, which is not changed.</param>
-    /// <param name="unixMs">The wall clock, Unix milliseconds.</param>
-    public CommittedCommand Run(Command command, PlacementSnapshot before, long unixMs)
+    /// <param name="nowUnixMs">The current wall-clock time, in Unix milliseconds.</param>
+    public CommittedCommand Run(Command command, PlacementSnapshot before, long nowUnixMs)
     {
-        answer.Revision = before.Revision;
+        response.Revision = before.Revision;
         var copy = new PlacementStateMachine();
         copy.Restore(before);
         var outcome = copy.Apply(
-            new CommandBatch(unixMs, [new Proposal(Guid.Empty, command)]), before.AppliedIndex + 1).Single();
+            new CommandBatch(nowUnixMs, [new Proposal(Guid.Empty, command)]), before.AppliedIndex + 1).Single();
         if (outcome.IsAccepted)
         {
-            Describe(before, copy.Current, copy.LastChanges!);
+            RecordChanges(before, copy.Current, copy.LastChanges!);
         }
 
         return new CommittedCommand(outcome, copy.Current);
     }
 
-    /// <summary>Adds a sentence to the answer.</summary>
-    public void AddSentence(string sentence) => answer.Sentences.Add(sentence);
+    /// <summary>Adds a message to the response.</summary>
+    public void AddMessage(string message) => response.Sentences.Add(message);
 
-    private void Describe(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
+    private void RecordChanges(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
-        answer.Sentences.AddRange(after.History.Entries
-            .Where(entry => entry.Revision > before.Revision).Select(entry => entry.Text.ToString()).Take(MaxListed));
-        answer.Workers += changes.Workers.Length;
-        answer.Collections += changes.Collections.Length;
-        answer.Shards += changes.Shards.Length;
-        if (withPlan && MovePlan.Whole(after) is var plan && plan.Hash != MovePlan.Whole(before).Hash)
+        response.Sentences.AddRange(after.History.Entries
+            .Where(entry => entry.Revision > before.Revision).Select(entry => entry.Text.ToString()).Take(MaxHistoryEntries));
+        response.Workers += changes.Workers.Length;
+        response.Collections += changes.Collections.Length;
+        response.Shards += changes.Shards.Length;
+        if (includePlan && MovePlan.CreateForAllMoves(after) is var plan && plan.Hash != MovePlan.CreateForAllMoves(before).Hash)
         {
-            answer.Plan.AddRange(plan.Describe(after));
+            response.Plan.AddRange(plan.Describe(after));
         }
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Primitives;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// The request header with the caller's timeout: up to eight digits and a unit
+/// Parses the request header that holds the caller's timeout: up to eight digits and a unit
 /// (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
 /// </summary>
 internal static class GrpcTimeout
@@ -23,19 +23,19 @@ internal static class GrpcTimeout
     {
         if (header.Count != 1
             || header[0] is not { Length: >= 2 and <= MaxDigits + 1 } text
-            || !int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+            || !int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var amount))
         {
             return null;
         }
 
         return text[^1] switch
         {
-            'H' => TimeSpan.FromTicks(count * TimeSpan.TicksPerHour),
-            'M' => TimeSpan.FromTicks(count * TimeSpan.TicksPerMinute),
-            'S' => TimeSpan.FromTicks(count * TimeSpan.TicksPerSecond),
-            'm' => TimeSpan.FromTicks(count * TimeSpan.TicksPerMillisecond),
-            'u' => TimeSpan.FromTicks(count * TimeSpan.TicksPerMicrosecond),
-            'n' => TimeSpan.FromTicks(count / TimeSpan.NanosecondsPerTick),
+            'H' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerHour),
+            'M' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerMinute),
+            'S' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerSecond),
+            'm' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerMillisecond),
+            'u' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerMicrosecond),
+            'n' => TimeSpan.FromTicks(amount / TimeSpan.NanosecondsPerTick),
             _ => null,
         };
     }

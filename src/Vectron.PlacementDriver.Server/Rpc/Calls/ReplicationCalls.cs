@@ -24,16 +24,16 @@ internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvide
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<PlacementSnapshot> ReadAsync(ServerCallContext call)
     {
-        var snapshot = RpcMetadata.WantsLocal(call)
+        var snapshot = RpcMetadata.IsLocalReadRequested(call)
             ? ReadLocalState()
-            : await replication.ReadAsync(call.Deadline, DeadlineOf(call));
+            : await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
         AppliedIndexTrailer.Set(call, snapshot);
         return snapshot;
     }
 
     /// <summary>
-    /// Proposes a command and returns its outcome, even a rejection. In a <see cref="DryRunContext"/>, the command runs
-    /// on a copy of the state.
+    /// Proposes a command and returns its outcome, even if the command is rejected. In a dry run (see
+    /// <see cref="DryRunContext"/>), the command runs on a copy of the state.
     /// </summary>
     public async ValueTask<CommittedCommand> ProposeAsync(Command command, IMessage request, ServerCallContext call)
     {
@@ -44,9 +44,9 @@ internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvide
         }
 
         // Writes ignore the consistency header, but an invalid value is still an error.
-        _ = RpcMetadata.WantsLocal(call);
-        var key = KeyOf(request, call);
-        var committed = await replication.ProposeAsync(command, key, call.Deadline, DeadlineOf(call));
+        _ = RpcMetadata.IsLocalReadRequested(call);
+        var key = GetIdempotencyKey(request, call);
+        var committed = await replication.ProposeAsync(command, key, call.Deadline, GetDeadlineToken(call));
         AppliedIndexTrailer.Set(call, committed.Snapshot);
         return committed;
     }
@@ -71,40 +71,41 @@ internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvide
         return committed;
     }
 
-    // A stopped node must not answer: it has left the cluster, or its state cannot be trusted.
+    // A stopped node must not serve reads: it has left the cluster, or its state cannot be trusted.
     private PlacementSnapshot ReadLocalState() => replication.Status is { Role: RaftRole.Stopped } stopped
         ? throw new ReplicationException(ReplicationFailure.Unavailable, stopped.WaitingFor)
         : replication.Current;
 
-    private static IdempotencyKey? KeyOf(IMessage request, ServerCallContext call)
+    private static IdempotencyKey? GetIdempotencyKey(IMessage request, ServerCallContext call)
     {
-        if (RpcMetadata.Key(call) is not { } value)
+        if (RpcMetadata.GetIdempotencyKey(call) is not { } value)
         {
             return null;
         }
 
-        var key = new IdempotencyKey(value, Digest(call.Method, request));
-        return key.Validate() is { } fault ? throw RpcStatus.InvalidArgument(fault) : key;
+        var key = new IdempotencyKey(value, ComputeRequestDigest(call.Method, request));
+        return key.Validate() is { } error ? throw RpcStatus.InvalidArgument(error) : key;
     }
 
     /// <summary>
     /// Returns a token that is cancelled at the call's deadline, or after about <see cref="DefaultDeadline"/> if the
-    /// call has no deadline. In that case a disconnect does not cancel the token, because watching for a disconnect
-    /// would cost more than answering the call.
+    /// call has no deadline. Without a deadline, a client disconnect does not cancel the token, because watching for
+    /// the disconnect would cost more than serving the call.
     /// </summary>
     /// <exception cref="RpcException">
-    /// The deadline had passed when the call arrived. The gRPC library would treat that as no deadline.
+    /// The deadline had already passed when the call arrived. The gRPC library would treat such a call as having no
+    /// deadline.
     /// </exception>
-    public CancellationToken DeadlineOf(ServerCallContext call) =>
+    public CancellationToken GetDeadlineToken(ServerCallContext call) =>
         call.Deadline != DateTime.MaxValue ? call.CancellationToken
         : GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]) == TimeSpan.Zero ? throw RpcStatus.DeadlineAlreadyPassed()
         : sharedDeadline.Token;
 
-    /// <summary>Runs an operation with the token from <see cref="DeadlineOf"/>.</summary>
-    public ValueTask<T> WithDeadlineAsync<T>(ServerCallContext call, Func<CancellationToken, ValueTask<T>> work) =>
-        work(DeadlineOf(call));
+    /// <summary>Runs an operation with the token from <see cref="GetDeadlineToken"/>.</summary>
+    public ValueTask<T> WithDeadlineAsync<T>(ServerCallContext call, Func<CancellationToken, ValueTask<T>> operation) =>
+        operation(GetDeadlineToken(call));
 
-    private static string Digest(string method, IMessage request)
+    private static string ComputeRequestDigest(string method, IMessage request)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(Encoding.UTF8.GetBytes(method));

@@ -12,10 +12,10 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// sets trailers, and records metrics and logs.
 /// </summary>
 internal sealed partial class RpcInterceptor(
-    CallGate gate, AdmissionLimiters limiters, IReplicationHost replication, ServerMetrics metrics, TimeProvider time, ILoggerFactory loggers) : Interceptor
+    CallGate gate, AdmissionLimiters limiters, IReplicationHost replication, ServerMetrics metrics, TimeProvider time, ILoggerFactory loggerFactory) : Interceptor
 {
     // Keep the category name of the first release: operators filter by it.
-    private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Rpc.CallEdge");
+    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Rpc.CallEdge");
 
     private static readonly TimeSpan SlowCallThreshold = TimeSpan.FromSeconds(1);
 
@@ -26,8 +26,8 @@ internal sealed partial class RpcInterceptor(
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
-        var startedAt = time.GetTimestamp();
-        var limiter = limiters.Find(context.Method)?.Limiter;
+        var startTimestamp = time.GetTimestamp();
+        var limiter = limiters.FindRule(context.Method)?.Limiter;
         limiter?.Enter();
         var isAdmitted = gate.TryEnter();
         var status = StatusCode.OK;
@@ -35,15 +35,15 @@ internal sealed partial class RpcInterceptor(
         {
             return isAdmitted
                 ? await continuation(request, context)
-                : throw CallGate.Stopping();
+                : throw CallGate.CreateStoppingException();
         }
-#pragma warning disable CA1031 // Every failure becomes a status here and nowhere else.
+#pragma warning disable CA1031 // This interceptor is the only place that converts exceptions to gRPC statuses.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            var error = RpcStatus.From(exception, context, DeadlinePassed(context));
+            var error = RpcStatus.From(exception, context, HasDeadlinePassed(context));
             status = error.StatusCode;
-            Report(context, error, exception);
+            LogFailure(context, error, exception);
             throw error;
         }
         finally
@@ -54,15 +54,15 @@ internal sealed partial class RpcInterceptor(
                 gate.Leave();
             }
 
-            var endedAt = time.GetTimestamp();
-            limiter?.Leave(endedAt);
-            Record(context, status, time.GetElapsedTime(startedAt, endedAt));
+            var endTimestamp = time.GetTimestamp();
+            limiter?.Exit(endTimestamp);
+            RecordCompletedCall(context, status, time.GetElapsedTime(startTimestamp, endTimestamp));
         }
     }
 
     /// <summary>
-    /// Refuses streams while the node stops. The node does not wait for open streams, because they end by observing
-    /// <see cref="CallGate.Closing"/>.
+    /// Refuses new streams while the node is stopping. The node does not wait for open streams, because each stream
+    /// ends by itself when <see cref="CallGate.ClosingToken"/> is signalled.
     /// </summary>
     /// <inheritdoc/>
     public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
@@ -75,27 +75,27 @@ internal sealed partial class RpcInterceptor(
         {
             if (gate.IsClosed)
             {
-                throw CallGate.Stopping();
+                throw CallGate.CreateStoppingException();
             }
 
             await continuation(request, responseStream, context);
         }
-#pragma warning disable CA1031 // Every failure becomes a status here and nowhere else.
+#pragma warning disable CA1031 // This interceptor is the only place that converts exceptions to gRPC statuses.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            var error = RpcStatus.From(exception, context, DeadlinePassed(context));
-            Report(context, error, exception);
+            var error = RpcStatus.From(exception, context, HasDeadlinePassed(context));
+            LogFailure(context, error, exception);
             throw error;
         }
     }
 
-    private static string MethodOf(ServerCallContext context) => context.Method[(context.Method.LastIndexOf('/') + 1)..];
+    private static string GetMethodName(ServerCallContext context) => context.Method[(context.Method.LastIndexOf('/') + 1)..];
 
-    private void Record(ServerCallContext context, StatusCode status, TimeSpan elapsed)
+    private void RecordCompletedCall(ServerCallContext context, StatusCode status, TimeSpan elapsed)
     {
-        var method = MethodOf(context);
-        metrics.CallEnded(method, status, elapsed);
+        var method = GetMethodName(context);
+        metrics.RecordCall(method, status, elapsed);
         if (status != StatusCode.Cancelled)
         {
             context.GetHttpContext().Features.Get<FrameBudget>()?.RecordAnsweredCall();
@@ -107,18 +107,18 @@ internal sealed partial class RpcInterceptor(
         }
     }
 
-    private bool DeadlinePassed(ServerCallContext context) =>
+    private bool HasDeadlinePassed(ServerCallContext context) =>
         context.Deadline != DateTime.MaxValue && time.GetUtcNow().UtcDateTime >= context.Deadline;
 
     private void SetTrailers(ServerCallContext context)
     {
-        AppliedIndexTrailer.SetDefault(context, replication.Current);
+        AppliedIndexTrailer.SetIfMissing(context, replication.Current);
         context.ResponseTrailers.Add(RoleTrailers[(int)replication.Role]);
     }
 
-    private void Report(ServerCallContext context, RpcException error, Exception exception)
+    private void LogFailure(ServerCallContext context, RpcException error, Exception exception)
     {
-        var (method, peer) = (MethodOf(context), context.Peer);
+        var (method, peer) = (GetMethodName(context), context.Peer);
         if (error.StatusCode == StatusCode.Internal)
         {
             Log.BrokenCall(logger, exception, method, peer);

@@ -9,14 +9,15 @@ internal static class RpcMetadata
     /// <summary>Request header: how fresh a read must be, <see cref="Local"/> or <see cref="Linearizable"/>.</summary>
     public const string Consistency = "consistency";
 
-    /// <summary>The read uses this node's own state, which may lag behind.</summary>
+    /// <summary>Consistency value: the read uses this node's own state, which may be stale.</summary>
     public const string Local = "local";
 
-    /// <summary>The read sees every write acknowledged before the call. This is the default.</summary>
+    /// <summary>Default consistency value: the read sees every write acknowledged before the call.</summary>
     public const string Linearizable = "linearizable";
 
     /// <summary>
-    /// Request header: identifies one intended write, 1 to 128 printable ASCII characters without spaces.
+    /// Request header: identifies a write across retries. The value is 1 to 128 printable ASCII characters without
+    /// spaces.
     /// </summary>
     public const string IdempotencyKey = "idempotency-key";
 
@@ -29,14 +30,14 @@ internal static class RpcMetadata
     /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> if the write may have been applied.</summary>
     public const string Outcome = "vectron-outcome";
 
-    /// <summary>Trailer of a call that only the leader serves: the leader's client address.</summary>
+    /// <summary>Trailer of a leader-only call that reached another node: the leader's gRPC address.</summary>
     public const string Leader = "vectron-leader";
 
-    /// <summary>The write may or may not have happened.</summary>
+    /// <summary>Outcome value: the write may or may not have been applied.</summary>
     public const string UnknownOutcome = "unknown";
 
     /// <summary>Whether the caller asked for a local read, which may be stale.</summary>
-    public static bool WantsLocal(ServerCallContext call) => GetSingleHeader(call, Consistency) switch
+    public static bool IsLocalReadRequested(ServerCallContext call) => GetSingleHeader(call, Consistency) switch
     {
         null or Linearizable => false,
         Local => true,
@@ -45,7 +46,7 @@ internal static class RpcMetadata
     };
 
     /// <summary>The caller's idempotency key, or null.</summary>
-    public static string? Key(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);
+    public static string? GetIdempotencyKey(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);
 
     // Avoid ServerCallContext.RequestHeaders: it copies all headers of the call, and the header needed here is rarely
     // present.

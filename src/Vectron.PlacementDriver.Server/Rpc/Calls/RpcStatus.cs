@@ -31,15 +31,15 @@ internal static class RpcStatus
             RejectionReason.FailedPrecondition => StatusCode.FailedPrecondition,
             RejectionReason.LimitReached => StatusCode.ResourceExhausted,
             RejectionReason.Outdated => StatusCode.Aborted,
-            _ => throw new InvalidOperationException($"an outcome without a known reason: {outcome}"),
+            _ => throw new InvalidOperationException($"the outcome has an unknown rejection reason: {outcome}"),
         },
         outcome.Message));
 
     /// <summary>Maps an exception from a handler to a status for the caller.</summary>
     /// <param name="exception">The exception.</param>
     /// <param name="call">The call.</param>
-    /// <param name="deadlinePassed">Whether the caller's deadline has passed.</param>
-    public static RpcException From(Exception exception, ServerCallContext call, bool deadlinePassed) => exception switch
+    /// <param name="hasDeadlinePassed">Whether the caller's deadline has passed.</param>
+    public static RpcException From(Exception exception, ServerCallContext call, bool hasDeadlinePassed) => exception switch
     {
         RpcException rpcException => rpcException,
         ReplicationException { Kind: ReplicationFailure.Overloaded } => new(new Status(StatusCode.ResourceExhausted, exception.Message)),
@@ -47,7 +47,7 @@ internal static class RpcStatus
             new Status(StatusCode.Unavailable, exception.Message),
             new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } }),
         ReplicationException => Unavailable(exception.Message),
-        OperationCanceledException when call.CancellationToken.IsCancellationRequested && !deadlinePassed =>
+        OperationCanceledException when call.CancellationToken.IsCancellationRequested && !hasDeadlinePassed =>
             new(new Status(StatusCode.Cancelled, "the caller cancelled; a write may still have happened")),
         OperationCanceledException => new(new Status(
             StatusCode.DeadlineExceeded,

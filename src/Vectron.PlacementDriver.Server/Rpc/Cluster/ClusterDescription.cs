@@ -9,15 +9,15 @@ using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>The answer to GetClusterStatus.</summary>
+/// <summary>Builds the response to GetClusterStatus.</summary>
 internal static class ClusterDescription
 {
-    /// <summary>The cluster as one node sees it.</summary>
+    /// <summary>Describes the cluster as this node sees it.</summary>
     /// <param name="state">The state and its health.</param>
-    /// <param name="self">The node that answers.</param>
+    /// <param name="localNode">The status of this node.</param>
     /// <param name="members">What each member reported.</param>
     public static GetClusterStatusResponse Of(
-        EvaluatedState state, RaftNodeStatus self, ImmutableArray<MemberReport> members)
+        EvaluatedState state, RaftNodeStatus localNode, ImmutableArray<MemberReport> members)
     {
         var snapshot = state.Snapshot;
         var response = new GetClusterStatusResponse
@@ -28,33 +28,33 @@ internal static class ClusterDescription
             AppliedIndex = snapshot.AppliedIndex,
             ClockUnixMs = snapshot.ClockUnixMs,
             AssignmentsEpoch = snapshot.AssignmentsEpoch,
-            AnsweringNodeId = self.NodeId,
-            LeaderNodeId = self.LeaderNodeId,
-            Counts = CountsOf(state),
+            AnsweringNodeId = localNode.NodeId,
+            LeaderNodeId = localNode.LeaderNodeId,
+            Counts = GetCounts(state),
             Health = HealthDescription.Of(state.Report),
             FeatureLevel = (uint)snapshot.FeatureLevel,
             NewestFeatureLevel = FeatureLevels.Newest,
             Frozen = snapshot.Freeze?.Reason ?? "",
         };
-        response.Nodes.AddRange(NodesOf(snapshot, members).OrderBy(node => node.NodeId));
+        response.Nodes.AddRange(DescribeNodes(snapshot, members).OrderBy(node => node.NodeId));
         return response;
     }
 
-    private static ClusterCounts CountsOf(EvaluatedState state) => new()
+    private static ClusterCounts GetCounts(EvaluatedState state) => new()
     {
         Workers = state.Snapshot.Workers.Count,
-        HealthyWorkers = state.Summary.HealthyWorkers,
+        HealthyWorkers = state.Summary.HealthyWorkerCount,
         Collections = state.Snapshot.Collections.Count,
-        Shards = state.Report.Shards,
-        LeaderlessShards = state.Report.LeaderlessShards,
-        UnderReplicatedShards = state.Report.UnderReplicatedShards,
-        RetiringShards = state.Summary.RetiringShards,
+        Shards = state.Report.ShardCount,
+        LeaderlessShards = state.Report.LeaderlessShardCount,
+        UnderReplicatedShards = state.Report.UnderReplicatedShardCount,
+        RetiringShards = state.Summary.RetiringShardCount,
         ImpairedWorkers = state.Report.CountOf(WorkerHealth.Impaired),
-        DoubtfulShards = state.Report.DoubtfulShards,
+        DoubtfulShards = state.Report.SuspectShardCount,
     };
 
-    private static IEnumerable<NodeStatus> NodesOf(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members) =>
-        members.Select(member => NodeOf(member, snapshot)).Concat(snapshot.Peers.Values
+    private static IEnumerable<NodeStatus> DescribeNodes(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members) =>
+        members.Select(member => DescribeNode(member, snapshot)).Concat(snapshot.Peers.Values
             .Where(peer => members.All(member => member.NodeId != peer.NodeId))
             .Select(peer => new NodeStatus
             {
@@ -66,7 +66,7 @@ internal static class ClusterDescription
                 Problem = "is not a member",
             }));
 
-    private static NodeStatus NodeOf(MemberReport member, PlacementSnapshot snapshot)
+    private static NodeStatus DescribeNode(MemberReport member, PlacementSnapshot snapshot)
     {
         var node = new NodeStatus
         {
@@ -82,8 +82,8 @@ internal static class ClusterDescription
             RoundTripUs = (long)member.RoundTrip.TotalMicroseconds,
             DiskFreeBytes = member.DiskFreeBytes,
             DiskTotalBytes = member.DiskTotalBytes,
-            CertificateEndUnixMs = member.CertificateEndUnixMs,
-            SlowDisk = member.SlowDisk,
+            CertificateEndUnixMs = member.CertificateExpiryUnixMs,
+            SlowDisk = member.SlowDiskWarning,
             MaxFeatureLevel = (uint)member.MaxFeatureLevel,
             ProblemKind = member.ProblemKind switch
             {

@@ -9,19 +9,20 @@ using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Operators' calls about the cluster as a whole.</summary>
-internal sealed class ClusterService(IReplicationHost replication, ReplicationCalls calls, HealthReports health)
+/// <summary>Handles operator calls for the cluster's status and settings.</summary>
+internal sealed class ClusterService(IReplicationHost replication, ReplicationCalls calls, HealthReportCache health)
     : Protocol.Admin.V1.ClusterService.ClusterServiceBase
 {
     /// <inheritdoc/>
     public override async Task<GetClusterStatusResponse> GetClusterStatus(
         GetClusterStatusRequest request, ServerCallContext context)
     {
-        // Query the members while the read runs: when there is no leader, an operator needs their answers most.
-        var members = calls.WithDeadlineAsync(
+        // Query the members in parallel with the read, because operators need the members' reports most when there is
+        // no leader.
+        var membersTask = calls.WithDeadlineAsync(
             context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(cancellationToken)));
         var snapshot = await calls.ReadAsync(context);
-        return ClusterDescription.Of(health.Of(snapshot), replication.Status, await members);
+        return ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, await membersTask);
     }
 
     /// <inheritdoc/>
@@ -41,9 +42,9 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
     {
         var values = request.Values.OrderBy(value => value.Key, StringComparer.Ordinal)
             .Select(value => new SettingValue(value.Key, value.Value));
-        var command = new RequestCheck().Pass(new UpdateSettings([.. values], Callers.Of(context)?.ToString() ?? request.By));
+        var command = new RequestValidator().EnsureValid(new UpdateSettings([.. values], CallerAuthenticator.GetIdentity(context)?.ToString() ?? request.By));
         var snapshot = await calls.ReadAsync(context);
-        var changes = command.ChangesTo(snapshot.Settings);
+        var changes = command.GetChanges(snapshot.Settings);
         ValidateTimeoutOrder(snapshot.Settings, changes);
         if (request.DryRun)
         {
@@ -56,21 +57,21 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
             : SettingDescription.Of((long)committed.Outcome.Id, committed.Snapshot.SettingsHistory);
     }
 
-    // A silent worker first becomes unhealthy, then down, then forgotten, so the timeouts must be in that order. Only a
-    // timeout that is being changed is compared with the preceding timeout, so an operator can still raise the first
-    // timeout alone.
+    // A silent worker first becomes unhealthy, then down, then forgotten, so each timeout must be at least as long as
+    // the previous one. Only the timeouts that are being changed are checked, so an operator can still raise the first
+    // timeout without raising the others.
     private static void ValidateTimeoutOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
     {
-        string[] order = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];
-        foreach (var (before, after) in order.Zip(order.Skip(1)))
+        string[] timeoutNames = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];
+        foreach (var (shorter, longer) in timeoutNames.Zip(timeoutNames.Skip(1)))
         {
-            if (changes.Any(change => change.Name == after) && ValueOf(after) < ValueOf(before))
+            if (changes.Any(change => change.Name == longer) && GetNewValue(longer) < GetNewValue(shorter))
             {
-                throw RpcStatus.InvalidArgument($"{after} {ValueOf(after)} must be at least {before}, which is {ValueOf(before)}");
+                throw RpcStatus.InvalidArgument($"{longer} {GetNewValue(longer)} must be at least {shorter}, which is {GetNewValue(shorter)}");
             }
         }
 
-        long ValueOf(string name) =>
+        long GetNewValue(string name) =>
             changes.FirstOrDefault(change => change.Name == name)?.To ?? SettingCatalog.Find(name)!.Read(settings);
     }
 

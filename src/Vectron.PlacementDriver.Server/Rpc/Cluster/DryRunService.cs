@@ -21,11 +21,11 @@ internal sealed class DryRunService(
     /// <inheritdoc/>
     public override async Task<DryRunResponse> DryRun(DryRunRequest request, ServerCallContext context)
     {
-        var dryRun = DryRunContext.Begin(context, withPlan: !request.SkipPlan);
-        dryRun.Answer.Revision = (await calls.ReadAsync(context)).Revision;
+        var dryRun = DryRunContext.Begin(context, includePlan: !request.SkipPlan);
+        dryRun.Response.Revision = (await calls.ReadAsync(context)).Revision;
         await SimulateAsync(request, context);
-        dryRun.Answer.Warnings.AddRange(CallWarnings.Of(context));
-        return dryRun.Answer;
+        dryRun.Response.Warnings.AddRange(CallWarnings.Of(context));
+        return dryRun.Response;
     }
 
     private Task SimulateAsync(DryRunRequest request, ServerCallContext context) => request.ChangeCase switch
@@ -34,7 +34,7 @@ internal sealed class DryRunService(
         DryRunRequest.ChangeOneofCase.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
         DryRunRequest.ChangeOneofCase.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
         DryRunRequest.ChangeOneofCase.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
-        DryRunRequest.ChangeOneofCase.Rebalance => AddNoteAsync(placement.Rebalance(request.Rebalance, context), answer => answer.Message, context),
+        DryRunRequest.ChangeOneofCase.Rebalance => AddNoteAsync(placement.Rebalance(request.Rebalance, context), response => response.Message, context),
         DryRunRequest.ChangeOneofCase.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
         DryRunRequest.ChangeOneofCase.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
         DryRunRequest.ChangeOneofCase.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
@@ -42,8 +42,8 @@ internal sealed class DryRunService(
         DryRunRequest.ChangeOneofCase.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
         DryRunRequest.ChangeOneofCase.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
         DryRunRequest.ChangeOneofCase.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
-        DryRunRequest.ChangeOneofCase.MoveReplica => AddNoteAsync(operations.MoveReplica(request.MoveReplica, context), answer => answer.Warning, context),
-        DryRunRequest.ChangeOneofCase.CancelMove => AddNoteAsync(operations.CancelMove(request.CancelMove, context), answer => answer.Warning, context),
+        DryRunRequest.ChangeOneofCase.MoveReplica => AddNoteAsync(operations.MoveReplica(request.MoveReplica, context), response => response.Warning, context),
+        DryRunRequest.ChangeOneofCase.CancelMove => AddNoteAsync(operations.CancelMove(request.CancelMove, context), response => response.Warning, context),
         DryRunRequest.ChangeOneofCase.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
         DryRunRequest.ChangeOneofCase.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
         DryRunRequest.ChangeOneofCase.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
@@ -57,15 +57,15 @@ internal sealed class DryRunService(
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
 
-    private static async Task AddNoteAsync<T>(Task<T> call, Func<T, string> noteOf, ServerCallContext context)
+    private static async Task AddNoteAsync<T>(Task<T> call, Func<T, string> getNote, ServerCallContext context)
     {
-        if (noteOf(await call) is { Length: > 0 } note)
+        if (getNote(await call) is { Length: > 0 } note)
         {
-            DryRunContext.Of(context)!.Answer.Notes.Add(note);
+            DryRunContext.Of(context)!.Response.Notes.Add(note);
         }
     }
 
-    // Create MemberService per call, as the framework does. Unlike the other services, MemberService requires a real
-    // replication host.
+    // Create MemberService per call, as the framework does. It is not injected like the other services because it
+    // needs the concrete ReplicationHost class, not just the interface.
     private MemberService CreateMemberService() => ActivatorUtilities.CreateInstance<MemberService>(services);
 }

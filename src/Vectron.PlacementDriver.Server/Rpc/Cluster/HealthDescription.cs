@@ -5,10 +5,13 @@ using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Converts a health report to messages.</summary>
+/// <summary>Converts a health report to protobuf messages.</summary>
 internal static class HealthDescription
 {
-    /// <summary>The health of the cluster. The report caps its findings, so the message stays far below 4 MiB.</summary>
+    /// <summary>
+    /// Describes the health of the cluster. The report limits its number of findings, so the message stays far below
+    /// gRPC's 4 MiB limit.
+    /// </summary>
     public static ClusterHealth Of(HealthReport report) => new()
     {
         Degraded = report.IsDegraded,
@@ -17,25 +20,25 @@ internal static class HealthDescription
         Findings = { report.Findings.Select(Of) },
     };
 
-    /// <summary>The health of one shard.</summary>
+    /// <summary>Describes the health of one shard.</summary>
     public static ShardHealthView Of(EvaluatedState state, Shard shard)
     {
         var tally = ShardTally.Of(state.Snapshot, shard);
         return new ShardHealthView
         {
-            Status = StatusOf(tally),
-            CountedReplicas = tally.Counted,
+            Status = GetStatusName(tally),
+            CountedReplicas = tally.UsableCount,
             UnderReplicated = shard is { Retiring: false, IsForming: false } && tally.Health != ShardHealth.Full,
             HasLeader = tally.HasLeader,
-            Problems = { state.Report.ProblemsOf(shard.Id) },
+            Problems = { state.Report.DescribeShardProblems(shard.Id) },
         };
     }
 
     /// <summary>
-    /// The name of a shard's health status. The report skips shards that serve no requests, so those shards have
-    /// separate status names.
+    /// Returns the name of a shard's health status. Retiring and forming shards have their own status names, because
+    /// they serve no requests and the health report skips them.
     /// </summary>
-    public static string StatusOf(ShardTally tally) => tally.Shard switch
+    public static string GetStatusName(ShardTally tally) => tally.Shard switch
     {
         { Retiring: true } => "retiring",
         { IsForming: true } => "forming",
@@ -44,9 +47,9 @@ internal static class HealthDescription
 
     private static HealthFinding Of(Finding finding) => new()
     {
-        Check = finding.Check,
+        Check = finding.CheckName,
         Severity = HealthNames.Of(finding.Severity),
-        Degrades = finding.Degrades,
+        Degrades = finding.DegradesCluster,
         Count = finding.Count,
         ShardIds = { finding.ShardIds },
         WorkerIds = { finding.WorkerIds },

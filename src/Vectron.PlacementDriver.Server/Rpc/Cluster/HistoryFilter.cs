@@ -12,13 +12,13 @@ internal sealed record HistoryFilter(
     private const int MaxEntries = 1_000;
     private const int DefaultEntries = 100;
 
-    /// <summary>Reads and checks a request.</summary>
+    /// <summary>Validates a request and creates a filter from it.</summary>
     public static HistoryFilter Of(GetHistoryRequest request)
     {
-        var check = new RequestCheck();
-        var workerId = request.WorkerId.Length == 0 ? 0 : check.WorkerId(request.WorkerId);
-        check.NotNegative("after_revision", request.AfterRevision);
-        check.Pass();
+        var validator = new RequestValidator();
+        var workerId = request.WorkerId.Length == 0 ? 0 : validator.ParseWorkerId(request.WorkerId);
+        validator.RequireNonNegative("after_revision", request.AfterRevision);
+        validator.EnsureValid();
         if (request.Limit is < 0 or > MaxEntries)
         {
             throw RpcStatus.InvalidArgument($"limit {request.Limit} must be from 0 to {MaxEntries}");
@@ -28,13 +28,13 @@ internal sealed record HistoryFilter(
             workerId,
             request.ShardId,
             request.Collection,
-            SubjectOf(request.Subject),
+            ParseSubject(request.Subject),
             request.AfterRevision,
             request.Limit == 0 ? DefaultEntries : request.Limit);
     }
 
-    /// <summary>The newest entries that match, oldest first.</summary>
-    public GetHistoryResponse Select(HistoryLedger history)
+    /// <summary>Returns the most recent matching entries, in chronological order.</summary>
+    public GetHistoryResponse Apply(HistoryLedger history)
     {
         var matching = history.Entries.Where(Matches).ToList();
         var response = new GetHistoryResponse { More = matching.Count > Limit };
@@ -42,7 +42,7 @@ internal sealed record HistoryFilter(
         {
             Revision = entry.Revision,
             UnixMs = entry.UnixMs,
-            Subject = NameOf(entry.Subject),
+            Subject = GetSubjectName(entry.Subject),
             WorkerId = entry.WorkerId,
             ShardId = entry.ShardId,
             Collection = entry.Collection,
@@ -58,7 +58,7 @@ internal sealed record HistoryFilter(
         && (Collection.Length == 0 || entry.Collection == Collection)
         && (Subject is null || entry.Subject == Subject);
 
-    private static HistorySubject? SubjectOf(string name)
+    private static HistorySubject? ParseSubject(string name)
     {
         if (name.Length == 0)
         {
@@ -67,17 +67,17 @@ internal sealed record HistoryFilter(
 
         foreach (var subject in Enum.GetValues<HistorySubject>())
         {
-            if (NameOf(subject) == name)
+            if (GetSubjectName(subject) == name)
             {
                 return subject;
             }
         }
 
         throw RpcStatus.InvalidArgument(
-            $"subject '{name}' must be one of {string.Join(", ", Enum.GetValues<HistorySubject>().Select(NameOf))}");
+            $"subject '{name}' must be one of {string.Join(", ", Enum.GetValues<HistorySubject>().Select(GetSubjectName))}");
     }
 
-    private static string NameOf(HistorySubject subject) => subject switch
+    private static string GetSubjectName(HistorySubject subject) => subject switch
     {
         HistorySubject.Worker => "worker",
         HistorySubject.Collection => "collection",

@@ -8,7 +8,7 @@ using Model = Vectron.PlacementDriver.Domain.Takeover;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Takes over a cluster from another driver.</summary>
+/// <summary>Imports a cluster's state from another placement driver, so that this driver can take over.</summary>
 internal sealed class ImportService(ReplicationCalls calls) : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
     /// <inheritdoc/>
@@ -22,31 +22,31 @@ internal sealed class ImportService(ReplicationCalls calls) : Protocol.Admin.V1.
         }
 
         var snapshot = await calls.ReadAsync(context);
-        return command.FindObstacle(snapshot) is { } obstacle
-            ? throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle))
+        return command.FindObstacle(snapshot) is { } rejectionReason
+            ? throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, rejectionReason))
             : new ImportClusterResponse { Revision = snapshot.Revision };
     }
 
     private static ImportCluster ToCommand(ImportClusterRequest request)
     {
-        var check = new RequestCheck();
-        return check.Pass(new ImportCluster(
+        var validator = new RequestValidator();
+        return validator.EnsureValid(new ImportCluster(
             request.ImportId,
             request.Source,
             request.Part,
             request.Parts,
             [.. request.Workers.Select(worker => new Model.ImportedWorker(
                 worker.WorkerId,
-                check.RequireDialable("worker grpc_address", worker.GrpcAddress),
-                check.RequireDialable("worker raft_address", worker.RaftAddress),
+                validator.RequireNonWildcard("worker grpc_address", worker.GrpcAddress),
+                validator.RequireNonWildcard("worker raft_address", worker.RaftAddress),
                 worker.SearchOnly,
                 worker.Healthy))],
             [.. request.Rerankers.Select(reranker => new Model.ImportedReranker(
-                reranker.RerankerId, check.RequireDialable("reranker grpc_address", reranker.GrpcAddress)))],
+                reranker.RerankerId, validator.RequireNonWildcard("reranker grpc_address", reranker.GrpcAddress)))],
             [.. request.Collections.Select(collection => new Model.ImportedCollection(
                 collection.Name,
                 collection.Dimension,
-                check.Distance(collection.Distance),
+                validator.ParseDistance(collection.Distance),
                 collection.ReplicationFactor,
                 [.. collection.Shards.Select(ToShard)]))]));
     }

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Operators' calls about the cluster's members.</summary>
+/// <summary>Handles operator calls that change the cluster's membership or leader.</summary>
 internal sealed class MemberService(ReplicationHost replication, ReplicationCalls calls)
     : Protocol.Admin.V1.MemberService.MemberServiceBase
 {
@@ -18,7 +18,7 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
             throw RpcStatus.InvalidArgument("node_id must be at least 1, and incarnation must be 32 hexadecimal digits");
         }
 
-        await ChangeAsync(context, (dryRun, cancellationToken) => replication.Members.ReadmitAsync(request.NodeId, incarnation, dryRun, cancellationToken));
+        await ChangeMembershipAsync(context, (dryRun, cancellationToken) => replication.Members.ReadmitAsync(request.NodeId, incarnation, dryRun, cancellationToken));
         return new ReadmitMemberResponse();
     }
 
@@ -27,10 +27,10 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
     {
         if (request.NodeId == 0 || !HostPort.TryParse(request.RaftAddress, out var address) || address.IsWildcard)
         {
-            throw RpcStatus.InvalidArgument($"node_id must be at least 1, and raft_address must be {HostPort.Form}, not a wildcard");
+            throw RpcStatus.InvalidArgument($"node_id must be at least 1, and raft_address must be {HostPort.FormatDescription}, not a wildcard");
         }
 
-        var message = await ChangeAsync(
+        var message = await ChangeMembershipAsync(
             context, (dryRun, cancellationToken) => replication.Members.AddAsync(request.NodeId, address.ToString(), dryRun, cancellationToken));
         return new AddMemberResponse { Message = message };
     }
@@ -38,7 +38,7 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
     /// <inheritdoc/>
     public override async Task<RemoveMemberResponse> RemoveMember(RemoveMemberRequest request, ServerCallContext context)
     {
-        var message = await ChangeAsync(
+        var message = await ChangeMembershipAsync(
             context, (dryRun, cancellationToken) => replication.Members.RemoveAsync(request.NodeId, dryRun, cancellationToken));
         return new RemoveMemberResponse { Message = message };
     }
@@ -50,37 +50,37 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
         RequireLeader();
         if (DryRunContext.Of(context) is { } dryRunContext)
         {
-            var successor = await calls.WithDeadlineAsync(
+            var successorId = await calls.WithDeadlineAsync(
                 context, cancellationToken => new ValueTask<ulong>(replication.FindSuccessorAsync(cancellationToken)));
-            dryRunContext.AddSentence(successor == 0 ? throw NoSuccessor() : $"node {successor} is up to date and can lead");
-            return new TransferLeadershipResponse { LeaderNodeId = successor };
+            dryRunContext.AddMessage(successorId == 0 ? throw CreateNoSuccessorError() : $"node {successorId} is up to date and can lead");
+            return new TransferLeadershipResponse { LeaderNodeId = successorId };
         }
 
         var transferred = await calls.WithDeadlineAsync(
             context, cancellationToken => new ValueTask<bool>(replication.TransferLeadershipAsync(cancellationToken)));
         return transferred
             ? new TransferLeadershipResponse { LeaderNodeId = replication.Status.LeaderNodeId }
-            : throw NoSuccessor();
+            : throw CreateNoSuccessorError();
     }
 
-    private static RpcException NoSuccessor() => new(new Status(
+    private static RpcException CreateNoSuccessorError() => new(new Status(
         StatusCode.FailedPrecondition, "no other node is both reachable and up to date, so leadership stays here"));
 
-    private async Task<string> ChangeAsync(
+    private async Task<string> ChangeMembershipAsync(
         ServerCallContext context, Func<bool, CancellationToken, Task<MemberChangeResult>> change)
     {
         RequireLeader();
         var dryRunContext = DryRunContext.Of(context);
         var result = await calls.WithDeadlineAsync(
             context, cancellationToken => new ValueTask<MemberChangeResult>(change(dryRunContext is not null, cancellationToken)));
-        dryRunContext?.AddSentence(result.Message);
+        dryRunContext?.AddMessage(result.Message);
         return result.Outcome switch
         {
             MemberChangeOutcome.Done => result.Message,
             MemberChangeOutcome.UnknownNode => throw RpcStatus.NotFound(result.Message),
 
-            // Not UNAVAILABLE, because clients would retry until their deadline. The operator should decide whether to
-            // try again.
+            // Avoid UNAVAILABLE, because clients would retry until their deadline. The operator should decide whether
+            // to try again.
             MemberChangeOutcome.Refused or MemberChangeOutcome.Unreachable =>
                 throw new RpcException(new Status(StatusCode.FailedPrecondition, result.Message)),
             _ => throw RpcStatus.Unavailable(result.Message),
@@ -89,15 +89,15 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
 
     private void RequireLeader()
     {
-        if (replication.Status is { Role: not RaftRole.Leader, LeaderNodeId: var leader })
+        if (replication.Status is { Role: not RaftRole.Leader, LeaderNodeId: var leaderId })
         {
-            throw RedirectTo(leader);
+            throw CreateRedirectError(leaderId);
         }
     }
 
-    private RpcException RedirectTo(ulong leader) => replication.Current.Peers.TryGetValue(leader, out var peer)
+    private RpcException CreateRedirectError(ulong leaderId) => replication.Current.Peers.TryGetValue(leaderId, out var peer)
         ? new RpcException(
-            new Status(StatusCode.FailedPrecondition, $"node {leader} is the leader: ask it at {peer.GrpcAddress}"),
+            new Status(StatusCode.FailedPrecondition, $"node {leaderId} is the leader: ask it at {peer.GrpcAddress}"),
             new Metadata { { RpcMetadata.Leader, peer.GrpcAddress } })
         : RpcStatus.Unavailable("no leader is known at the moment: try again");
 }

@@ -14,43 +14,43 @@ using Vectron.PlacementDriver.Server.Scheduling;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Answers operators' questions, and lets them pause or freeze the driver's work.</summary>
-internal sealed class OperationsService(ReplicationCalls calls, StateArchive archive, HealthReports health)
+/// <summary>Handles operator calls that inspect and control moves, pause scheduling or freeze the cluster.</summary>
+internal sealed class OperationsService(ReplicationCalls calls, StateArchive archive, HealthReportCache health)
     : Protocol.Admin.V1.OperationsService.OperationsServiceBase
 {
     /// <inheritdoc/>
     public override async Task<ExplainShardResponse> ExplainShard(ExplainShardRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var workerId = request.WorkerId.Length == 0 ? 0 : check.WorkerId(request.WorkerId);
-        check.NotNegative("revision", request.Revision);
-        check.Pass();
+        var validator = new RequestValidator();
+        var workerId = request.WorkerId.Length == 0 ? 0 : validator.ParseWorkerId(request.WorkerId);
+        validator.RequireNonNegative("revision", request.Revision);
+        validator.EnsureValid();
         var current = await calls.ReadAsync(context);
         var snapshot = request.Revision == 0 ? current : archive.Find(current, request.Revision)
             ?? throw new RpcException(new Status(
                 StatusCode.OutOfRange,
-                $"this node does not have revision {request.Revision}: it has revisions from {archive.Oldest(current)} to {current.Revision}"));
+                $"this node does not have revision {request.Revision}: it has revisions from {archive.GetOldestRevision(current)} to {current.Revision}"));
         var shard = snapshot.FindShard(request.ShardId) ?? throw RpcStatus.NotFound(
             request.ShardId < snapshot.NextShardId && request.ShardId > 0
                 ? $"shard {request.ShardId} is gone: its collection was deleted, or it was split or merged, and its workers have dropped it"
                 : $"shard {request.ShardId} not found");
         var worker = workerId == 0 ? null : snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
-        return OperationsAnswers.Of(Explainer.Explain(snapshot, shard, worker));
+        return OperationsResponses.Of(ShardExplainer.Explain(snapshot, shard, worker));
     }
 
     /// <inheritdoc/>
     public override async Task<PlanMovesResponse> PlanMoves(PlanMovesRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var draining = request.DrainingWorkerIds.Select(check.WorkerId).ToImmutableSortedSet();
-        var down = request.DownWorkerIds.Select(check.WorkerId).ToImmutableSortedSet();
-        check.Pass();
+        var validator = new RequestValidator();
+        var drainingIds = request.DrainingWorkerIds.Select(validator.ParseWorkerId).ToImmutableSortedSet();
+        var downIds = request.DownWorkerIds.Select(validator.ParseWorkerId).ToImmutableSortedSet();
+        validator.EnsureValid();
         var snapshot = await calls.ReadAsync(context);
-        EnsureWorkersExist(snapshot, draining.Union(down));
-        var hypotheticalState = draining.IsEmpty && down.IsEmpty ? null : MovePlan.Suppose(snapshot, draining, down);
-        var whole = request.Whole || hypotheticalState is not null;
-        var plan = whole ? MovePlan.Whole(hypotheticalState ?? snapshot) : MovePlan.Next(snapshot);
-        return OperationsAnswers.Of(plan, snapshot, hypotheticalState, canApply: !whole);
+        EnsureWorkersExist(snapshot, drainingIds.Union(downIds));
+        var hypotheticalState = drainingIds.IsEmpty && downIds.IsEmpty ? null : MovePlan.CreateHypotheticalState(snapshot, drainingIds, downIds);
+        var isFullPlan = request.Whole || hypotheticalState is not null;
+        var plan = isFullPlan ? MovePlan.CreateForAllMoves(hypotheticalState ?? snapshot) : MovePlan.CreateForNextMoves(snapshot);
+        return OperationsResponses.Of(plan, snapshot, hypotheticalState, canApply: !isFullPlan);
     }
 
     /// <inheritdoc/>
@@ -62,7 +62,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         }
 
         var snapshot = await calls.ReadAsync(context);
-        var plan = MovePlan.Next(snapshot);
+        var plan = MovePlan.CreateForNextMoves(snapshot);
         if (plan.Hash != request.Hash)
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(
@@ -84,10 +84,10 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<MoveReplicaResponse> MoveReplica(MoveReplicaRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new MoveReplica(request.ShardId, check.WorkerId(request.SourceWorkerId), check.WorkerId(request.TargetWorkerId)));
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new MoveReplica(request.ShardId, validator.ParseWorkerId(request.SourceWorkerId), validator.ParseWorkerId(request.TargetWorkerId)));
         var state = (await calls.ExecuteCommandAsync(command, request, context)).Snapshot;
-        var warning = state.FindShard(request.ShardId) is { } shard ? SpareSentences.Of(state, shard) : null;
+        var warning = state.FindShard(request.ShardId) is { } shard ? SpareWorkerWarnings.DescribeShard(state, shard) : null;
         return new MoveReplicaResponse { Warning = warning is null ? "" : char.ToUpperInvariant(warning[0]) + warning[1..] };
     }
 
@@ -104,30 +104,30 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<CanStopResponse> CanStop(CanStopRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var requestedIds = request.WorkerIds.Select(check.WorkerId).ToImmutableSortedSet();
-        check.Pass();
+        var validator = new RequestValidator();
+        var requestedIds = request.WorkerIds.Select(validator.ParseWorkerId).ToImmutableSortedSet();
+        validator.EnsureValid();
         var snapshot = await calls.ReadAsync(context);
         EnsureWorkersExist(snapshot, requestedIds);
-        var inZone = request.Zone.Length == 0
+        var workerIdsInZone = request.Zone.Length == 0
             ? []
             : snapshot.Workers.Values.Where(worker => worker.Location.Zone == request.Zone).Select(worker => worker.Id).ToImmutableSortedSet();
-        if (request.Zone.Length > 0 && inZone.IsEmpty)
+        if (request.Zone.Length > 0 && workerIdsInZone.IsEmpty)
         {
             throw RpcStatus.NotFound($"no worker is in zone '{request.Zone}'");
         }
 
-        var workers = requestedIds.Union(inZone);
-        return workers.IsEmpty
+        var allWorkerIds = requestedIds.Union(workerIdsInZone);
+        return allWorkerIds.IsEmpty
             ? throw RpcStatus.InvalidArgument("worker_ids or zone is required")
-            : OperationsAnswers.Of(StopCheck.Of(snapshot, workers), snapshot.Revision);
+            : OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds), snapshot.Revision);
     }
 
     /// <inheritdoc/>
     public override async Task<GetProgressResponse> GetProgress(GetProgressRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return OperationsAnswers.Of(MoveProgress.Of(snapshot), snapshot);
+        return OperationsResponses.Of(MoveProgress.Of(snapshot), snapshot);
     }
 
     /// <inheritdoc/>
@@ -135,14 +135,14 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         var filter = HistoryFilter.Of(request);
         var snapshot = await calls.ReadAsync(context);
-        return filter.Select(snapshot.History);
+        return filter.Apply(snapshot.History);
     }
 
     /// <inheritdoc/>
     public override async Task<PauseSchedulingResponse> PauseScheduling(
         PauseSchedulingRequest request, ServerCallContext context)
     {
-        var command = new RequestCheck().Pass(new PauseScheduling(KindOf(request.Kind), request.Reason));
+        var command = new RequestValidator().EnsureValid(new PauseScheduling(ParseSchedulingKind(request.Kind), request.Reason));
         await calls.ExecuteCommandAsync(command, request, context);
         return new PauseSchedulingResponse();
     }
@@ -151,7 +151,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<ResumeSchedulingResponse> ResumeScheduling(
         ResumeSchedulingRequest request, ServerCallContext context)
     {
-        var command = new RequestCheck().Pass(new ResumeScheduling(KindOf(request.Kind)));
+        var command = new RequestValidator().EnsureValid(new ResumeScheduling(ParseSchedulingKind(request.Kind)));
         await calls.ExecuteCommandAsync(command, request, context);
         return new ResumeSchedulingResponse();
     }
@@ -160,13 +160,13 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<GetSchedulingResponse> GetScheduling(GetSchedulingRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return OperationsAnswers.OfScheduling(snapshot, health.Of(snapshot).Report);
+        return OperationsResponses.DescribeScheduling(snapshot, health.GetOrCreate(snapshot).Report);
     }
 
     /// <inheritdoc/>
     public override async Task<DeclareRestoreResponse> DeclareRestore(DeclareRestoreRequest request, ServerCallContext context)
     {
-        var command = new RequestCheck().Pass(new DeclareRestore(request.Reason));
+        var command = new RequestValidator().EnsureValid(new DeclareRestore(request.Reason));
         await calls.ExecuteCommandAsync(command, request, context);
         return new DeclareRestoreResponse();
     }
@@ -178,15 +178,15 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         return new LeaveFreezeResponse();
     }
 
-    private static string DescribeChangedPlan(int moves) => moves switch
+    private static string DescribeChangedPlan(int moveCount) => moveCount switch
     {
         0 => "has no moves",
         1 => "has a different move; plan again and review it",
-        _ => $"has {moves} other moves; plan again and review them",
+        _ => $"has {moveCount} different moves; plan again and review them",
     };
 
-    private static SchedulingKind KindOf(string name) => SchedulingName.Find(name)
-        ?? throw RpcStatus.InvalidArgument($"kind '{name}' must be one of {string.Join(", ", SchedulingName.All)}");
+    private static SchedulingKind ParseSchedulingKind(string name) => SchedulingKindName.Find(name)
+        ?? throw RpcStatus.InvalidArgument($"kind '{name}' must be one of {string.Join(", ", SchedulingKindName.All)}");
 
     private static void EnsureWorkersExist(PlacementSnapshot snapshot, IEnumerable<ulong> workerIds)
     {

@@ -6,10 +6,10 @@ using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Settings and their changes as operators see them.</summary>
+/// <summary>Converts settings and their changes to protobuf messages for operators.</summary>
 internal static class SettingDescription
 {
-    /// <summary>A setting with its value and bounds.</summary>
+    /// <summary>Describes a setting, including its value and bounds.</summary>
     public static Setting Of(SettingDefinition setting, ClusterSettings settings) => new()
     {
         Name = setting.Name,
@@ -22,12 +22,12 @@ internal static class SettingDescription
         Description = setting.Description,
     };
 
-    /// <summary>One entry of the history.</summary>
+    /// <summary>Describes one entry of the settings history.</summary>
     public static Wire.SettingsRevision Of(SettingsRevision revision)
     {
-        var described = new Wire.SettingsRevision { Revision = revision.Revision, UnixMs = revision.UnixMs, By = revision.By };
-        described.Changes.AddRange(revision.Changes.Select(Of));
-        return described;
+        var message = new Wire.SettingsRevision { Revision = revision.Revision, UnixMs = revision.UnixMs, By = revision.By };
+        message.Changes.AddRange(revision.Changes.Select(Of));
+        return message;
     }
 
     /// <summary>

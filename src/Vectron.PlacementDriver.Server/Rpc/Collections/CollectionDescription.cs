@@ -5,10 +5,10 @@ using ShardStatus = Vectron.PlacementDriver.Domain.Shards.ShardStatus;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
-/// <summary>The answer to GetCollectionStatus.</summary>
+/// <summary>Builds the response to GetCollectionStatus.</summary>
 internal static class CollectionDescription
 {
-    /// <summary>A collection and its shards, in order of their key ranges.</summary>
+    /// <summary>Describes a collection and its shards, sorted by key range.</summary>
     public static GetCollectionStatusResponse Of(PlacementSnapshot snapshot, Collection collection)
     {
         var response = new GetCollectionStatusResponse

@@ -14,17 +14,17 @@ internal static class CollectionRequests
     /// <summary>Converts and validates a request to create a collection.</summary>
     public static CreateCollection ToCommand(CreateCollectionRequest request)
     {
-        var check = new RequestCheck();
-        return check.Pass(new CreateCollection(request.Name, request.Dimension, check.Distance(request.Distance)));
+        var validator = new RequestValidator();
+        return validator.EnsureValid(new CreateCollection(request.Name, request.Dimension, validator.ParseDistance(request.Distance)));
     }
 
     /// <summary>Converts and validates a request to delete a collection.</summary>
     public static DeleteCollection ToCommand(DeleteCollectionRequest request) =>
-        new RequestCheck().Pass(new DeleteCollection(request.Name));
+        new RequestValidator().EnsureValid(new DeleteCollection(request.Name));
 
-    /// <summary>Checks the name of a collection.</summary>
-    public static string NameOf(string name) => CollectionRule.ValidateCollectionName(name) is { } fault
-        ? throw RpcStatus.InvalidArgument(fault)
+    /// <summary>Returns the collection name, or throws INVALID_ARGUMENT if the name is invalid.</summary>
+    public static string RequireValidName(string name) => CollectionRule.ValidateCollectionName(name) is { } error
+        ? throw RpcStatus.InvalidArgument(error)
         : name;
 
     /// <summary>
@@ -33,15 +33,15 @@ internal static class CollectionRequests
     /// </summary>
     public static async Task CreateAsync(ReplicationCalls calls, CreateCollection command, IMessage request, ServerCallContext context)
     {
-        // Let the name of an existing collection through, so that the client still gets ALREADY_EXISTS.
-        if (VisibleText.IsDisruptive(command.Name) && !(await calls.ReadAsync(context)).Collections.ContainsKey(command.Name))
+        // Do not reject the name of an existing collection here, so that the client still gets ALREADY_EXISTS.
+        if (VisibleText.ContainsSeparatorOrBidiControl(command.Name) && !(await calls.ReadAsync(context)).Collections.ContainsKey(command.Name))
         {
-            throw RpcStatus.InvalidArgument($"collection name {VisibleText.Of(QuotedText.Of(command.Name))} holds a line separator or a direction mark");
+            throw RpcStatus.InvalidArgument($"collection name {VisibleText.Of(QuotedText.Of(command.Name))} contains a line separator or a text direction mark");
         }
 
         await calls.ExecuteCommandAsync(command, request, context);
     }
 
     /// <summary>Creates the error for a collection that does not exist.</summary>
-    public static RpcException Unknown(string name) => RpcStatus.NotFound(CollectionRule.NotFound(name));
+    public static RpcException CreateNotFoundError(string name) => RpcStatus.NotFound(CollectionRule.CreateNotFoundMessage(name));
 }

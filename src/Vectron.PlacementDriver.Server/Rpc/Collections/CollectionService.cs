@@ -6,24 +6,24 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
-/// <summary>Operators' calls about single collections.</summary>
+/// <summary>Handles operator calls for individual collections.</summary>
 internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin.V1.CollectionService.CollectionServiceBase
 {
     /// <inheritdoc/>
     public override async Task<PlacementRules> GetPlacement(GetPlacementRequest request, ServerCallContext context)
     {
-        var name = CollectionRequests.NameOf(request.Collection);
+        var name = CollectionRequests.RequireValidName(request.Collection);
         var snapshot = await calls.ReadAsync(context);
         return snapshot.Collections.TryGetValue(name, out var collection)
             ? Describe(collection)
-            : throw CollectionRequests.Unknown(name);
+            : throw CollectionRequests.CreateNotFoundError(name);
     }
 
     /// <inheritdoc/>
     public override async Task<SetPlacementResponse> SetPlacement(SetPlacementRequest request, ServerCallContext context)
     {
         var rules = request.Rules ?? throw RpcStatus.InvalidArgument("rules are required");
-        var command = new RequestCheck().Pass(new SetCollectionPlacement(
+        var command = new RequestValidator().EnsureValid(new SetCollectionPlacement(
             request.Collection,
             rules.ReplicationFactor,
             ToPlacement(rules),
@@ -44,8 +44,8 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
     /// <inheritdoc/>
     public override async Task<CreateCustomCollectionResponse> CreateCustomCollection(CreateCustomCollectionRequest request, ServerCallContext context)
     {
-        var (check, rules) = (new RequestCheck(), request.Rules ?? new PlacementRules());
-        var command = check.Pass(new CreateCollection(request.Name, request.Dimension, check.Distance(request.Distance))
+        var (validator, rules) = (new RequestValidator(), request.Rules ?? new PlacementRules());
+        var command = validator.EnsureValid(new CreateCollection(request.Name, request.Dimension, validator.ParseDistance(request.Distance))
         {
             Options = new CollectionOptions(request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force),
         });
@@ -56,7 +56,7 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
     /// <inheritdoc/>
     public override async Task<SetDeleteProtectionResponse> SetDeleteProtection(SetDeleteProtectionRequest request, ServerCallContext context)
     {
-        var command = new RequestCheck().Pass(new SetDeleteProtection(request.Collection, request.DeleteProtected));
+        var command = new RequestValidator().EnsureValid(new SetDeleteProtection(request.Collection, request.DeleteProtected));
         await calls.ExecuteCommandAsync(command, request, context);
         return new SetDeleteProtectionResponse();
     }

@@ -10,11 +10,11 @@ namespace Vectron.PlacementDriver.Server.Rpc.Rerankers;
 internal static class RerankerListing
 {
     /// <summary>
-    /// Lists every reranker in order of id. Omits the metadata if the response would be too large for clients.
+    /// Lists every reranker sorted by id. Omits the metadata if the response would be too large for clients.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="maxBytes">The largest message that clients accept.</param>
-    public static ListRerankersResponse Of(PlacementSnapshot snapshot, int maxBytes = WorkerListing.MaxBytes)
+    public static ListRerankersResponse Of(PlacementSnapshot snapshot, int maxBytes = WorkerListing.MaxResponseBytes)
     {
         var response = new ListRerankersResponse();
         response.Rerankers.AddRange(snapshot.Rerankers.Values.Select(Describe));
@@ -38,13 +38,13 @@ internal static class RerankerListing
             LastHeartbeat = reranker.LastHeartbeatUnixMs / 1000,
             Healthy = reranker.Healthy,
         };
-        Add("capabilities", string.Join(',', reranker.Capabilities));
-        Add("rack", reranker.Location.Rack);
-        Add("zone", reranker.Location.Zone);
-        Add("region", reranker.Location.Region);
+        AddMetadata("capabilities", string.Join(',', reranker.Capabilities));
+        AddMetadata("rack", reranker.Location.Rack);
+        AddMetadata("zone", reranker.Location.Zone);
+        AddMetadata("region", reranker.Location.Region);
         return info;
 
-        void Add(string key, string value)
+        void AddMetadata(string key, string value)
         {
             if (value.Length > 0)
             {

@@ -11,7 +11,7 @@ internal sealed class RerankerRoundRobin
 
     /// <summary>Returns the healthy reranker with the next higher id, wrapping around after the highest.</summary>
     /// <returns>Null if no reranker is healthy.</returns>
-    public Reranker? Next(PlacementSnapshot snapshot)
+    public Reranker? PickNext(PlacementSnapshot snapshot)
     {
         lock (sync)
         {

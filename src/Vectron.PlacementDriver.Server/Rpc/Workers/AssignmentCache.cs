@@ -21,31 +21,31 @@ internal sealed class AssignmentCache
     /// <summary>Returns a worker's assignment list as JSON.</summary>
     /// <param name="snapshot">The state that the list is built from.</param>
     /// <param name="worker">The worker as it is in <paramref name="snapshot"/>.</param>
-    public string ListOf(PlacementSnapshot snapshot, Worker worker)
+    public string GetAssignmentsJson(PlacementSnapshot snapshot, Worker worker)
     {
         if (entries.TryGetValue(worker.Id, out var cached) && cached.Revision == worker.AssignmentsRevision)
         {
-            return cached.List;
+            return cached.Json;
         }
 
-        var json = new ArrayBufferWriter<byte>();
-        AssignmentList.Write(snapshot, worker, json);
-        var list = Encoding.UTF8.GetString(json.WrittenSpan);
-        Store(worker.Id, new Entry(worker.AssignmentsRevision, list));
-        return list;
+        var buffer = new ArrayBufferWriter<byte>();
+        AssignmentList.Write(snapshot, worker, buffer);
+        var assignmentsJson = Encoding.UTF8.GetString(buffer.WrittenSpan);
+        Store(worker.Id, new Entry(worker.AssignmentsRevision, assignmentsJson));
+        return assignmentsJson;
     }
 
     private void Store(ulong workerId, Entry entry)
     {
-        var growth = entry.List.Length - (entries.TryGetValue(workerId, out var old) ? old.List.Length : 0);
-        if (Interlocked.Add(ref cachedCharacters, growth) > MaxCharacters)
+        var addedCharacters = entry.Json.Length - (entries.TryGetValue(workerId, out var old) ? old.Json.Length : 0);
+        if (Interlocked.Add(ref cachedCharacters, addedCharacters) > MaxCharacters)
         {
             entries.Clear();
-            Interlocked.Exchange(ref cachedCharacters, entry.List.Length);
+            Interlocked.Exchange(ref cachedCharacters, entry.Json.Length);
         }
 
         entries[workerId] = entry;
     }
 
-    private sealed record Entry(long Revision, string List);
+    private sealed record Entry(long Revision, string Json);
 }

@@ -8,27 +8,27 @@ using Vectron.PlacementDriver.Server.Rpc.Collections;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
-/// <summary>The answer to DescribeCopies.</summary>
+/// <summary>Builds the response to DescribeCopies.</summary>
 internal static class CopyDescriptions
 {
-    // Shards are added to a page until it has at least this many copies. Such a page fits easily into 4 MiB.
+    // Shards are added to a page until it has at least this many copies. Such a page is far below gRPC's 4 MiB limit.
     private const int CopiesPerPage = 3_000;
 
     /// <summary>Builds one page of the response.</summary>
-    public static DescribeCopiesResponse Page(PlacementSnapshot snapshot, DescribeCopiesRequest request)
+    public static DescribeCopiesResponse BuildPage(PlacementSnapshot snapshot, DescribeCopiesRequest request)
     {
         var response = new DescribeCopiesResponse { Revision = snapshot.Revision };
-        var copies = 0;
+        var copyCount = 0;
         foreach (var shard in FindShards(snapshot, request).Where(shard => shard.Id > request.AfterShardId))
         {
-            if (copies >= CopiesPerPage)
+            if (copyCount >= CopiesPerPage)
             {
                 response.More = true;
                 break;
             }
 
             response.Shards.Add(Describe(snapshot, shard));
-            copies += response.Shards[^1].Copies.Count;
+            copyCount += response.Shards[^1].Copies.Count;
         }
 
         return response;
@@ -39,14 +39,14 @@ internal static class CopyDescriptions
         switch (request.ScopeCase)
         {
             case DescribeCopiesRequest.ScopeOneofCase.Collection:
-                var name = CollectionRequests.NameOf(request.Collection);
-                var collection = snapshot.FindCollection(name) ?? throw CollectionRequests.Unknown(name);
+                var name = CollectionRequests.RequireValidName(request.Collection);
+                var collection = snapshot.FindCollection(name) ?? throw CollectionRequests.CreateNotFoundError(name);
                 return collection.Routes.ShardIds.Order().Select(id => snapshot.Shards[id]);
             case DescribeCopiesRequest.ScopeOneofCase.WorkerId:
-                var check = new RequestCheck();
-                var workerId = check.WorkerId(request.WorkerId);
-                check.Pass();
-                return WorkerCopies.ShardsOf(snapshot, snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId)));
+                var validator = new RequestValidator();
+                var workerId = validator.ParseWorkerId(request.WorkerId);
+                validator.EnsureValid();
+                return WorkerCopies.GetShards(snapshot, snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId)));
             default:
                 throw RpcStatus.InvalidArgument("collection or worker_id is required");
         }
@@ -62,7 +62,7 @@ internal static class CopyDescriptions
         Copies =
         {
             shard.Replicas.Select(id => snapshot.Workers[id])
-                .Concat(WorkerCopies.FindSearchOnly(snapshot, shard.Id).Where(worker => !worker.IsDown))
+                .Concat(WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id).Where(worker => !worker.IsDown))
                 .Select(worker => Describe(snapshot, shard, worker)),
         },
     };
@@ -72,9 +72,9 @@ internal static class CopyDescriptions
         WorkerId = worker.Id,
         GrpcAddress = worker.GrpcAddress,
         SearchOnly = worker.IsSearchOnly,
-        Proven = !worker.IsSearchOnly && WorkerCopies.IsProven(snapshot, shard, worker),
+        Proven = !worker.IsSearchOnly && WorkerCopies.IsProvenComplete(snapshot, shard, worker),
         Marked = shard.IsMarkedOn(worker.Id),
-        Obstacle = WorkerCopies.FindObstacleToReading(shard, worker) ?? "",
-        MayBeStopped = worker.MayBeStopped,
+        Obstacle = WorkerCopies.FindObstacleToComparison(shard, worker) ?? "",
+        MayBeStopped = worker.MayBeStoppedForMaintenance,
     };
 }

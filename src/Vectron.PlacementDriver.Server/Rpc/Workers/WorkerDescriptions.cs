@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
-/// <summary>The answer to DescribeWorkers.</summary>
+/// <summary>Builds the response to DescribeWorkers.</summary>
 internal static class WorkerDescriptions
 {
     /// <summary>The maximum number of workers per page. Such a page fits easily into a 4 MiB message.</summary>
@@ -14,21 +14,21 @@ internal static class WorkerDescriptions
 
     /// <summary>Builds one page of the response.</summary>
     /// <param name="snapshot">The state.</param>
-    /// <param name="after">Only workers with an id above this value are returned.</param>
-    /// <param name="limit">The most workers to return; 0 means <see cref="MaxPerPage"/>.</param>
-    /// <param name="absent">
+    /// <param name="afterWorkerId">Only workers with an id above this value are returned.</param>
+    /// <param name="limit">The maximum number of workers to return; 0 means <see cref="MaxPerPage"/>.</param>
+    /// <param name="listAbsent">
     /// True to return absent (forgotten, removed or retired) workers instead of current ones.
     /// </param>
-    public static DescribeWorkersResponse Page(PlacementSnapshot snapshot, ulong after, int limit, bool absent)
+    public static DescribeWorkersResponse BuildPage(PlacementSnapshot snapshot, ulong afterWorkerId, int limit, bool listAbsent)
     {
-        var size = limit == 0 ? MaxPerPage : limit;
+        var pageSize = limit == 0 ? MaxPerPage : limit;
         var response = new DescribeWorkersResponse();
-        var described = absent
-            ? snapshot.AbsentWorkers.Values.Where(absentWorker => absentWorker.Worker.Id > after).Select(absentWorker => Describe(snapshot, absentWorker))
-            : snapshot.Workers.Values.Where(worker => worker.Id > after).Select(worker => Describe(snapshot, worker));
-        foreach (var worker in described.Take(size + 1))
+        var descriptions = listAbsent
+            ? snapshot.AbsentWorkers.Values.Where(absentWorker => absentWorker.Worker.Id > afterWorkerId).Select(absentWorker => Describe(snapshot, absentWorker))
+            : snapshot.Workers.Values.Where(worker => worker.Id > afterWorkerId).Select(worker => Describe(snapshot, worker));
+        foreach (var worker in descriptions.Take(pageSize + 1))
         {
-            if (response.Workers.Count == size)
+            if (response.Workers.Count == pageSize)
             {
                 response.More = true;
                 break;
@@ -56,7 +56,7 @@ internal static class WorkerDescriptions
             WorkerId = worker.Id.ToString(CultureInfo.InvariantCulture),
             GrpcAddress = worker.GrpcAddress,
             RaftAddress = worker.RaftAddress,
-            State = StateOf(worker),
+            State = GetStateName(worker),
             Healthy = worker.Healthy,
             Health = HealthNames.Of(HealthOf.Worker(worker)),
             RegisteredUnixMs = worker.RegisteredUnixMs,
@@ -86,5 +86,5 @@ internal static class WorkerDescriptions
         return description;
     }
 
-    private static string StateOf(Worker worker) => WorkerStage.Of(worker) is var stage && stage == "ready" && !worker.Healthy ? "unhealthy" : stage;
+    private static string GetStateName(Worker worker) => WorkerStateName.Of(worker) is var stateName && stateName == "ready" && !worker.Healthy ? "unhealthy" : stateName;
 }

@@ -10,17 +10,17 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 internal static class WorkerListing
 {
     /// <summary>The largest message that existing clients accept, minus room for framing.</summary>
-    public const int MaxBytes = (4 * 1024 * 1024) - 1024;
+    public const int MaxResponseBytes = (4 * 1024 * 1024) - 1024;
 
-    private const string Role = "role";
+    private const string RoleKey = "role";
 
     /// <summary>
-    /// Lists every worker in order of id. If the response would be too large for clients, the workers' collections and
+    /// Lists every worker sorted by id. If the response would be too large for clients, the workers' collections and
     /// all metadata except the role are omitted. The call must succeed, because clients use it to find a working node.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="maxBytes">The largest message that clients accept.</param>
-    public static ListWorkersResponse Of(PlacementSnapshot snapshot, int maxBytes = MaxBytes)
+    public static ListWorkersResponse Of(PlacementSnapshot snapshot, int maxBytes = MaxResponseBytes)
     {
         var response = new ListWorkersResponse();
         foreach (var worker in snapshot.Workers.Values)
@@ -33,9 +33,9 @@ internal static class WorkerListing
             foreach (var worker in response.Workers)
             {
                 worker.Collections.Clear();
-                var role = worker.Metadata[Role];
+                var role = worker.Metadata[RoleKey];
                 worker.Metadata.Clear();
-                worker.Metadata.Add(Role, role);
+                worker.Metadata.Add(RoleKey, role);
             }
         }
 
@@ -65,8 +65,8 @@ internal static class WorkerListing
             info.Metadata.Add("maintenance_until_unix_ms", worker.MaintenanceUntilUnixMs.ToString(CultureInfo.InvariantCulture));
         }
 
-        info.Metadata.Add(Role, worker.IsSearchOnly ? WorkerCapability.SearchOnly : WorkerCapability.Write);
-        info.Collections.AddRange(WorkerCollections.Of(snapshot, worker));
+        info.Metadata.Add(RoleKey, worker.IsSearchOnly ? WorkerCapability.SearchOnly : WorkerCapability.Write);
+        info.Collections.AddRange(WorkerCollections.GetNames(snapshot, worker));
         return info;
     }
 }

@@ -16,10 +16,10 @@ internal static class WorkerRequests
     /// <summary>Converts a registration. Ignores <c>timestamp</c>, which comes from the worker's own clock.</summary>
     public static RegisterWorker ToCommand(RegisterWorkerRequest request)
     {
-        var check = new RequestCheck();
-        return check.Pass(new RegisterWorker(
-            check.RequireDialable("worker grpc_address", request.GrpcAddress),
-            check.RequireDialable("worker raft_address", request.RaftAddress),
+        var validator = new RequestValidator();
+        return validator.EnsureValid(new RegisterWorker(
+            validator.RequireNonWildcard("worker grpc_address", request.GrpcAddress),
+            validator.RequireNonWildcard("worker raft_address", request.RaftAddress),
             [.. request.Capabilities],
             new WorkerResources(request.CpuCores, request.MemoryBytes, request.DiskBytes),
             new WorkerLocation(request.Rack, request.Zone, request.Region),
@@ -33,18 +33,18 @@ internal static class WorkerRequests
     /// </summary>
     public static RecordHeartbeat ToCommand(HeartbeatRequest request)
     {
-        var check = new RequestCheck();
-        return check.Pass(new RecordHeartbeat(
-            check.WorkerId(request.WorkerId),
+        var validator = new RequestValidator();
+        return validator.EnsureValid(new RecordHeartbeat(
+            validator.ParseWorkerId(request.WorkerId),
             new WorkerLoad(
-                check.NotNegative("vector_count", request.VectorCount),
-                check.NotNegative("memory_bytes", request.MemoryBytes),
-                check.MilliPercent("cpu_usage_percent", request.CpuUsagePercent),
-                check.MilliPercent("memory_usage_percent", request.MemoryUsagePercent),
-                check.MilliPercent("disk_usage_percent", request.DiskUsagePercent),
-                check.MilliRate("queries_per_second", request.QueriesPerSecond),
-                check.NotNegative("active_shards", request.ActiveShards)),
-            [.. request.RunningShards.Distinct()], // Running shards are counted, so a duplicate would hide a stopped shard.
+                validator.RequireNonNegative("vector_count", request.VectorCount),
+                validator.RequireNonNegative("memory_bytes", request.MemoryBytes),
+                validator.ToMilliPercent("cpu_usage_percent", request.CpuUsagePercent),
+                validator.ToMilliPercent("memory_usage_percent", request.MemoryUsagePercent),
+                validator.ToMilliPercent("disk_usage_percent", request.DiskUsagePercent),
+                validator.ToMilliRate("queries_per_second", request.QueriesPerSecond),
+                validator.RequireNonNegative("active_shards", request.ActiveShards)),
+            [.. request.RunningShards.Distinct()], // Running shards are counted, so a duplicate id could hide a stopped shard.
             Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId)),
             Map(request.ShardMembership, info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds])),
             Map(request.ShardProgress, info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch)))

@@ -6,14 +6,14 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
-/// <summary>Operators' calls about single workers.</summary>
+/// <summary>Handles operator calls for individual workers.</summary>
 internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.WorkerService.WorkerServiceBase
 {
     /// <inheritdoc/>
     public override async Task<UndrainWorkerResponse> UndrainWorker(UndrainWorkerRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new UndrainWorker(check.WorkerId(request.WorkerId)));
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new UndrainWorker(validator.ParseWorkerId(request.WorkerId)));
         await calls.ExecuteCommandAsync(command, request, context);
         return new UndrainWorkerResponse { Warnings = { CallWarnings.Of(context) } };
     }
@@ -21,8 +21,8 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
     /// <inheritdoc/>
     public override async Task<SetMaintenanceResponse> SetMaintenance(SetMaintenanceRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new SetWorkerMaintenance(check.WorkerId(request.WorkerId), request.UntilUnixMs));
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new SetWorkerMaintenance(validator.ParseWorkerId(request.WorkerId), request.UntilUnixMs));
         await calls.ExecuteCommandAsync(command, request, context);
         return new SetMaintenanceResponse();
     }
@@ -31,8 +31,8 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
     public override async Task<DeclareDiskLostResponse> DeclareDiskLost(
         DeclareDiskLostRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new DeclareDiskLost(check.WorkerId(request.WorkerId)));
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new DeclareDiskLost(validator.ParseWorkerId(request.WorkerId)));
         await calls.ExecuteCommandAsync(command, request, context);
         return new DeclareDiskLostResponse();
     }
@@ -41,8 +41,8 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
     public override async Task<DescribeWorkersResponse> DescribeWorkers(
         DescribeWorkersRequest request, ServerCallContext context)
     {
-        var after = 0UL;
-        if (request.AfterWorkerId.Length > 0 && WorkerRule.ValidateId(request.AfterWorkerId, out after, "after_worker_id") is { } error)
+        var afterWorkerId = 0UL;
+        if (request.AfterWorkerId.Length > 0 && WorkerRule.ValidateId(request.AfterWorkerId, out afterWorkerId, "after_worker_id") is { } error)
         {
             throw RpcStatus.InvalidArgument(error);
         }
@@ -53,19 +53,19 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
         }
 
         var snapshot = await calls.ReadAsync(context);
-        return WorkerDescriptions.Page(snapshot, after, request.Limit, request.Absent);
+        return WorkerDescriptions.BuildPage(snapshot, afterWorkerId, request.Limit, request.Absent);
     }
 
     /// <inheritdoc/>
     public override async Task<DescribeCopiesResponse> DescribeCopies(DescribeCopiesRequest request, ServerCallContext context) =>
-        CopyDescriptions.Page(await calls.ReadAsync(context), request);
+        CopyDescriptions.BuildPage(await calls.ReadAsync(context), request);
 
     /// <inheritdoc/>
     public override async Task<MarkCopiesResponse> MarkCopies(MarkCopiesRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new Domain.Copies.MarkCopies(
-            check.WorkerId(request.WorkerId), [.. request.ShardIds], request.VectorIds.Count == 0 ? null : [.. request.VectorIds]));
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new Domain.Copies.MarkCopies(
+            validator.ParseWorkerId(request.WorkerId), [.. request.ShardIds], request.VectorIds.Count == 0 ? null : [.. request.VectorIds]));
         var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
     }
@@ -73,9 +73,9 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
     /// <inheritdoc/>
     public override async Task<ConfirmCopiesResponse> ConfirmCopies(ConfirmCopiesRequest request, ServerCallContext context)
     {
-        var check = new RequestCheck();
-        var command = check.Pass(new Domain.Copies.ConfirmCopies(
-            check.WorkerId(request.WorkerId),
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new Domain.Copies.ConfirmCopies(
+            validator.ParseWorkerId(request.WorkerId),
             request.Revision,
             [.. request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch))]));
         var committed = await calls.ExecuteCommandAsync(command, request, context);

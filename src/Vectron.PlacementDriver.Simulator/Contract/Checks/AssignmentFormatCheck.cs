@@ -5,10 +5,10 @@ internal sealed class AssignmentFormatCheck : IContractCheck
 {
     public string Name => "assignment-format";
 
-    public string Sentence =>
-        "The assignment list is a JSON array whose elements have the fields and types of the contract.";
+    public string Rule =>
+        "The assignment list is a JSON array whose elements have the fields and types that the contract specifies.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange.Assignments is not { } list)
         {
@@ -23,7 +23,7 @@ internal sealed class AssignmentFormatCheck : IContractCheck
         foreach (var item in list.Items.Where(item => item.ShardId == 0 || item.Epoch == 0 || item.Dimension == 0))
         {
             yield return $"shard {item.ShardId} has epoch {item.Epoch} and dimension {item.Dimension}, "
-                + "but each must be at least 1";
+                + "but the shard id, epoch and dimension must all be at least 1";
         }
     }
 }

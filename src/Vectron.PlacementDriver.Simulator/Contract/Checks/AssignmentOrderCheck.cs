@@ -5,9 +5,9 @@ internal sealed class AssignmentOrderCheck : IContractCheck
 {
     public string Name => "assignment-order";
 
-    public string Sentence => "The assignment list is ordered by shard id and has no duplicates.";
+    public string Rule => "The assignment list is ordered by shard id and has no duplicates.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange.Assignments is not { } list)
         {

@@ -5,20 +5,20 @@ internal sealed class AssignmentReplicasCheck : IContractCheck
 {
     public string Name => "assignment-replicas";
 
-    public string Sentence => "The replicas of a listed shard are distinct, registered workers.";
+    public string Rule => "The replicas of a listed shard are distinct, registered workers.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         foreach (var item in exchange.Assignments?.Items ?? [])
         {
             if (item.Replicas.IsEmpty || item.Replicas.Distinct().Count() != item.Replicas.Length)
             {
-                yield return $"shard {item.ShardId} has replicas [{string.Join(", ", item.Replicas)}]";
+                yield return $"shard {item.ShardId} has no replicas or duplicate replicas: [{string.Join(", ", item.Replicas)}]";
             }
 
-            foreach (var unknown in item.Replicas.Where(id => !cluster.Workers.ContainsKey(id)))
+            foreach (var unknownId in item.Replicas.Where(id => !cluster.Workers.ContainsKey(id)))
             {
-                yield return $"shard {item.ShardId} has replica {unknown}, which never registered";
+                yield return $"shard {item.ShardId} has a replica on worker {unknownId}, which never registered";
             }
         }
     }

@@ -9,9 +9,9 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
 
     public string Name => "assignments-epoch";
 
-    public string Sentence => "assignments_epoch starts at 1 and never goes backwards for a worker.";
+    public string Rule => "assignments_epoch starts at 1 and never goes backwards for a worker.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange is not { Request: HeartbeatRequest request, Response: HeartbeatResponse { Ok: true } response })
         {
@@ -31,8 +31,8 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
         highestEpochs[request.WorkerId] = Math.Max(highestEpoch, response.AssignmentsEpoch);
     }
 
-    // After a silent restore, the driver's epoch may be lower than an epoch that it sent earlier. That is allowed as
-    // long as the assignment lists are empty, because workers ignore an empty list.
+    // If the driver's state was replaced by an older copy without the driver's knowledge, the epoch may go backwards.
+    // That is allowed as long as the assignment lists are empty, because workers ignore an empty list.
     private static bool IsAllowedAfterRestore(Exchange exchange, ObservedCluster cluster) =>
         cluster.WasSilentlyRestored && exchange.Assignments is { Items.Length: 0, Problems.Length: 0 };
 }

@@ -7,20 +7,20 @@ internal sealed class BootstrapCheck : IContractCheck
 
     public string Name => "bootstrap";
 
-    public string Sentence => "bootstrap is true until a leader was reported and never afterwards.";
+    public string Rule => "The bootstrap flag is true only until a leader is reported.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         foreach (var item in exchange.Assignments?.Items ?? [])
         {
-            var hadLeader = cluster.Shards.GetValueOrDefault(item.ShardId) is { Led: true };
-            if (item.Bootstrap && (hadLeader || bootstrappedShards.Contains(item.ShardId)))
+            var hadLeader = cluster.Shards.GetValueOrDefault(item.ShardId) is { WasLeaderReported: true };
+            if (item.ShouldBootstrap && (hadLeader || bootstrappedShards.Contains(item.ShardId)))
             {
                 yield return $"shard {item.ShardId} has bootstrap = true although "
                     + (hadLeader ? "a leader was reported" : "an earlier list had bootstrap = false");
             }
 
-            if (!item.Bootstrap)
+            if (!item.ShouldBootstrap)
             {
                 bootstrappedShards.Add(item.ShardId);
             }

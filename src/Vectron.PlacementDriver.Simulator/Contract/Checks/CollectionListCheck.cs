@@ -7,9 +7,9 @@ internal sealed class CollectionListCheck : IContractCheck
 {
     public string Name => "collection-list";
 
-    public string Sentence => "ListCollections shows each existing collection exactly once, and nothing else.";
+    public string Rule => "ListCollections shows each existing collection exactly once, and nothing else.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange.Response is not ListCollectionsResponse response)
         {
@@ -23,7 +23,7 @@ internal sealed class CollectionListCheck : IContractCheck
 
         foreach (var name in cluster.Collections.Keys)
         {
-            var exists = cluster.Existing(name) is not null;
+            var exists = cluster.FindExistingCollection(name) is not null;
             if (!cluster.IsUncertain(name) && exists != response.Collections.Contains(name))
             {
                 yield return exists ? $"'{name}' is missing" : $"'{name}' is listed after its deletion";

@@ -5,16 +5,16 @@ internal sealed class DeletedShardCheck : IContractCheck
 {
     public string Name => "deleted-shard";
 
-    public string Sentence =>
-        "A shard of a deleted collection may stay in assignment lists only with a higher epoch.";
+    public string Rule =>
+        "A shard of a deleted collection may stay in assignment lists only with a higher epoch than before the deletion.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         foreach (var item in exchange.Assignments?.Items ?? [])
         {
-            if (cluster.Retired.TryGetValue(item.ShardId, out var retired)
-                && exchange.Retirements >= retired.Number
-                && item.Epoch <= retired.Epoch)
+            if (cluster.DeletedShards.TryGetValue(item.ShardId, out var deletion)
+                && exchange.DeletionCountAtSend >= deletion.SequenceNumber
+                && item.Epoch <= deletion.EpochBeforeDeletion)
             {
                 yield return $"shard {item.ShardId} of '{item.Collection}' is still listed at epoch {item.Epoch}";
             }

@@ -7,20 +7,20 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
 {
     public string Name => "heartbeat-accepted";
 
-    public string Sentence =>
+    public string Rule =>
         "A registered worker's heartbeat gets ok = true. An unknown worker's heartbeat gets ok = false and a reason.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange is not { Request: HeartbeatRequest request, Response: HeartbeatResponse response })
         {
             yield break;
         }
 
-        var sender = cluster.Sender(request);
+        var sender = cluster.FindSender(request);
         if (!response.Ok && response.Message.Length == 0)
         {
-            yield return "ok is false without a reason in message";
+            yield return "ok is false, but the message field gives no reason";
         }
 
         if (response.Ok && sender is null)
@@ -33,8 +33,8 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
         }
     }
 
-    // The contract requires the driver to refuse a heartbeat that reports a shard that was never assigned to the
-    // worker.
+    // A shard is foreign if the driver never assigned it to the worker. The contract requires the driver to refuse a
+    // heartbeat that reports such a shard.
     private static bool ReportsForeignShard(HeartbeatRequest request, ObservedWorker sender) =>
-        sender.Foreign || sender.ReportsUnassigned(request);
+        sender.HasForeignState || sender.ReportsUnassignedShard(request);
 }

@@ -2,26 +2,26 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
-/// <summary>Checks the addresses in the assignment list.</summary>
+/// <summary>Checks the initial members' addresses in the assignment list.</summary>
 internal sealed class InitialMembersCheck : IContractCheck
 {
     public string Name => "initial-members";
 
-    public string Sentence =>
+    public string Rule =>
         "initial_members has the Raft address of every replica and lists only registered workers. "
         + "It is empty for search_only workers.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange is not { Request: HeartbeatRequest request, Assignments: { } list })
         {
             yield break;
         }
 
-        var searchOnly = cluster.Sender(request) is { SearchOnly: true };
+        var isSearchOnly = cluster.FindSender(request) is { IsSearchOnly: true };
         foreach (var item in list.Items)
         {
-            foreach (var problem in searchOnly ? CheckSearchOnly(item) : CheckReplica(item, cluster))
+            foreach (var problem in isSearchOnly ? CheckSearchOnly(item) : CheckReplica(item, cluster))
             {
                 yield return $"shard {item.ShardId} {problem}";
             }
@@ -30,7 +30,7 @@ internal sealed class InitialMembersCheck : IContractCheck
 
     private static IEnumerable<string> CheckSearchOnly(Assignment item)
     {
-        if (item.InitialMembers.Count > 0 || item.Bootstrap)
+        if (item.InitialMembers.Count > 0 || item.ShouldBootstrap)
         {
             yield return "has initial_members or bootstrap for a search_only worker";
         }
@@ -38,16 +38,16 @@ internal sealed class InitialMembersCheck : IContractCheck
 
     private static IEnumerable<string> CheckReplica(Assignment item, ObservedCluster cluster)
     {
-        foreach (var missing in item.Replicas.Where(id => !item.InitialMembers.ContainsKey(id)))
+        foreach (var missingId in item.Replicas.Where(id => !item.InitialMembers.ContainsKey(id)))
         {
-            yield return $"has no address for replica {missing}";
+            yield return $"has no address for replica {missingId}";
         }
 
         foreach (var (id, address) in item.InitialMembers)
         {
-            if (cluster.Workers.GetValueOrDefault(id)?.RaftAddress is var known && known != address)
+            if (cluster.Workers.GetValueOrDefault(id)?.RaftAddress is var registeredAddress && registeredAddress != address)
             {
-                yield return $"has the address {address} for worker {id}, but that worker registered {known ?? "nothing"}";
+                yield return $"has the address {address} for worker {id}, but that worker registered {registeredAddress ?? "nothing"}";
             }
         }
     }

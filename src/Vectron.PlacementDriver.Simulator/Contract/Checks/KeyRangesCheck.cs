@@ -8,10 +8,10 @@ internal sealed class KeyRangesCheck : IContractCheck
 {
     public string Name => "key-ranges";
 
-    public string Sentence =>
+    public string Rule =>
         "A collection's key ranges are ordered and cover the key space without gaps or overlaps. At creation they are equal in size.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange.Response is not GetCollectionStatusResponse { Shards.Count: > 0 } status)
         {
@@ -23,7 +23,7 @@ internal sealed class KeyRangesCheck : IContractCheck
             yield return gap;
         }
 
-        if (status.Shards.Any(shard => cluster.Reshaped.Contains(shard.ShardId)))
+        if (status.Shards.Any(shard => cluster.ReshapedShardIds.Contains(shard.ShardId)))
         {
             yield break;
         }
@@ -42,20 +42,20 @@ internal sealed class KeyRangesCheck : IContractCheck
 
     private static IEnumerable<string> FindGaps(GetCollectionStatusResponse status)
     {
-        ulong start = 0;
+        ulong expectedStart = 0;
         foreach (var shard in status.Shards)
         {
-            if (shard.KeyRangeStart != start)
+            if (shard.KeyRangeStart != expectedStart)
             {
-                yield return $"shard {shard.ShardId} starts at {shard.KeyRangeStart}, expected {start}";
+                yield return $"shard {shard.ShardId} starts at {shard.KeyRangeStart}, expected {expectedStart}";
             }
 
-            start = unchecked(shard.KeyRangeEnd + 1);
+            expectedStart = unchecked(shard.KeyRangeEnd + 1);
         }
 
-        if (start != 0)
+        if (expectedStart != 0)
         {
-            yield return $"the last shard ends at {unchecked(start - 1)}, not at the last key";
+            yield return $"the last shard ends at {unchecked(expectedStart - 1)}, not at the last key";
         }
     }
 }

@@ -8,18 +8,18 @@ internal sealed class LookupCheck : IContractCheck
 {
     public string Name => "lookup";
 
-    public string Sentence =>
+    public string Rule =>
         "GetWorker returns the shard that owns the vector, its epoch, and the address of a live replica.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange is not { Request: GetWorkerRequest request, Response: GetWorkerResponse response }
-            || cluster.Existing(request.Collection) is not { ShardsComplete: true } collection)
+            || cluster.FindExistingCollection(request.Collection) is not { IsShardListComplete: true } collection)
         {
             yield break;
         }
 
-        if (OwnerOf(request.VectorId, collection, cluster) is not { } owner)
+        if (FindOwningShard(request.VectorId, collection, cluster) is not { } owner)
         {
             yield break;
         }
@@ -45,15 +45,15 @@ internal sealed class LookupCheck : IContractCheck
         {
             yield return $"shard {owner.Id} was routed to {response.GrpcAddress}, which is not one of its replicas";
         }
-        else if (worker.LastHeartbeatAt is { } lastHeartbeat && exchange.At - lastHeartbeat > ObservedWorker.DeadAfter)
+        else if (worker.LastHeartbeatAt is { } lastHeartbeat && exchange.CompletedAt - lastHeartbeat > ObservedWorker.DeadAfter)
         {
             yield return $"shard {owner.Id} was routed to worker {worker.Id}, which has been silent for "
-                + $"{(exchange.At - lastHeartbeat).TotalSeconds:0} s";
+                + $"{(exchange.CompletedAt - lastHeartbeat).TotalSeconds:0} s";
         }
     }
 
     // Returns null if the vector falls into a gap between the ranges. KeyRangesCheck reports such gaps.
-    private static ObservedShard? OwnerOf(string vectorId, ObservedCollection collection, ObservedCluster cluster)
+    private static ObservedShard? FindOwningShard(string vectorId, ObservedCollection collection, ObservedCluster cluster)
     {
         var hash = KeyHash.Of(vectorId);
         return collection.ShardIds.Select(id => cluster.Shards[id])

@@ -2,15 +2,15 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
-/// <summary>Checks the answer to a worker's registration.</summary>
+/// <summary>Checks the response to a worker's registration.</summary>
 internal sealed class RegistrationCheck : IContractCheck
 {
     public string Name => "registration";
 
-    public string Sentence =>
+    public string Rule =>
         "A worker gets a decimal id. Each Raft address always gets the same id, and no two addresses share one.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange is not { Request: RegisterWorkerRequest request, Response: RegisterWorkerResponse response })
         {
@@ -28,15 +28,15 @@ internal sealed class RegistrationCheck : IContractCheck
             yield break;
         }
 
-        foreach (var known in cluster.Workers.Values)
+        foreach (var knownWorker in cluster.Workers.Values)
         {
-            if (known.Id == id && known.RaftAddress != request.RaftAddress)
+            if (knownWorker.Id == id && knownWorker.RaftAddress != request.RaftAddress)
             {
-                yield return $"{request.RaftAddress} got id {id}, which belongs to {known.RaftAddress}";
+                yield return $"{request.RaftAddress} got id {id}, which belongs to {knownWorker.RaftAddress}";
             }
-            else if (known.Id != id && known.RaftAddress == request.RaftAddress)
+            else if (knownWorker.Id != id && knownWorker.RaftAddress == request.RaftAddress)
             {
-                yield return $"{request.RaftAddress} got id {id}, but earlier it had id {known.Id}";
+                yield return $"{request.RaftAddress} got id {id}, but earlier it had id {knownWorker.Id}";
             }
         }
     }

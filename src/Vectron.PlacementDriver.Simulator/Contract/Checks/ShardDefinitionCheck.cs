@@ -5,22 +5,22 @@ internal sealed class ShardDefinitionCheck : IContractCheck
 {
     public string Name => "shard-definition";
 
-    public string Sentence =>
+    public string Rule =>
         "A shard's collection, range, dimension and distance never change.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         foreach (var item in exchange.Assignments?.Items ?? [])
         {
-            if (cluster.Shards.GetValueOrDefault(item.ShardId) is { } known
-                && (known.Collection != item.Collection || known.Range != item.Range))
+            if (cluster.Shards.GetValueOrDefault(item.ShardId) is { } knownShard
+                && (knownShard.Collection != item.Collection || knownShard.Range != item.Range))
             {
-                yield return $"shard {item.ShardId} is {item.Collection} {item.Range.Start} to {item.Range.End}, "
-                    + $"but earlier it was {known.Collection} {known.Range.Start} to {known.Range.End}";
+                yield return $"shard {item.ShardId} has collection '{item.Collection}' and key range {item.Range.Start} to {item.Range.End}, "
+                    + $"but earlier it had '{knownShard.Collection}' and {knownShard.Range.Start} to {knownShard.Range.End}";
             }
 
-            // A newer collection may have reused the name.
-            if (cluster.Retired.ContainsKey(item.ShardId))
+            // Skip the shards of a deleted collection, because a newer collection may have reused its name.
+            if (cluster.DeletedShards.ContainsKey(item.ShardId))
             {
                 continue;
             }

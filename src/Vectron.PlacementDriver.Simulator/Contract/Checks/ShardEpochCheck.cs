@@ -7,24 +7,24 @@ internal sealed class ShardEpochCheck : IContractCheck
 {
     public string Name => "shard-epoch";
 
-    public string Sentence => "A shard's epoch starts at 1 and never goes backwards.";
+    public string Rule => "A shard's epoch starts at 1 and never goes backwards.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        foreach (var (shardId, epoch) in ReportedEpochs(exchange))
+        foreach (var (shardId, epoch) in GetReportedEpochs(exchange))
         {
             if (epoch == 0)
             {
                 yield return $"shard {shardId} has epoch 0";
             }
-            else if (cluster.Shards.GetValueOrDefault(shardId) is { } known && epoch < known.Epoch)
+            else if (cluster.Shards.GetValueOrDefault(shardId) is { } knownShard && epoch < knownShard.Epoch)
             {
-                yield return $"shard {shardId} has epoch {epoch} after {known.Epoch}";
+                yield return $"shard {shardId} has epoch {epoch}, but earlier it had epoch {knownShard.Epoch}";
             }
         }
     }
 
-    private static IEnumerable<(ulong ShardId, ulong Epoch)> ReportedEpochs(Exchange exchange) => exchange.Response switch
+    private static IEnumerable<(ulong ShardId, ulong Epoch)> GetReportedEpochs(Exchange exchange) => exchange.Response switch
     {
         GetCollectionStatusResponse status => status.Shards.Select(shard => ((ulong)shard.ShardId, shard.ShardEpoch)),
         GetWorkerResponse worker => [(worker.ShardId, worker.ShardEpoch)],

@@ -7,10 +7,10 @@ internal sealed class ShardIdsCheck : IContractCheck
 {
     public string Name => "shard-ids";
 
-    public string Sentence =>
-        "A collection's shard ids match the recording, never change, and belong to no other collection.";
+    public string Rule =>
+        "A collection's shard ids match the replayed recording, never change, and belong to no other collection.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange is not
             { Request: GetCollectionStatusRequest request, Response: GetCollectionStatusResponse status })
@@ -19,7 +19,7 @@ internal sealed class ShardIdsCheck : IContractCheck
         }
 
         var shardIds = status.Shards.Select(shard => (ulong)shard.ShardId).Order().ToArray();
-        if (exchange.Recorded is GetCollectionStatusResponse recorded
+        if (exchange.RecordedResponse is GetCollectionStatusResponse recorded
             && recorded.Shards.Select(shard => (ulong)shard.ShardId).Order().ToArray() is var expected
             && !shardIds.SequenceEqual(expected))
         {
@@ -27,10 +27,10 @@ internal sealed class ShardIdsCheck : IContractCheck
                 + $"but the recording has {string.Join(", ", expected)}";
         }
 
-        if (cluster.Existing(request.Name) is { ShardsComplete: true } known && !known.ShardIds.SetEquals(shardIds))
+        if (cluster.FindExistingCollection(request.Name) is { IsShardListComplete: true } knownCollection && !knownCollection.ShardIds.SetEquals(shardIds))
         {
             yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "
-                + $"but earlier it had {string.Join(", ", known.ShardIds)}";
+                + $"but earlier it had {string.Join(", ", knownCollection.ShardIds)}";
         }
 
         foreach (var shard in shardIds)

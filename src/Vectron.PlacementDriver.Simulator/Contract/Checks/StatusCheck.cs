@@ -5,45 +5,45 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
 /// <summary>Checks that every call returns the expected status code.</summary>
-internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) : IContractCheck
+internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : IContractCheck
 {
     public string Name => "status";
 
-    public string Sentence => "Every call returns the expected status code.";
+    public string Rule => "Every call returns the expected status code.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        if (unimplementedAllowed.Contains(exchange.Method) && exchange.Status == StatusCode.Unimplemented)
+        if (optionalMethods.Contains(exchange.Method) && exchange.Status == StatusCode.Unimplemented)
         {
             yield break;
         }
 
-        var expected = Expected(exchange, cluster);
+        var expected = GetExpectedStatuses(exchange, cluster);
         if (expected.Length > 0 && !expected.Contains(exchange.Status))
         {
-            yield return $"{exchange.Status} ({exchange.Detail}) after {exchange.Attempts} attempt(s), "
+            yield return $"{exchange.Status} ({exchange.ErrorDetail}) after {exchange.Attempts} attempt(s), "
                 + $"expected {string.Join(" or ", expected)}";
         }
-        else if (exchange.Status != StatusCode.OK && exchange.Detail.Length == 0)
+        else if (exchange.Status != StatusCode.OK && exchange.ErrorDetail.Length == 0)
         {
             yield return $"{exchange.Status} without an error message";
         }
     }
 
     // Returns the acceptable status codes, or an empty array if any is acceptable.
-    private static StatusCode[] Expected(Exchange exchange, ObservedCluster cluster) => exchange.Request switch
+    private static StatusCode[] GetExpectedStatuses(Exchange exchange, ObservedCluster cluster) => exchange.Request switch
     {
-        CreateCollectionRequest request => ExpectedForCreate(request, exchange, cluster),
-        DeleteCollectionRequest request => ExpectedForDelete(request, exchange, cluster),
-        GetCollectionStatusRequest request => ExpectedForRead(request.Name, cluster),
-        GetWorkerRequest request => ExpectedForRead(request.Collection, cluster),
-        ListWorkersForCollectionRequest request => ExpectedForRead(request.Collection, cluster),
+        CreateCollectionRequest request => GetExpectedForCreate(request, exchange, cluster),
+        DeleteCollectionRequest request => GetExpectedForDelete(request, exchange, cluster),
+        GetCollectionStatusRequest request => GetExpectedForRead(request.Name, cluster),
+        GetWorkerRequest request => GetExpectedForRead(request.Collection, cluster),
+        ListWorkersForCollectionRequest request => GetExpectedForRead(request.Collection, cluster),
         DrainWorkerRequest => [StatusCode.OK, StatusCode.FailedPrecondition],
         RemoveWorkerRequest => [StatusCode.OK, StatusCode.FailedPrecondition],
         _ => [StatusCode.OK],
     };
 
-    private static StatusCode[] ExpectedForCreate(
+    private static StatusCode[] GetExpectedForCreate(
         CreateCollectionRequest request, Exchange exchange, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(request.Name))
@@ -51,12 +51,12 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
             return [StatusCode.OK, StatusCode.AlreadyExists];
         }
 
-        if (cluster.Existing(request.Name) is not null)
+        if (cluster.FindExistingCollection(request.Name) is not null)
         {
             return [StatusCode.AlreadyExists];
         }
 
-        if (!cluster.Workers.Values.Any(worker => worker.LastHeartbeatAt is not null && !worker.SearchOnly))
+        if (!cluster.Workers.Values.Any(worker => worker.LastHeartbeatAt is not null && !worker.IsSearchOnly))
         {
             return [StatusCode.FailedPrecondition];
         }
@@ -64,7 +64,7 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
         return exchange.WasRetried ? [StatusCode.OK, StatusCode.AlreadyExists] : [StatusCode.OK];
     }
 
-    private static StatusCode[] ExpectedForDelete(
+    private static StatusCode[] GetExpectedForDelete(
         DeleteCollectionRequest request, Exchange exchange, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(request.Name) || exchange.WasRetried)
@@ -72,16 +72,16 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
             return [StatusCode.OK, StatusCode.NotFound];
         }
 
-        return cluster.Existing(request.Name) is null ? [StatusCode.NotFound] : [StatusCode.OK];
+        return cluster.FindExistingCollection(request.Name) is null ? [StatusCode.NotFound] : [StatusCode.OK];
     }
 
-    private static StatusCode[] ExpectedForRead(string collection, ObservedCluster cluster)
+    private static StatusCode[] GetExpectedForRead(string collection, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(collection))
         {
             return [];
         }
 
-        return cluster.Existing(collection) is null ? [StatusCode.NotFound] : [StatusCode.OK];
+        return cluster.FindExistingCollection(collection) is null ? [StatusCode.NotFound] : [StatusCode.OK];
     }
 }

@@ -7,28 +7,28 @@ internal sealed class WorkerHealthCheck : IContractCheck
 {
     public string Name => "worker-health";
 
-    public string Sentence => "A worker that sends heartbeats is healthy. A worker that has been silent for a minute is unhealthy.";
+    public string Rule => "A worker that sends heartbeats is healthy. A worker that has been silent for a minute is unhealthy.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange.Response is not ListWorkersResponse response)
         {
             yield break;
         }
 
-        foreach (var listed in response.Workers)
+        foreach (var listedWorker in response.Workers)
         {
-            if (!ObservedCluster.TryParseId(listed.WorkerId, out var id)
+            if (!ObservedCluster.TryParseId(listedWorker.WorkerId, out var id)
                 || cluster.Workers.GetValueOrDefault(id)?.LastHeartbeatAt is not { } lastHeartbeat)
             {
                 continue;
             }
 
-            var silence = exchange.At - lastHeartbeat;
-            if (listed.Healthy ? silence > ObservedWorker.DeadAfter : silence < ObservedWorker.AliveWithin)
+            var silence = exchange.CompletedAt - lastHeartbeat;
+            if (listedWorker.Healthy ? silence > ObservedWorker.DeadAfter : silence < ObservedWorker.AliveWithin)
             {
                 yield return
-                    $"worker {id} is healthy={listed.Healthy} {silence.TotalSeconds:0} s after its last heartbeat";
+                    $"worker {id} is listed with healthy = {listedWorker.Healthy}, but its last heartbeat was {silence.TotalSeconds:0} s ago";
             }
         }
     }

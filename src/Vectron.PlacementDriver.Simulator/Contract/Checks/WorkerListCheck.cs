@@ -8,10 +8,10 @@ internal sealed class WorkerListCheck : IContractCheck
 {
     public string Name => "worker-list";
 
-    public string Sentence =>
+    public string Rule =>
         "ListWorkers shows every registered worker in order of id, with its addresses, collections, role and state.";
 
-    public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange.Response is not ListWorkersResponse response)
         {
@@ -21,16 +21,16 @@ internal sealed class WorkerListCheck : IContractCheck
         if (!response.Workers.Select(worker => worker.WorkerId).SequenceEqual(
             cluster.Workers.Keys.Select(id => id.ToString(CultureInfo.InvariantCulture))))
         {
-            yield return $"lists [{string.Join(", ", response.Workers.Select(worker => worker.WorkerId))}], "
+            yield return $"the response lists [{string.Join(", ", response.Workers.Select(worker => worker.WorkerId))}], "
                 + $"but the registered workers are [{string.Join(", ", cluster.Workers.Keys)}]";
         }
 
-        foreach (var listed in response.Workers)
+        foreach (var listedWorker in response.Workers)
         {
-            if (ObservedCluster.TryParseId(listed.WorkerId, out var id)
+            if (ObservedCluster.TryParseId(listedWorker.WorkerId, out var id)
                 && cluster.Workers.TryGetValue(id, out var worker))
             {
-                foreach (var problem in CheckWorker(listed, worker))
+                foreach (var problem in CheckWorker(listedWorker, worker))
                 {
                     yield return $"worker {id} {problem}";
                 }
@@ -38,24 +38,24 @@ internal sealed class WorkerListCheck : IContractCheck
         }
     }
 
-    private static IEnumerable<string> CheckWorker(WorkerInfo listed, ObservedWorker worker)
+    private static IEnumerable<string> CheckWorker(WorkerInfo listedWorker, ObservedWorker worker)
     {
-        if (listed.GrpcAddress != worker.GrpcAddress || listed.RaftAddress != worker.RaftAddress)
+        if (listedWorker.GrpcAddress != worker.GrpcAddress || listedWorker.RaftAddress != worker.RaftAddress)
         {
-            yield return $"is at {listed.GrpcAddress} and {listed.RaftAddress}, "
+            yield return $"is at {listedWorker.GrpcAddress} and {listedWorker.RaftAddress}, "
                 + $"but registered {worker.GrpcAddress} and {worker.RaftAddress}";
         }
 
-        var role = worker.SearchOnly ? "search_only" : "write";
-        if (!listed.Metadata.TryGetValue("role", out var listedRole) || listedRole != role)
+        var role = worker.IsSearchOnly ? "search_only" : "write";
+        if (!listedWorker.Metadata.TryGetValue("role", out var listedRole) || listedRole != role)
         {
             yield return $"has role '{listedRole}', but registered as '{role}'";
         }
 
-        var joining = worker.LastHeartbeatAt is null;
-        if (joining != (listed.State == WorkerState.Joining) || listed.State == WorkerState.Unknown)
+        var isJoining = worker.LastHeartbeatAt is null;
+        if (isJoining != (listedWorker.State == WorkerState.Joining) || listedWorker.State == WorkerState.Unknown)
         {
-            yield return $"is {listed.State} {(joining ? "before" : "after")} its first heartbeat";
+            yield return $"has state {listedWorker.State} {(isJoining ? "before" : "after")} its first heartbeat";
         }
     }
 }

@@ -1,0 +1,56 @@
+using System.Text;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+
+/// <summary>
+/// Reads the lines of a backup as the cluster wrote them. Editors, shells and secret stores may add a byte-order mark,
+/// convert to UTF-16, change line endings, and add or drop a line break at the end. This class reverses those changes.
+/// The checksum then verifies the result.
+/// </summary>
+internal static class BackupLineReader
+{
+    private const int MaxLineBytes = 64 * 1024 * 1024;
+    private const int BufferBytes = 1 << 16;
+
+    /// <summary>Returns the non-empty lines in UTF-8. Each line ends with one line feed.</summary>
+    /// <exception cref="InvalidDataException">The file is compressed, or a line is too long.</exception>
+    public static IEnumerable<byte[]> Read(Stream source, string name)
+    {
+        var firstBytes = new byte[2];
+        firstBytes = firstBytes[..source.ReadAtLeast(firstBytes, firstBytes.Length, throwOnEndOfStream: false)];
+        var utf16Encoding = firstBytes switch
+        {
+            [0x1F, 0x8B] => throw new InvalidDataException($"{name} is compressed with gzip: decompress it first"),
+            [0xFF, 0xFE] => Encoding.Unicode,
+            [0xFE, 0xFF] => Encoding.BigEndianUnicode,
+            _ => null,
+        };
+        using var input = new BufferedStream(utf16Encoding is null ? source : Encoding.CreateTranscodingStream(source, utf16Encoding, Encoding.UTF8), BufferBytes);
+        using var line = new MemoryStream();
+        line.Write(utf16Encoding is null ? firstBytes : []);
+        for (var nextByte = 0; nextByte >= 0;)
+        {
+            nextByte = input.ReadByte();
+            if (nextByte >= 0 && nextByte != '\n')
+            {
+                line.WriteByte((byte)nextByte);
+                if (line.Length > MaxLineBytes)
+                {
+                    throw new InvalidDataException($"{name}: a line is longer than {MaxLineBytes} bytes: this is not a backup");
+                }
+            }
+            else if (FinishLine(line) is { Length: > 1 } completeLine)
+            {
+                yield return completeLine;
+            }
+        }
+    }
+
+    private static byte[] FinishLine(MemoryStream line)
+    {
+        var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim("\r\n"u8);
+        byte[] completeLine = [.. text.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text, (byte)'\n'];
+        line.SetLength(0);
+        return completeLine;
+    }
+}

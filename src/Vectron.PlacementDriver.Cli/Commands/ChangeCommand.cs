@@ -1,0 +1,194 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>
+/// Describes a command that changes the cluster. This class adds the options that such commands share:
+/// <c>--dry-run</c>, <c>--yes</c> for destructive or risky changes, and <c>--wait</c> for long-running changes.
+/// </summary>
+internal sealed record ChangeCommand
+{
+    /// <summary>Whether to only report what would change.</summary>
+    public static Option<bool> DryRun { get; } = new("--dry-run")
+    {
+        Description = "Change nothing; show what would change, or why it would be refused",
+    };
+
+    /// <summary>
+    /// Builds the requests, in order. Each request is wrapped in a <see cref="DryRunRequest"/>, so that it can be
+    /// either simulated (<c>--dry-run</c>) or passed to <see cref="Execute"/>.
+    /// </summary>
+    public required Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> BuildRequests { get; init; }
+
+    /// <summary>Executes one request.</summary>
+    public required Func<Session, DryRunRequest, CancellationToken, Task<Result>> Execute { get; init; }
+
+    /// <summary>
+    /// Describes what the change destroys, for the confirmation prompt. If the function returns null, no confirmation
+    /// is needed. Leave this unset if the change can be undone.
+    /// </summary>
+    public Func<Session, CancellationToken, Task<string?>>? DescribeIrreversibleEffects { get; init; }
+
+    /// <summary>Returns a warning to show before the change, or null. See <see cref="Confirmation.Warn"/>.</summary>
+    public Func<Session, CancellationToken, Task<string?>>? DescribeRisk { get; init; }
+
+    /// <summary>
+    /// Returns extra notes for a dry run: the risks of the change, and any steps that could not be simulated.
+    /// </summary>
+    public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
+
+    /// <summary>Whether to make a dry run first and print the driver's warnings.</summary>
+    public bool ShouldShowWarnings { get; init; }
+
+    /// <summary>
+    /// Whether the change continues after the driver has responded. If so, the command accepts <c>--wait</c>.
+    /// </summary>
+    public bool IsLongRunning { get; init; }
+
+    /// <summary>The message to print if there is nothing to do.</summary>
+    public string NoChangeMessage { get; init; } = "";
+
+    /// <summary>Creates a <see cref="BuildRequests"/> function for a change that has only one request.</summary>
+    public static Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> SingleRequest(Func<Session, DryRunRequest> buildRequest) =>
+        (session, _) => Task.FromResult<ImmutableArray<DryRunRequest>>([buildRequest(session)]);
+
+    /// <summary>Adds the shared options to a command, and makes the command execute this change.</summary>
+    public Command AttachTo(Command command)
+    {
+        command.Options.Add(DryRun);
+        if (DescribeIrreversibleEffects is not null || DescribeRisk is not null)
+        {
+            command.Options.Add(Confirmation.Yes);
+        }
+
+        if (IsLongRunning)
+        {
+            command.Options.Add(ChangeWaiter.WaitOption);
+            command.Options.Add(ChangeWaiter.TimeoutOption);
+        }
+
+        return command.WithAction(RunAsync);
+    }
+
+    /// <summary>Asks the driver for a dry run of one request.</summary>
+    /// <exception cref="PlacementDriverException">The change would be refused, or no node answers.</exception>
+    public static async Task<DryRunResponse> DryRunAsync(Session session, DryRunRequest request, CancellationToken cancellationToken) =>
+        (await session.Admin.DryRunAsync(
+            request, new PlacementCallOptions { AttemptTimeout = session.Timeout }, cancellationToken)).Value;
+
+    private async Task<ExitCode> RunAsync(Session session, CancellationToken cancellationToken)
+    {
+        if (session.Get(DryRun))
+        {
+            return ShowReport(session, await DryRunAsync(session, cancellationToken), ExitCode.Done);
+        }
+
+        if (DescribeIrreversibleEffects is not null && await DescribeIrreversibleEffects(session, cancellationToken) is { } consequences)
+        {
+            Confirmation.Require(session, consequences);
+        }
+
+        if (DescribeRisk is not null && await DescribeRisk(session, cancellationToken) is { } risk)
+        {
+            Confirmation.Warn(session, risk + ".", shouldPrompt: true);
+        }
+
+        var messages = new List<string>();
+        foreach (var request in await BuildRequests(session, cancellationToken))
+        {
+            if (ShouldShowWarnings)
+            {
+                await ShowWarningsAsync(session, request, cancellationToken);
+            }
+
+            var result = await Execute(session, request, cancellationToken);
+            if (result is { CountRemaining: null, Poll: null } || !session.Get(ChangeWaiter.WaitOption))
+            {
+                messages.Add(result.Message);
+            }
+            else if (await ChangeWaiter.WaitForCompletionAsync(session, result, cancellationToken) is var outcome && outcome.Code != ExitCode.Done)
+            {
+                return ShowReport(session, new MessageReport(outcome.Message), outcome.Code);
+            }
+            else
+            {
+                messages.Add(outcome.Message);
+            }
+        }
+
+        return ShowReport(session, new MessageReport(messages.Count == 0 ? NoChangeMessage : string.Join("; ", messages)), ExitCode.Done);
+    }
+
+    private async Task<DryRunReport> DryRunAsync(Session session, CancellationToken cancellationToken)
+    {
+        var responses = new List<DryRunResponse>();
+        foreach (var request in await BuildRequests(session, cancellationToken))
+        {
+            responses.Add(await DryRunAsync(session, request, cancellationToken));
+        }
+
+        return DryRunReport.Of(responses, GetDryRunNotes is null ? [] : await GetDryRunNotes(session, cancellationToken));
+    }
+
+    // The responses of PlacementService have no field for warnings, so a dry run provides them.
+    private static async Task ShowWarningsAsync(Session session, DryRunRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var warning in (await DryRunAsync(session, new DryRunRequest(request) { SkipPlan = true }, cancellationToken)).Warnings)
+            {
+                CommandOutput.WriteError($"warning: {warning}");
+            }
+        }
+        catch (PlacementDriverException timeout) when (timeout.StatusCode == StatusCode.DeadlineExceeded)
+        {
+            CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; run vectron-pd doctor afterwards");
+        }
+        catch (PlacementDriverException refusal) when (refusal.StatusCode != StatusCode.Unavailable)
+        {
+            // Ignore the refusal, because the real call reports its own errors. That call may even succeed: a gateway
+            // is allowed to create collections, but not to make dry runs.
+        }
+    }
+
+    private static ExitCode ShowReport(Session session, Report report, ExitCode code)
+    {
+        CommandOutput.Show(report, session.IsJsonOutput);
+        return code;
+    }
+
+    /// <summary>The result of executing one request, and how to wait for the change to finish.</summary>
+    /// <param name="Message">The message to print.</param>
+    /// <param name="ProgressLabel">The label of the progress display, for example "replicas on worker 3".</param>
+    /// <param name="CountRemaining">Counts the remaining items in a cluster state; null if the change completes
+    /// immediately.</param>
+    /// <param name="FinalMessage">The message to print when no items remain.</param>
+    internal sealed record Result(string Message, string ProgressLabel = "", Func<ClusterPicture, int>? CountRemaining = null, string FinalMessage = "")
+    {
+        /// <summary>
+        /// Polls the driver until the change is complete, as an alternative to <see cref="CountRemaining"/>. The first argument
+        /// is a callback that receives the number of remaining items.
+        /// </summary>
+        public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
+
+        /// <summary>
+        /// Returns true if more work is planned although no items remain right now. Called on each update; may be null.
+        /// </summary>
+        public Func<CancellationToken, Task<bool>>? HasMoreWork { get; init; }
+
+        /// <summary>
+        /// Returns the reason if a cluster state shows that the change was aborted, or null while the change continues.
+        /// </summary>
+        public Func<ClusterPicture, string?>? FindAbortReason { get; init; }
+
+        /// <summary>Asks the driver why the change makes no progress; may be null.</summary>
+        public Func<CancellationToken, Task<IEnumerable<string>>>? ExplainStall { get; init; }
+    }
+}

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using System.Globalization;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>
+/// Watches the cluster until a change is complete, and shows the progress and the estimated time left.
+/// </summary>
+internal static class ChangeWaiter
+{
+    /// <summary>The <c>--wait</c> option.</summary>
+    public static Option<bool> WaitOption { get; } = new("--wait") { Description = "Wait until the change is complete, and show the progress" };
+
+    /// <summary>The <c>--wait-timeout</c> option.</summary>
+    public static Option<string> TimeoutOption { get; } = CreateTimeoutOption();
+
+    /// <summary>Waits until the change completes, is aborted, or exceeds the time limit.</summary>
+    /// <param name="session">The session. Its command must have the option <see cref="TimeoutOption"/>.</param>
+    /// <param name="change">Defines how to measure progress and how to detect an abort.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The exit code and the final message.</returns>
+    public static async Task<(ExitCode Code, string Message)> WaitForCompletionAsync(
+        Session session, ChangeCommand.Result change, CancellationToken cancellationToken)
+    {
+        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeoutSource.CancelAfter(Durations.Parse(session.Get(TimeoutOption))!.Value);
+        var remaining = -1;
+        try
+        {
+            return await ProgressDisplay.RunAsync(change.ProgressLabel, TrackProgressAsync);
+        }
+        catch (OperationCanceledException)
+        {
+            var message = string.Create(
+                CultureInfo.InvariantCulture, $"{change.Message}; {(remaining < 0 ? "the progress is not known" : $"{change.ProgressLabel}: {remaining} left")}; the change continues");
+            if (!cancellationToken.IsCancellationRequested)
+            {
+                return (ExitCode.WaitTimedOut, message);
+            }
+
+            CommandOutput.WriteError(message);
+            throw;
+        }
+
+        Task<(ExitCode Code, string Message)> TrackProgressAsync(Action<int> showRemaining)
+        {
+            return change.Poll is { } poll ? poll(ReportRemaining, timeoutSource.Token) : WatchAsync(session, change, ReportRemaining, timeoutSource.Token);
+
+            void ReportRemaining(int current)
+            {
+                if (current != remaining)
+                {
+                    showRemaining(remaining = current);
+                }
+            }
+        }
+    }
+
+    private static async Task<(ExitCode Code, string Message)> WatchAsync(
+        Session session, ChangeCommand.Result change, Action<int> reportRemaining, CancellationToken cancellationToken)
+    {
+        var stallReporter = change.ExplainStall is null ? null : new StallReporter(change.ExplainStall, TimeProvider.System);
+        await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
+        {
+            var remaining = change.CountRemaining!(update.Picture);
+            reportRemaining(remaining);
+            if (remaining == 0 && (change.HasMoreWork is null || !await change.HasMoreWork(cancellationToken)))
+            {
+                return (ExitCode.Done, change.FinalMessage);
+            }
+
+            if (change.FindAbortReason?.Invoke(update.Picture) is { } reason)
+            {
+                return (ExitCode.Refused, reason);
+            }
+
+            // The watch sends a progress update every second, so this code runs even if the cluster does not change.
+            foreach (var note in stallReporter is null ? [] : await stallReporter.UpdateAsync(remaining, cancellationToken))
+            {
+                StallReporter.Write(note);
+            }
+        }
+
+        throw new OperationCanceledException(cancellationToken);
+    }
+
+    private static Option<string> CreateTimeoutOption()
+    {
+        var option = new Option<string>("--wait-timeout")
+        {
+            Description = "Time limit for --wait. On timeout, the command exits with code 8, but the change continues",
+            DefaultValueFactory = _ => "1h",
+        };
+        option.Validators.Add(result => Durations.Validate("--wait-timeout", result));
+        return option;
+    }
+}

@@ -1,0 +1,94 @@
+using System.CommandLine;
+using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Client;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Attaches actions to commands, and maps exceptions to error messages and exit codes.</summary>
+internal static class CommandExtensions
+{
+    // The HTTP/2 error code INADEQUATE_SECURITY. See RFC 9113, section 7.
+    private const long Http2InadequateSecurity = 0xc;
+
+    /// <summary>Sets a command's action to a function that returns a report, and prints that report.</summary>
+    public static Command WithReport(this Command command, Func<Session, CancellationToken, Task<Report>> buildReport) =>
+        command.WithAction(async (session, cancellationToken) =>
+        {
+            var report = await buildReport(session, cancellationToken);
+            CommandOutput.Show(report, session.IsJsonOutput);
+            return report.ExitCode;
+        });
+
+    /// <summary>Sets a command's action to a function that writes its own output.</summary>
+    public static Command WithAction(this Command command, Func<Session, CancellationToken, Task<ExitCode>> run)
+    {
+        command.SetAction(async (parsed, cancellationToken) =>
+            (int)await RunAsync(parsed, run, cancellationToken));
+        return command;
+    }
+
+    private static async Task<ExitCode> RunAsync(
+        ParseResult parsed, Func<Session, CancellationToken, Task<ExitCode>> run, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
+            return await run(new Session(parsed, client), cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            return ExitCode.Interrupted;
+        }
+        catch (Exception failure) when (MapException(failure) is not null)
+        {
+            var (code, message) = MapException(failure)!.Value;
+            var hint = GetTlsHint(failure);
+            CommandOutput.WriteError(hint.Length > 0 && GlobalOptions.GetSecurity(parsed) is null ? message + hint : message);
+            return code;
+        }
+    }
+
+    // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
+    // INADEQUATE_SECURITY. Nodes that run the first release close the connection without an error code.
+    private static string GetTlsHint(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
+        : http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity } ? ": give --ca"
+        : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, give --ca"
+        : "";
+
+    // Maps an expected exception to an exit code and a message. Returns null for any other exception, which indicates
+    // a bug and is not caught.
+    private static (ExitCode Code, string Message)? MapException(Exception failure) => failure switch
+    {
+        PlacementDriverException driverError => (GetExitCode(driverError), Describe(driverError)),
+        NotConfirmedException => (ExitCode.NotConfirmed, failure.Message),
+        NotFoundException => (ExitCode.NotFound, failure.Message),
+        InvalidDataException => (ExitCode.No, failure.Message),
+        UsageException or IOException or UnauthorizedAccessException => (ExitCode.WrongUsage, failure.Message),
+
+        // Remove the "(Parameter ...)" suffix, which means nothing to an operator.
+        ArgumentException => (ExitCode.WrongUsage, failure.Message.Split(" (Parameter ")[0]),
+        _ => null,
+    };
+
+    private static string Describe(PlacementDriverException failure) => GetExitCode(failure) switch
+    {
+        ExitCode.Unreachable => failure.MayHaveHappened
+            ? $"{failure.Message}; it may still have been applied: check before you retry"
+            : failure.Message,
+        _ when failure.StatusCode == StatusCode.Unimplemented => $"{failure.Node} does not support this call: it runs a different version, or this is not its gRPC address; nothing was changed",
+        _ => failure.Detail.Length > 0 ? failure.Detail : failure.Message,
+    };
+
+    private static ExitCode GetExitCode(PlacementDriverException failure) => failure.StatusCode switch
+    {
+        StatusCode.InvalidArgument or StatusCode.OutOfRange => ExitCode.WrongUsage,
+        StatusCode.NotFound => ExitCode.NotFound,
+        StatusCode.FailedPrecondition or StatusCode.AlreadyExists or StatusCode.ResourceExhausted
+            or StatusCode.Aborted or StatusCode.Unimplemented => ExitCode.Refused,
+        StatusCode.PermissionDenied or StatusCode.Unauthenticated => ExitCode.Forbidden,
+        StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled or StatusCode.Internal =>
+            ExitCode.Unreachable,
+        _ => ExitCode.Unexpected,
+    };
+}

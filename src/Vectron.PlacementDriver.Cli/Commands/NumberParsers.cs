@@ -1,0 +1,74 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
+using System.Numerics;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Provides integer parsers whose error messages include the name of the argument or option.</summary>
+internal static class NumberParsers
+{
+    /// <summary>Sets the parsers for a command and its subcommands.</summary>
+    public static void Register(Command command)
+    {
+        foreach (var argument in command.Arguments)
+        {
+            Register(argument);
+        }
+
+        foreach (var option in command.Options)
+        {
+            Register(option);
+        }
+
+        foreach (var subcommand in command.Subcommands)
+        {
+            Register(subcommand);
+        }
+    }
+
+    private static void Register(Argument argument)
+    {
+        if (argument is Argument<ulong> id)
+        {
+            id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? 0;
+        }
+    }
+
+    private static void Register(Option option)
+    {
+        switch (option)
+        {
+            case Option<ulong> id:
+                id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? 0;
+                break;
+            case Option<ulong?> id:
+                id.CustomParser = result => ParseNumber<ulong>(result, id.Name);
+                break;
+            case Option<long> number:
+                number.CustomParser = result => ParseNumber<long>(result, number.Name) ?? 0;
+                break;
+            case Option<int> number:
+                number.CustomParser = result => ParseNumber<int>(result, number.Name) ?? 0;
+                break;
+            case Option<int?> number:
+                number.CustomParser = result => ParseNumber<int>(result, number.Name);
+                break;
+            default:
+                break;
+        }
+    }
+
+    private static T? ParseNumber<T>(ArgumentResult result, string name)
+        where T : struct, IBinaryInteger<T>, IMinMaxValue<T>
+    {
+        var text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";
+        if (T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+        {
+            return number;
+        }
+
+        result.AddError(string.Create(CultureInfo.InvariantCulture, $"{name} is '{text}', must be a whole number from {T.MinValue} to {T.MaxValue}"));
+        return null;
+    }
+}

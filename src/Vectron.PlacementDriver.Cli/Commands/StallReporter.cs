@@ -1,0 +1,63 @@
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Tells a waiting operator why a change makes no progress.</summary>
+/// <param name="fetchReasons">Asks the driver for the reasons.</param>
+/// <param name="time">The clock.</param>
+internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<string>>> fetchReasons, TimeProvider time)
+{
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FetchInterval = TimeSpan.FromSeconds(30);
+
+    private HashSet<string> shownReasons = [];
+    private int lastRemaining = -1;
+    private long lastChangeTimestamp;
+    private long? lastFetchTimestamp;
+
+    /// <summary>Writes a note to standard error, above the progress bar if there is one.</summary>
+    public static void Write(string note)
+    {
+        if (Terminal.IsInteractive)
+        {
+            Terminal.StandardError.WriteLine(note);
+        }
+        else
+        {
+            CommandOutput.WriteNote(note);
+        }
+    }
+
+    /// <summary>
+    /// Records the number of remaining items. If that number has not changed for a while, asks the driver why, and
+    /// returns the reasons that have not been shown yet.
+    /// </summary>
+    public async Task<string[]> UpdateAsync(int remaining, CancellationToken cancellationToken)
+    {
+        if (remaining != lastRemaining)
+        {
+            (lastRemaining, lastChangeTimestamp) = (remaining, time.GetTimestamp());
+        }
+
+        if (time.GetElapsedTime(lastChangeTimestamp) < InitialDelay || (lastFetchTimestamp is { } lastFetch && time.GetElapsedTime(lastFetch) < FetchInterval))
+        {
+            return [];
+        }
+
+        lastFetchTimestamp = time.GetTimestamp();
+        try
+        {
+            string[] reasons = [.. await fetchReasons(cancellationToken)];
+            string[] newReasons = [.. reasons.Where(reason => !shownReasons.Contains(reason))];
+            shownReasons = [.. reasons];
+            return newReasons;
+        }
+        catch (PlacementDriverException)
+        {
+            // Keep waiting. The driver may be unavailable only briefly, for example during an election.
+            return [];
+        }
+    }
+}

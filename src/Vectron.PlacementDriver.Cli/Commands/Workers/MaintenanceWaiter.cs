@@ -1,0 +1,77 @@
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Workers;
+
+/// <summary>
+/// Implements <c>--wait</c> for a planned restart. Before the restart, it waits until the worker may stop. After the
+/// restart, it waits until the worker serves again.
+/// </summary>
+internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string workerId, TimeProvider time)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>
+    /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>, so that no gateway has it
+    /// cached. If the worker stays in a route or a shard would lose its majority, the wait fails, but only after
+    /// <paramref name="routeTtl"/> has passed. This gives other workers time to finish their own restarts.
+    /// </summary>
+    /// <param name="routeTtl">How long gateways cache routes.</param>
+    /// <param name="untilUnixMs">The end of the maintenance.</param>
+    /// <param name="report">Receives the number of seconds left.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<(ExitCode Code, string Message)> WaitUntilSafeToStopAsync(
+        TimeSpan routeTtl, long untilUnixMs, Action<int> report, CancellationToken cancellationToken)
+    {
+        var startTimestamp = time.GetTimestamp();
+        long? unroutedTimestamp = null;
+        while (true)
+        {
+            var stopImpact = (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;
+            if (!stopImpact.HasShardsRouted)
+            {
+                return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver");
+            }
+
+            unroutedTimestamp = stopImpact.ShardsRouted > 0 ? null : unroutedTimestamp ?? time.GetTimestamp();
+            var remaining = routeTtl - time.GetElapsedTime(unroutedTimestamp ?? startTimestamp);
+            report((int)Math.Ceiling(Math.Max(remaining.TotalSeconds, 0)));
+            if (remaining <= TimeSpan.Zero)
+            {
+                return FindObstacle(stopImpact) is { } obstacle
+                    ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. To end its maintenance, run vectron-pd worker maintenance {workerId} 0")
+                    : (ExitCode.Done, $"worker {workerId} may stop: gateways no longer call it, and it is in maintenance until {Display.FormatTime(untilUnixMs)}");
+            }
+
+            await Task.Delay(remaining < PollInterval ? remaining : PollInterval, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and runs all its shards.</summary>
+    /// <param name="report">Receives the number of copies that are not serving yet.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(Action<int> report, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
+            var remaining = listing.GetCopiesOnWorker(workerId).Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0);
+            report(remaining);
+            if (remaining == 0)
+            {
+                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards");
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+    }
+
+    private static string? FindObstacle(CanStopResponse stopImpact) =>
+        !stopImpact.CanStop ? $"{stopImpact.ShardsLosingQuorum} shards would lose their majority, such as shard {stopImpact.LosingQuorum[0]}"
+        : stopImpact.ShardsLosingQuorumWithMaintenance > 0
+            ? $"{stopImpact.ShardsLosingQuorumWithMaintenance} shards would lose their majority, because another of their workers is in maintenance too"
+        : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {stopImpact.ShardsRouted} shards, which have no other complete, serving replica"
+        : null;
+}

@@ -1,0 +1,30 @@
+using System.Net;
+
+namespace Vectron.PlacementDriver.Cli.Diagnosis;
+
+/// <summary>Compares addresses by their text, without resolving them.</summary>
+internal static class AddressText
+{
+    /// <summary>
+    /// Returns the normalized host of a host:port address. Names are converted to lower case and lose any trailing dot.
+    /// IP addresses are converted to their shortest form.
+    /// </summary>
+    public static string GetNormalizedHost(string address)
+    {
+        var colon = address.LastIndexOf(':');
+        var host = (colon < 0 ? address : address[..colon]).TrimEnd('.').ToLowerInvariant();
+        return IPAddress.TryParse(host, out var ip) ? (ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip).ToString()
+            : host == "localhost" ? IPAddress.Loopback.ToString()
+            : host;
+    }
+
+    /// <summary>Whether an address is a loopback address.</summary>
+    public static bool IsLoopback(string address) => IPAddress.TryParse(GetNormalizedHost(address), out var ip) && IPAddress.IsLoopback(ip);
+
+    /// <summary>Finds the items that have the same address after normalization.</summary>
+    /// <returns>Each group of two or more items, with a string that lists the ways their address is written.</returns>
+    public static IEnumerable<(T[] Items, string Address)> FindDuplicates<T>(IEnumerable<T> items, Func<T, string> getAddress) => items
+        .GroupBy(item => (GetNormalizedHost(getAddress(item)), getAddress(item).Split(':')[^1].TrimStart('0')))
+        .Where(group => group.Count() > 1)
+        .Select(group => (group.ToArray(), string.Join(", also written as ", group.Select(getAddress).Distinct(StringComparer.Ordinal))));
+}

@@ -1,0 +1,145 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
+
+namespace Vectron.PlacementDriver.Client.Calls;
+
+/// <summary>
+/// Sets up TLS and bearer tokens for a client's connections. The certificate, key and token files may be replaced at
+/// run time.
+/// </summary>
+internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider time)
+{
+    private static readonly TimeSpan TokenCacheDuration = TimeSpan.FromSeconds(5);
+
+    private readonly Lock sync = new();
+    private X509Certificate2? certificate;
+    private string token = "";
+    private long tokenReadTimestamp;
+
+    /// <summary>The credentials sent with each call; null without a token.</summary>
+    public ChannelCredentials? Credentials => security.TokenFile is null ? null : ChannelCredentials.Create(
+        ChannelCredentials.SecureSsl,
+        CallCredentials.FromInterceptor((_, metadata) =>
+        {
+            metadata.Add("authorization", $"Bearer {GetToken()}");
+            return Task.CompletedTask;
+        }));
+
+    /// <summary>Configures a handler to present the client's certificate and verify the driver's certificate.</summary>
+    public void ConfigureTls(SocketsHttpHandler handler) => handler.SslOptions = new SslClientAuthenticationOptions
+    {
+        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        LocalCertificateSelectionCallback = security.CertificateFile is null ? null : (_, _, _, _, _) => LoadCertificate()!,
+        RemoteCertificateValidationCallback = (_, presented, chain, errors) => VerifyDriverCertificate(presented, chain, errors),
+    };
+
+    /// <summary>Reads all files once, so that errors are reported before the first call.</summary>
+    /// <exception cref="ArgumentException">A file cannot be used. The message names the file.</exception>
+    public void ValidateFiles()
+    {
+        using var chain = ReadOrThrow(CreateTrustChain, $"{security.CaFile} does not hold certificates in PEM form");
+        if (chain.ChainPolicy.CustomTrustStore.Count == 0)
+        {
+            throw new ArgumentException($"{security.CaFile} holds no certificate in PEM form");
+        }
+
+        _ = ReadOrThrow(LoadCertificate, $"{security.KeyFile} does not hold the unencrypted private key of {security.CertificateFile}");
+        _ = security.TokenFile is null ? "" : ReadOrThrow(GetToken, $"{security.TokenFile} does not hold a valid token");
+    }
+
+    // I/O errors already name the file. Parse errors do not, so add the file name to their message.
+    private static T ReadOrThrow<T>(Func<T> read, string parseErrorMessage)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new ArgumentException(exception.Message, exception);
+        }
+        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
+        {
+            throw new ArgumentException($"{parseErrorMessage}: {exception.Message}", exception);
+        }
+    }
+
+    private string GetToken()
+    {
+        lock (sync)
+        {
+            if (token.Length == 0 || time.GetElapsedTime(tokenReadTimestamp) > TokenCacheDuration)
+            {
+                var content = File.ReadAllText(security.TokenFile!).Trim();
+                token = content.Length > 0 && content.All(character => character is > ' ' and <= '~')
+                    ? content
+                    : throw new IOException($"{security.TokenFile} must hold one token: visible ASCII characters, without spaces or line breaks inside");
+                tokenReadTimestamp = time.GetTimestamp();
+            }
+
+            return token;
+        }
+    }
+
+    private X509Certificate2? LoadCertificate()
+    {
+        if (security.CertificateFile is null)
+        {
+            return null;
+        }
+
+        lock (sync)
+        {
+            try
+            {
+                certificate = X509Certificate2.CreateFromPemFile(security.CertificateFile, security.KeyFile);
+            }
+            catch (Exception exception) when (certificate is not null && exception is IOException or CryptographicException)
+            {
+                // The certificate and key files may be in the middle of being replaced. Keep the old certificate; the
+                // next connection reads the files again.
+            }
+
+            return certificate;
+        }
+    }
+
+    private bool VerifyDriverCertificate(X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
+    {
+        if (presented is not X509Certificate2 driverCertificate || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
+        {
+            throw new AuthenticationException("the driver presents no certificate");
+        }
+
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        {
+            throw new AuthenticationException($"the driver's certificate \"{driverCertificate.Subject}\" does not match the host name");
+        }
+
+        using var trustChain = CreateTrustChain();
+        if (chain is not null)
+        {
+            trustChain.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
+        }
+
+        return trustChain.Build(driverCertificate)
+            ? true
+            : throw new AuthenticationException(
+                $"the driver's certificate \"{driverCertificate.Subject}\" is not accepted: {string.Join("; ", trustChain.ChainStatus.Select(status => status.StatusInformation.Trim()))}");
+    }
+
+    private X509Chain CreateTrustChain()
+    {
+        var chain = new X509Chain();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.ImportFromPemFile(security.CaFile);
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.1"));
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
+        return chain;
+    }
+}

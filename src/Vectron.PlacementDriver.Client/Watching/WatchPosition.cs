@@ -1,0 +1,42 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Client.Watching;
+
+/// <summary>Tracks the position of a watch, so that another node can continue from there, and detects gaps between messages.</summary>
+internal sealed class WatchPosition(WatchRequest initialRequest)
+{
+    private bool isInPartialSnapshot;
+
+    /// <summary>The request that resumes the watch from the current position.</summary>
+    public WatchRequest Request { get; private set; } = initialRequest.Clone();
+
+    /// <summary>
+    /// Advances the position past a message. Returns false if the message does not follow the previous message; the
+    /// next request then asks for a full snapshot.
+    /// </summary>
+    public bool TryAdvance(WatchResponse response)
+    {
+        var isContiguous = response.Step switch
+        {
+            WatchStep.Picture => response.First || (isInPartialSnapshot && response.Revision == Request.AfterRevision),
+            WatchStep.Changes => !isInPartialSnapshot && response.FromRevision == Request.AfterRevision && IsSameCluster(response),
+            _ => !isInPartialSnapshot && response.Revision >= Request.AfterRevision && IsSameCluster(response),
+        };
+        isInPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
+        Request = Request.Clone();
+        (Request.AfterRevision, Request.ClusterUid) = isContiguous ? (response.Revision, response.ClusterUid) : (0, "");
+        return isContiguous;
+    }
+
+    /// <summary>Discards an incomplete snapshot after the stream ended.</summary>
+    public void DiscardPartialSnapshot()
+    {
+        if (isInPartialSnapshot)
+        {
+            Request = Request.Clone();
+            (Request.AfterRevision, Request.ClusterUid, isInPartialSnapshot) = (0, "", false);
+        }
+    }
+
+    private bool IsSameCluster(WatchResponse response) => response.ClusterUid == Request.ClusterUid;
+}

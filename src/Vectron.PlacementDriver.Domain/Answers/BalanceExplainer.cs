@@ -1,0 +1,67 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Explains why balancing moves nothing, using the same rules as <see cref="RebalancePlanner"/>.</summary>
+public static class BalanceExplainer
+{
+    /// <summary>Explains why no balancing move is planned for the given state.</summary>
+    public static string Explain(PlacementSnapshot snapshot)
+    {
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: true);
+        var pool = planning.Pool;
+        if (pool.Count < 2)
+        {
+            return $"balancing needs two eligible workers, and there {(pool.Count == 1 ? "is one" : "are none")}{DescribeIneligible(planning)}";
+        }
+
+        var target = pool.LeastLoaded;
+        if (pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance) is not { } source)
+        {
+            var (minLoad, maxLoad) = (pool.All.Min(candidate => candidate.Load), pool.All.Max(candidate => candidate.Load));
+            return InvariantText.Of($"the replicas are balanced{(pool.HasUniformCapacity ? "" : " by capacity")}: {pool.Count} eligible workers hold ")
+                + (minLoad == maxLoad ? InvariantText.Of($"{maxLoad} each") : InvariantText.Of($"{minLoad} to {maxLoad} each"))
+                + DescribeIneligible(planning);
+        }
+
+        return InvariantText.Of($"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}, but none can move: ")
+            + (planning.IsBalancingLimitReached
+                ? InvariantText.Of($"{planning.Context.InFlight.Total} moves are in progress, and half of max_moves is reserved for repairs and drains")
+                : FindObstacle(planning, source, target));
+    }
+
+    private static string DescribeIneligible(MovePlanning planning)
+    {
+        string[] reasons =
+        [
+            .. planning.Snapshot.Workers.Values
+                .Select(worker => DeciderChain.FindObjectingDecider(new PlacementRequest(planning.Context, worker)))
+                .OfType<IDecider>()
+                .GroupBy(decider => decider.Name, StringComparer.Ordinal)
+                .Select(refusals => InvariantText.Of($"{refusals.Count()} {refusals.First().ShortReason}")),
+        ];
+        return reasons.Length == 0 ? "" : $" (not eligible: {string.Join(", ", reasons)})";
+    }
+
+    // Look first at shards that the target does not hold. The other shards obviously cannot move there.
+    private static string FindObstacle(MovePlanning planning, Candidate source, Candidate target) =>
+        WorkerCopies.GetShards(planning.Snapshot, source.Worker)
+            .OrderBy(shard => shard.IsHost(target.Id))
+            .Select(shard => FindObstacle(planning, shard, source, target))
+            .FirstOrDefault(obstacle => obstacle is not null)
+        ?? "the best target is busy with other moves, or a move would spread a shard's replicas less widely";
+
+    private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)
+    {
+        var question = new PlacementRequest(planning.Context, target.Worker, shard, MoveKind.Rebalance, source.Id);
+        return MoveStartRule.FindObstacle(planning.Snapshot, shard)
+            ?? MoveStartRule.ExplainIfNotIntact(planning.Snapshot, shard)
+            ?? DeciderChain.FindObjectingDecider(question)?.Explain(question);
+    }
+}

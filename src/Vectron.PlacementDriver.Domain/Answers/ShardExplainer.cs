@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Assignments;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>
+/// Explains why a shard is on its current workers, why it is not on another worker, and what it is waiting for. All
+/// methods are pure functions of a snapshot.
+/// </summary>
+public static class ShardExplainer
+{
+    /// <summary>Explains a shard.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="shard">A shard of that state.</param>
+    /// <param name="candidate">
+    /// An optional worker of that state. If given, the result also explains why the shard is or is not on that worker.
+    /// </param>
+    public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? candidate = null)
+    {
+        var sentences = ImmutableArray.CreateBuilder<string>();
+        sentences.Add(DescribeShard(snapshot, shard));
+        if (!shard.PlacementReason.IsEmpty)
+        {
+            sentences.Add($"Initial placement: {shard.PlacementReason}.");
+        }
+
+        sentences.AddRange(shard.Hosts.Select(id => DescribeHost(snapshot, shard, id)));
+        if (shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId).ToArray() is [_, ..] formerMembers)
+        {
+            sentences.Add($"It used to be on {Wording.FormatWorkers(formerMembers)}. Former members cannot rejoin it.");
+        }
+
+        sentences.AddRange(ShardLoadDescriber.Describe(snapshot, shard));
+        sentences.AddRange(ShardOutlook.Describe(snapshot, shard));
+        ImmutableArray<Decision> decisions = [];
+        if (candidate is not null)
+        {
+            (var summary, decisions) = ExplainWorker(snapshot, shard, candidate);
+            sentences.Add(summary);
+        }
+
+        return new ShardExplanation(shard.Id, snapshot.Revision, sentences.ToImmutable(), decisions);
+    }
+
+    private static string DescribeShard(PlacementSnapshot snapshot, Shard shard) =>
+        InvariantText.Of($"Shard {shard.Id} of collection {QuotedText.Of(shard.Collection)} is at epoch {shard.Epoch} on {Wording.FormatWorkers(shard.Replicas)}, ")
+        + $"{ShardTally.Of(snapshot, shard).Describe()}; "
+        + (shard.LeaderId == 0 ? "no leader was reported yet." : InvariantText.Of($"worker {shard.LeaderId} leads it."));
+
+    private static string DescribeHost(PlacementSnapshot snapshot, Shard shard, ulong id)
+    {
+        var worker = snapshot.Workers[id];
+        var role = id == shard.JoiningWorkerId ? "joining" : id == shard.LeavingWorkerId ? "leaving" : id == shard.LeaderId ? "leader" : "follower";
+        var zone = worker.Location.Zone.Length == 0 ? "" : $", zone {worker.Location.Zone}";
+        var status = worker.IsDraining ? ", draining" : worker.IsInMaintenance ? ", in maintenance" : "";
+        var copyNote = !shard.Bootstrapped || !shard.Replicas.Contains(id) || worker.IsRetired ? "" : HealthOf.Copy(snapshot, shard, id) switch
+        {
+            CopyHealth.Unverified => " Its copy is unverified and might lack vectors.",
+            CopyHealth.Incomplete => " Its copy is incomplete: a scrub found missing vectors.",
+            _ => "",
+        };
+        return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {DescribeReplica(snapshot, shard, worker)}.{copyNote}")
+            + (FindReasonForNoAssignments(snapshot, worker) is { } reason ? $" It gets no assignment list, {reason}." : "");
+    }
+
+    private static string DescribeReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    {
+        var replicaHealth = HealthOf.Replica(snapshot, shard, worker);
+        var stoppedText = $"stopped running it {Wording.FormatDuration(snapshot.ClockUnixMs - worker.StoppedSince(shard.Id))} ago";
+        return (HealthOf.Worker(worker), replicaHealth) switch
+        {
+            (WorkerHealth.Retired, _) => "is retired: its disk is lost",
+            ((WorkerHealth.Silent or WorkerHealth.Down) and var health, _) =>
+                $"is {HealthNames.Of(health)}: its last heartbeat came {Wording.FormatDuration(snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs)} ago",
+            (WorkerHealth.Joining, _) => "has restarted and has sent no heartbeat yet",
+            (_, ReplicaHealth.Stopped) when !shard.Bootstrapped || worker.Id == shard.JoiningWorkerId => "has not started it yet",
+            (_, ReplicaHealth.Stopped) => stoppedText,
+            (_, ReplicaHealth.Dead) => stoppedText + ", so the replica is dead",
+            (_, ReplicaHealth.Hung) => "sends heartbeats, but the replica is hung",
+            _ => "is " + HealthNames.Of(replicaHealth),
+        };
+    }
+
+    // A worker that gets no assignment list keeps its current shards, and does not learn of any changes.
+    private static string? FindReasonForNoAssignments(PlacementSnapshot snapshot, Worker worker) => snapshot.Freeze is not null
+        ? null
+        : worker.ShowsLaterState == true ? "because it reports a state newer than the driver's"
+        : worker.StrangeShardId != 0 ? InvariantText.Of($"because it runs shard {worker.StrangeShardId}, which was never assigned to it")
+        : AssignmentListSize.IsUndeliverable(snapshot, worker) ? "because its list is longer than the 4 MiB that its client accepts"
+        : null;
+
+    private static (string Summary, ImmutableArray<Decision> Decisions) ExplainWorker(
+        PlacementSnapshot snapshot, Shard shard, Worker candidate)
+    {
+        if (shard.IsHost(candidate.Id))
+        {
+            return (
+                snapshot.Freeze is not null ? InvariantText.Of($"Worker {candidate.Id} should hold the shard, but gets empty assignment lists while the cluster is frozen.")
+                    : FindReasonForNoAssignments(snapshot, candidate) is { } reason ? InvariantText.Of($"Worker {candidate.Id} should hold the shard, but gets no assignment list, {reason}.")
+                    : InvariantText.Of($"Worker {candidate.Id} has the shard in its assignment list."),
+                []);
+        }
+
+        var context = new PlacementContext(snapshot);
+        var question = new PlacementRequest(context, candidate, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
+        if (FindMostUrgentMove(snapshot, shard) is { } urgentMove)
+        {
+            question = question with { Kind = urgentMove.Kind, SourceId = urgentMove.SourceId };
+        }
+
+        var decisions = DeciderChain.Explain(question);
+        return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
+            ? ($"Not on worker {InvariantText.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Reason}.", decisions)
+            : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard and currently holds {context.InFlight.GetProjectedReplicaCount(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);
+    }
+
+    // Finds the most urgent move that the shard needs: a repair, an additional replica, or a drain.
+    private static (MoveKind Kind, ulong SourceId)? FindMostUrgentMove(PlacementSnapshot snapshot, Shard shard)
+    {
+        var deadId = shard.Replicas.FirstOrDefault(id => snapshot.IsDead(shard, id));
+        var drainingId = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
+        return deadId != 0 ? (MoveKind.Repair, deadId)
+            : shard.Replicas.Length < shard.ReplicationFactor ? (MoveKind.FillUp, 0)
+            : drainingId != 0 ? (MoveKind.Drain, drainingId)
+            : null;
+    }
+
+    private static ulong FindMostLoadedReplica(PlacementContext context, Shard shard) => shard.Replicas
+        .OrderByDescending(id => context.State.FindWorker(id) is { } worker ? context.InFlight.GetProjectedReplicaCount(worker) : 0)
+        .ThenBy(id => id)
+        .FirstOrDefault();
+}

@@ -1,0 +1,33 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Warns when moves use up a shard's last spare worker (an eligible worker that was never a member).</summary>
+public static class SpareWorkerWarnings
+{
+    /// <summary>Describes a shard without a spare worker; null if it has one.</summary>
+    public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard) => new HealthContext(snapshot).GetMatchingWorkers(shard).HasSpare(shard)
+        ? null
+        : InvariantText.Of($"shard {shard.Id} has no spare worker: {SpareChecker.ConsequenceMessage}");
+
+    /// <summary>
+    /// Describes the shards that would lose their last spare worker to the given balancing moves; null if there are
+    /// none.
+    /// </summary>
+    public static string? DescribeAfterMoves(PlacementSnapshot snapshot, IEnumerable<MoveStart> moves)
+    {
+        var context = new HealthContext(snapshot);
+        ulong[] shardIds =
+        [
+            .. moves.Where(move => move.Kind == MoveKind.Rebalance
+                    && snapshot.Shards[move.ShardId] is var shard
+                    && !context.GetMatchingWorkers(shard).HasSpare(shard, excludedWorkerId: move.TargetId))
+                .Select(move => move.ShardId).Order(),
+        ];
+        return shardIds.Length == 0 ? null : $"{Wording.FormatShards(shardIds)} will have no spare worker: {SpareChecker.ConsequenceMessage}";
+    }
+}

@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Describes a <see cref="StopForecast"/> for an operator.</summary>
+internal static class StopForecastDescriber
+{
+    public static ImmutableArray<string> Describe(PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)
+    {
+        var workerNames = Wording.FormatWorkers(forecast.WorkerIds);
+        var sentences = ImmutableArray.CreateBuilder<string>();
+        sentences.Add(InvariantText.Of(
+            $"If {workerNames} stopped now, {forecast.ShardCount} of {snapshot.Shards.Values.Count(shard => !shard.Retiring)} shards would lose at least one replica."));
+        sentences.Add(forecast.ShardsLosingQuorum.IsEmpty
+            ? "No shard would lose its quorum."
+            : Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their")} majority and stop serving until one of the workers is back"));
+        if (!forecast.ShardsWithoutQuorum.IsEmpty)
+        {
+            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsWithoutQuorum, "has", "have")} no live majority even now"));
+        }
+
+        if (!forecast.ShardsLosingRedundancy.IsEmpty)
+        {
+            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingRedundancy)} would keep serving with reduced redundancy"));
+        }
+
+        if (forecast.RoutedShardCount > 0)
+        {
+            sentences.Add($"Gateways send requests to these workers for {Wording.FormatCount(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
+        }
+
+        sentences.AddRange(DescribeRepair(snapshot, forecast, otherWorkers));
+        sentences.Add(GetAdvice(snapshot, forecast));
+        return sentences.ToImmutable();
+    }
+
+    private static IEnumerable<string> DescribeRepair(
+        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)
+    {
+        if (forecast.ShardCount == 0)
+        {
+            yield break;
+        }
+
+        if (!forecast.ShardsKeepingReplicas.IsEmpty)
+        {
+            yield return Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingReplicas)} would never be repaired, because new replicas might be empty; run vectron-pd doctor for details");
+            if (forecast.ShardsKeepingReplicas.Length == forecast.ShardCount)
+            {
+                yield break;
+            }
+        }
+
+        yield return forecast.UnrepairableShards.IsEmpty
+            ? InvariantText.Of($"If they did not return, the {otherWorkers.Length} other eligible workers could take over every {(forecast.ShardsKeepingReplicas.IsEmpty ? "lost" : "remaining")} replica.")
+            : InvariantText.Of($"If they did not return, {Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: too few of the {otherWorkers.Length} other eligible workers are allowed to hold these shards.");
+        var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
+        if (stopping.All(HasKnownDiskUsage) && otherWorkers.Length > 0 && otherWorkers.All(HasKnownDiskUsage))
+        {
+            var neededBytes = stopping.Sum(GetUsedBytes);
+            var freeBytes = otherWorkers.Sum(worker => Math.Max(0, GetFreeBytes(worker, snapshot.Settings.DiskHighWaterMilliPercent)));
+            yield return InvariantText.Of($"They use about {Wording.FormatBytes(neededBytes)} of disk; the others have {Wording.FormatBytes(freeBytes)} left below their high-water mark")
+                + (freeBytes >= neededBytes ? "." : ", which is too little.");
+        }
+    }
+
+    private static string GetAdvice(PlacementSnapshot snapshot, StopForecast forecast)
+    {
+        if (!forecast.CanStop)
+        {
+            return forecast.WorkerIds.Length == 1
+                ? "Do not stop this worker: wait until the missing replicas are back, or drain the worker first."
+                : "Do not stop them together: stop one after the other, or drain them first.";
+        }
+
+        var seconds = snapshot.Settings.EffectiveDownAfterMs / 1000;
+        return forecast.ShardCount == 0
+            ? "They may stop."
+            : forecast.ShardsKeepingReplicas.Length == forecast.ShardCount
+            ? "They may stop. To remove them for good, drain them first."
+            : InvariantText.Of($"They may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence. To remove them for good, drain them first.");
+    }
+
+    private static bool HasKnownDiskUsage(Worker worker) => worker.Resources.DiskBytes > 0 && worker.Load.DiskMilliPercent > 0;
+
+    private static long GetUsedBytes(Worker worker) => (long)((UInt128)(ulong)worker.Resources.DiskBytes * (uint)worker.Load.DiskMilliPercent / 100_000U);
+
+    private static long GetFreeBytes(Worker worker, int highWaterMilliPercent) =>
+        (long)((Int128)worker.Resources.DiskBytes * (highWaterMilliPercent - worker.Load.DiskMilliPercent) / 100_000);
+}

@@ -1,0 +1,83 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Explains why no move can fix a shard now, and what has to happen first.</summary>
+internal static class WaitExplainer
+{
+    /// <summary>Explains, in one or more sentences, why a shard is waiting.</summary>
+    public static string Explain(PlacementSnapshot snapshot, Wait wait)
+    {
+        var (shard, id) = (wait.Shard, wait.WorkerId);
+        return wait.Reason switch
+        {
+            WaitReason.Busy when !shard.Bootstrapped => ExplainLeaderless(snapshot, shard),
+            WaitReason.Busy => MoveStartRule.FindObstacle(snapshot, shard) is { } obstacle ? Wording.ToSentence(obstacle) : "Another move comes first.",
+            WaitReason.Limit => "Too many moves are in progress.",
+            WaitReason.NoMajority => "Its members cannot change without a live majority. "
+                + Wording.ToSentence($"start {Wording.FormatWorkers([.. shard.Replicas.Where(replica => !snapshot.IsLive(shard, replica))])} again"),
+            WaitReason.NotDeadYet => ExplainMissingReplica(snapshot, shard, snapshot.Workers[id]),
+            WaitReason.CutOff => InvariantText.Of(
+                $"Worker {id} sends no heartbeats, but worker {MoveObstacle.FindLivenessWitness(snapshot, id)} still sees it as a leader. Restore its connection to the driver, or stop it."),
+            WaitReason.GracePeriod => InvariantText.Of(
+                $"It has only just regained its majority, so worker {id} gets time to return. ")
+                + (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) ?? $"Repair starts in {FormatTimeUntil(snapshot, GracePeriod.FindEndUnixMs(snapshot, shard, id))}."),
+            WaitReason.NotIntact when id != 0 => InvariantText.Of($"The dead replica on worker {id} must be replaced first."),
+            WaitReason.NotIntact => $"It must have exactly {Wording.FormatCount(shard.ReplicationFactor, "replica")} first.",
+            WaitReason.NeedsOperator => "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
+            WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, id),
+            WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
+            _ => "This kind of move cannot start until all driver nodes are upgraded.",
+        };
+    }
+
+    /// <summary>Explains what a shard that has never had a leader is waiting for.</summary>
+    public static string ExplainLeaderless(PlacementSnapshot snapshot, Shard shard) =>
+        "Its members cannot change before it has elected a leader. "
+        + Wording.ToSentence(ShardBootstrap.FindObstacle(snapshot, shard) ?? "most initial members are dead or never started it, so a new shard will replace it");
+
+    /// <summary>Describes the freeze or pause that blocks a kind of move; null if there is none.</summary>
+    public static string? DescribeFreezeOrPause(PlacementSnapshot snapshot, SchedulingKind kind) =>
+        snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
+        : snapshot.MaySchedule(kind) ? null
+        : $"No move starts while an operator has paused {SchedulingKindName.Of(kind)}.";
+
+    private static string ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    {
+        var cause = InvariantText.Of($"Worker {worker.Id} {(worker.IsServing ? "does not run it" : worker.Healthy ? "is restarting" : "is silent")}. ");
+        if (CopyRule.IsKeptWhileSilent(snapshot, shard, worker.Id))
+        {
+            return cause + ExplainKeptReplica(snapshot, shard, worker.Id);
+        }
+
+        if (RefusalExplainer.ExplainIfNoEligibleWorker(snapshot, new Wait(WaitReason.NoTarget, shard, worker.Id)) is { } noTarget)
+        {
+            return $"{cause}If it does not return, its replica cannot be replaced. {noTarget}";
+        }
+
+        if (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) is { } freezeOrPause)
+        {
+            return cause + freezeOrPause;
+        }
+
+        var repairUnixMs = HealthOf.GetDeathDeadlineUnixMs(snapshot, shard, worker);
+        return cause + (repairUnixMs > snapshot.ClockUnixMs
+                ? $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}{(repairUnixMs == worker.MaintenanceUntilUnixMs ? ", when its maintenance ends" : "")}."
+                : $"Repair starts once the driver's current leader has not heard from it for {Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs)}.")
+            + (worker.Healthy || worker.IsInMaintenance ? "" : InvariantText.Of($" If it is gone for good, run vectron-pd worker disk-lost {worker.Id} to start the repair now."));
+    }
+
+    private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+        InvariantText.Of($"The replica on worker {workerId} stays: {CopyRule.ExplainWhyKept(snapshot, shard, workerId)}.")
+        + (snapshot.IsLive(shard, workerId)
+            ? ""
+            : InvariantText.Of($" Start worker {workerId} again. If its disk is lost, run vectron-pd worker disk-lost {workerId}."));
+
+    private static string FormatTimeUntil(PlacementSnapshot snapshot, long unixMs) => Wording.FormatDuration(Math.Max(unixMs - snapshot.ClockUnixMs, 1_000));
+}

@@ -1,0 +1,127 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Text.Json;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Assignments;
+
+/// <summary>
+/// Measures the workers' assignment lists. A worker's gRPC client rejects responses above 4 MiB, and a worker whose
+/// list is rejected gets no more assignments.
+/// </summary>
+public static class AssignmentListSize
+{
+    /// <summary>The largest response that the workers' gRPC clients accept.</summary>
+    private const int ClientLimitBytes = 4 << 20;
+
+    /// <summary>
+    /// New shards may grow a list up to this size. The headroom is for epochs and leader ids, which get more digits
+    /// over time.
+    /// </summary>
+    internal const long MaxBytes = ClientLimitBytes - (128 << 10);
+
+    /// <summary>The number of shards that always fit in a list, however long the names and addresses are.</summary>
+    internal const int ShardsThatAlwaysFit = 1_000;
+
+    // The JSON size of a shard without its collection name, numbers and members, plus the maximum size of the fields
+    // that change.
+    private const int FixedBytesPerShard = 236 + 40;
+
+    /// <summary>
+    /// Finds the workers whose lists are too large for their clients, in order of id. Scans the replicas of workers
+    /// that have many shards.
+    /// </summary>
+    public static ImmutableArray<ulong> FindUndeliverable(PlacementSnapshot snapshot)
+    {
+        var workerIds = ImmutableArray.CreateBuilder<ulong>();
+        long? allShardsBytes = null;
+        foreach (var worker in snapshot.Workers.Values)
+        {
+            if (worker is { Healthy: true, AreAssignmentsWithheld: false }
+                && (worker.IsSearchOnly ? allShardsBytes ??= Measure(snapshot, worker) : Measure(snapshot, worker)) > ClientLimitBytes)
+            {
+                workerIds.Add(worker.Id);
+            }
+        }
+
+        return workerIds.ToImmutable();
+    }
+
+    /// <summary>Whether a worker's client rejects its list.</summary>
+    internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker) => Measure(snapshot, worker) > ClientLimitBytes;
+
+    /// <summary>
+    /// Approximate size of a worker's list in bytes; 0 if the worker has fewer than <see cref="ShardsThatAlwaysFit"/> shards.
+    /// </summary>
+    internal static long Estimate(IPlacementState state, Worker worker)
+    {
+        if (worker.Shards.Count < ShardsThatAlwaysFit)
+        {
+            return 0;
+        }
+
+        var bytes = 0L;
+        foreach (var id in worker.Shards)
+        {
+            bytes += state.FindShard(id) is { } shard ? Estimate(state, shard) : 0;
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Approximate size of a shard in the list of each of its workers, in bytes.</summary>
+    internal static long Estimate(IPlacementState state, Shard shard) => Estimate(state, shard.Collection, shard.Replicas);
+
+    /// <summary>Finds a worker whose list would become too long with new shards of a collection.</summary>
+    /// <returns>The worker; null if every list stays within the limit.</returns>
+    internal static Worker? FindWorkerOverLimit(IPlacementState state, string collection, ImmutableArray<ReplicaSet> replicaSets)
+    {
+        var addedBytesByWorkerId = new SortedDictionary<ulong, long>();
+        foreach (var set in replicaSets)
+        {
+            var bytes = Estimate(state, collection, set.Replicas);
+            foreach (var id in set.Replicas)
+            {
+                addedBytesByWorkerId[id] = addedBytesByWorkerId.GetValueOrDefault(id) + bytes;
+            }
+        }
+
+        foreach (var (id, bytes) in addedBytesByWorkerId)
+        {
+            if (state.FindWorker(id) is { } worker && Estimate(state, worker) + bytes > MaxBytes)
+            {
+                return worker;
+            }
+        }
+
+        return null;
+    }
+
+    // The estimate is an upper bound, so a list is serialized and measured only if its estimate exceeds the limit.
+    private static long Measure(PlacementSnapshot snapshot, Worker worker)
+    {
+        var estimate = worker.IsSearchOnly ? snapshot.Shards.Values.Sum(shard => Estimate(snapshot, shard)) : Estimate(snapshot, worker);
+        if (estimate <= ClientLimitBytes)
+        {
+            return estimate;
+        }
+
+        var list = new ArrayBufferWriter<byte>();
+        AssignmentList.Write(snapshot, worker, list);
+        return list.WrittenCount;
+    }
+
+    private static long Estimate(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
+    {
+        const int BytesPerReplicaId = 3 * 11;
+        long bytes = FixedBytesPerShard + JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;
+        foreach (var replica in replicas)
+        {
+            bytes += BytesPerReplicaId + (state.FindWorker(replica)?.RaftAddress.Length ?? 0);
+        }
+
+        return bytes;
+    }
+}

@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Freezing;
+
+/// <summary>Updates an outdated shard with the members that its leader reported.</summary>
+internal static class MembershipAdoption
+{
+    /// <summary>
+    /// Whether the reported members match the shard's current replicas, or its replicas before the move in progress.
+    /// </summary>
+    public static bool MatchesReplicas(Shard shard, ReportedGroup group)
+    {
+        if (HaveSameIds(group.Members, shard.Replicas))
+        {
+            return true;
+        }
+
+        foreach (var earlier in shard.Move?.Earlier ?? [])
+        {
+            if (HaveSameIds(group.Members, earlier.Replicas))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Explains which reported member cannot be adopted; null when all can.</summary>
+    public static CodedMessage? FindObstacleToAdoption(IPlacementState state, Shard shard, ReportedGroup group)
+    {
+        foreach (var member in group.Members)
+        {
+            if (!CanBeMember(state, shard, member))
+            {
+                return (state.FindWorker(member) is null ? MessageCode.MemberNotKnown : MessageCode.MemberCannotBeOne)
+                    .With(group.Members, member);
+            }
+        }
+
+        // Membership changes one member at a time and never shrinks much, so a report of a much smaller group is wrong.
+        return group.Members.Length < shard.Replicas.Length - 1
+            ? MessageCode.TooFewMembers.With(group.Members, shard.Replicas)
+            : null;
+    }
+
+    /// <summary>
+    /// Returns the shard with its reported members, except those that cannot be adopted. If the members change, any
+    /// move in progress is dropped, and the shard is unassigned from all other workers.
+    /// </summary>
+    public static Shard Adopt(PlacementDraft draft, Shard shard, ReportedGroup group)
+    {
+        if (MatchesReplicas(shard, group))
+        {
+            return shard.Bootstrapped ? shard : shard with { Bootstrapped = true, LeaderId = group.LeaderId };
+        }
+
+        ImmutableArray<ulong> members =
+        [
+            .. shard.Replicas.Where(replica => group.Members.Contains(replica) && CanBeMember(draft, shard, replica)),
+            .. group.Members.Where(member => !shard.Replicas.Contains(member) && CanBeMember(draft, shard, member)),
+        ];
+        if (members.IsEmpty)
+        {
+            return shard;
+        }
+
+        var newFormerHosts = shard.Hosts
+            .Where(host => !members.Contains(host))
+            .Select(host => new FormerHost(host, draft.FindWorker(host)?.RaftAddress ?? "", WasMember: true, draft.ClockUnixMs));
+        draft.AddHistoryEntry(
+            HistorySubject.Move,
+            MessageCode.GroupAdopted.With(shard.Id, members, shard.Replicas),
+            shardId: shard.Id,
+            collection: shard.Collection);
+        return shard with
+        {
+            Replicas = members,
+            Move = null,
+            PreferredLeaderId = 0,
+            // If the reported leader could not be adopted, later heartbeats will show who leads.
+            LeaderId = members.Contains(group.LeaderId) ? group.LeaderId : members[0],
+            Bootstrapped = true,
+            LeaderViews = [],
+            FormerHosts = [.. shard.FormerHosts, .. newFormerHosts],
+        };
+    }
+
+    // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
+    private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId)
+    {
+        foreach (var former in shard.FormerHosts)
+        {
+            if (former.WasMember && former.WorkerId == workerId)
+            {
+                return false;
+            }
+        }
+
+        return state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
+    }
+
+    private static bool HaveSameIds(ImmutableArray<ulong> left, ImmutableArray<ulong> right)
+    {
+        foreach (var id in left)
+        {
+            if (!right.Contains(id))
+            {
+                return false;
+            }
+        }
+
+        return left.Length == right.Length;
+    }
+}

@@ -1,0 +1,18 @@
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that have seen a newer state than the driver's.</summary>
+internal sealed class NewerStateChecker : WorkerChecker
+{
+    public override string Name => "worker-later";
+
+    public override bool DegradesCluster => true;
+
+    public override Violation? Check(HealthContext context, Worker worker) => worker.ShowsLaterState == true
+        ? new Violation(
+            Severity.Error,
+            $"{DescribeWorker(worker)} is impaired: it reports a worker, shard or epoch that is newer than the driver's state, so it gets empty lists",
+            "if its data directory belongs to another cluster, mount the right one; if the driver was restored to an old state, run freeze declare")
+        : null;
+}

@@ -1,0 +1,66 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Moves replicas off workers that do not satisfy the collection's placement rules.</summary>
+internal sealed class PlacementRuleChecker : ShardChecker
+{
+    public override string Name => "collection-rules";
+
+    public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        context.HasPlacementRules && FindViolatingReplicas(context.Snapshot, tally.Shard, context.GetMatchingWorkers(tally.Shard).Rules).Any();
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        $"the collection's rules forbid {Wording.FormatWorkers([.. FindViolatingReplicas(snapshot, tally.Shard, GetRules(snapshot, tally.Shard)).Select(replica => replica.WorkerId)])}";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Warning,
+        $"{Wording.FormatShards(shardIds, "has", "have")} a replica on a worker that the collection's rules forbid",
+        "add workers that satisfy the rules, or change the rules with placement set");
+
+    public override Wait? PlanFix(MovePlanning planning, Shard shard)
+    {
+        if (planning.FindWaitForBusyOrDegradedShard(shard) is { } notReady)
+        {
+            return notReady;
+        }
+
+        Wait? firstWait = null;
+        foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard, GetRules(planning.Snapshot, shard)))
+        {
+            if (planning.TryAdd(shard, MoveKind.Rule, workerId, MessageCode.PlanLack.With(workerId, unmetRequirement)) is not { } wait)
+            {
+                return null;
+            }
+
+            firstWait ??= wait;
+        }
+
+        return firstWait;
+    }
+
+    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
+        .Where(collection => !collection.Placement.IsUnrestricted)
+        .SelectMany(collection => collection.Routes.ShardIds.Select(id => planning.Snapshot.Shards[id])
+            .Where(shard => FindViolatingReplicas(planning.Snapshot, shard, collection.Placement).Any()));
+
+    private static CollectionPlacement GetRules(PlacementSnapshot snapshot, Shard shard) => snapshot.Collections[shard.Collection].Placement;
+
+    private static IEnumerable<(ulong WorkerId, CodedMessage UnmetRequirement)> FindViolatingReplicas(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
+    {
+        foreach (var id in rules.IsUnrestricted ? [] : shard.Replicas)
+        {
+            if (snapshot.Workers[id] is var worker && rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement)
+            {
+                yield return (id, unmetRequirement);
+            }
+        }
+    }
+}

@@ -1,0 +1,21 @@
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Warns if there are exactly as many healthy workers as replicas per shard, which leaves none for a repair.</summary>
+internal sealed class RepairHeadroomChecker : ClusterChecker
+{
+    public override string Name => "room";
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        var maxReplicationFactor = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor).DefaultIfEmpty().Max();
+        if (maxReplicationFactor > 1 && context.HealthyStorageWorkerCount == maxReplicationFactor)
+        {
+            yield return new Violation(
+                Severity.Warning,
+                InvariantText.Of($"each shard needs {maxReplicationFactor} replicas and there are only {maxReplicationFactor} healthy workers, so no worker is left for a repair"),
+                "add at least one worker");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>
+/// Reports collections whose rules allow fewer workers than the replication factor. Dead replicas of such a collection
+/// cannot be replaced.
+/// </summary>
+internal sealed class RestrictiveRuleChecker : ClusterChecker
+{
+    public override string Name => "rule-too-narrow";
+
+    public override bool DegradesCluster => true;
+
+    public override bool CanBlockMoves => true;
+
+    /// <summary>Returns a description of the problem if the rules allow too few workers; otherwise null.</summary>
+    public static string? Describe(HealthContext context, CollectionPlacement rules, int replicationFactor) =>
+        context.GetMatchingWorkers(rules).Known.Count is var count && count < replicationFactor
+            ? (count == 0 ? "no worker satisfies" : $"only {Wording.FormatCount(count, "worker")} {(count == 1 ? "satisfies" : "satisfy")}")
+                + $" the rules, but each shard needs {Wording.FormatCount(replicationFactor, "replica")}"
+            : null;
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        foreach (var collection in context.Snapshot.Collections.Values)
+        {
+            if (!collection.Placement.IsUnrestricted && Describe(context, collection.Placement, collection.ReplicationFactor) is { } problem)
+            {
+                yield return new Violation(
+                    Severity.Error,
+                    $"collection {QuotedText.Of(collection.Name)} cannot be repaired: {problem}",
+                    "correct the rules with placement set, or add workers that satisfy them");
+            }
+        }
+    }
+}

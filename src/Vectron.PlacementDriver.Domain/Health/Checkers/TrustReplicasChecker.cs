@@ -1,0 +1,18 @@
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Warns if <c>trust_replicas</c> is on, because complete copies are then not protected from removal.</summary>
+internal sealed class TrustReplicasChecker : ClusterChecker
+{
+    public override string Name => "trust-replicas";
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        if (context.Snapshot.Settings.TrustsReplicas)
+        {
+            yield return new Violation(
+                Severity.Warning,
+                "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and may drop complete copies in favour of such replicas",
+                "run settings set trust_replicas=0, then scrub COLLECTION and worker confirm ID");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using static Vectron.PlacementDriver.Domain.Health.Permission;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>
+/// Maps health to permissions. A replica has a permission only if both its <see cref="ReplicaHealth"/> and its
+/// <see cref="CopyHealth"/> grant that permission.
+/// </summary>
+public static class ReplicaPermissionTable
+{
+    /// <summary>Whether a replica with this health has the given permission.</summary>
+    public static bool Allows(this ReplicaHealth health, Permission permission) => (permission & health switch
+    {
+        ReplicaHealth.Live => Vote | Redundancy | Lead | Route,
+        ReplicaHealth.CatchingUp => Vote,
+        ReplicaHealth.Hung => Vote,
+        ReplicaHealth.Stopped => None,
+        ReplicaHealth.Silent => None,
+        _ => Remove,
+    }) == permission;
+
+    /// <summary>Whether a replica whose copy has this health has the given permission.</summary>
+    public static bool Allows(this CopyHealth health, Permission permission) => (permission & health switch
+    {
+        CopyHealth.Complete => Vote | Redundancy | Lead | Route,
+        CopyHealth.Restarted => Vote | Redundancy | Lead | Remove,
+        CopyHealth.Unverified => Vote | Remove,
+        _ => Vote | Remove,
+    }) == permission;
+}

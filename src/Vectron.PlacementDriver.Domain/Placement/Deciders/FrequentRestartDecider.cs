@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+
+namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
+
+/// <summary>Rejects moves to workers that keep restarting. See <see cref="WorkerRestartHistory"/>.</summary>
+internal sealed class FrequentRestartDecider : IDecider
+{
+    /// <inheritdoc/>
+    public string Name => "steady";
+
+    /// <inheritdoc/>
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersUnsteady.With();
+
+    /// <summary>
+    /// Chooses the workers for new shards. Workers that keep restarting are left out, unless too few workers would
+    /// remain. In that case it is safer to use these workers than to add a replica later, which might be empty.
+    /// </summary>
+    public static ImmutableArray<Worker> PreferStableWorkers(IPlacementState state, ImmutableArray<Worker> workers, int replicationFactor) =>
+        workers.RemoveAll(worker => worker.IsUnstableAt(state.ClockUnixMs)) is var stableWorkers && stableWorkers.Length >= replicationFactor ? stableWorkers : workers;
+
+    /// <inheritdoc/>
+    public Verdict Evaluate(in PlacementRequest request) =>
+        request.Kind is not null && request.Worker.IsUnstableAt(request.Context.State.ClockUnixMs) ? Verdict.No : Verdict.Yes;
+
+    /// <inheritdoc/>
+    public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) == Verdict.No && request.Worker.LastReturn is { } lastReturn
+        ? MessageCode.DeciderUnsteady.With(request.Worker.Id, lastReturn.Restarts, (lastReturn.UnsteadyUntilUnixMs - request.Context.State.ClockUnixMs) / 1000)
+        : MessageCode.DeciderSteady.With(request.Worker.Id);
+}

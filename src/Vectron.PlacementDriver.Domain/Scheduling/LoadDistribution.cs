@@ -1,0 +1,101 @@
+using Vectron.PlacementDriver.Domain.Placement;
+
+namespace Vectron.PlacementDriver.Domain.Scheduling;
+
+/// <summary>
+/// Compares the load of each candidate with its fair share. The total load is shared in proportion to capacity. An
+/// instance covers one kind of load (bytes or queries) in one plan. Candidates are identified by their list positions.
+/// </summary>
+internal sealed class LoadDistribution
+{
+    private const int BytesToMebibytesShift = 20;
+
+    private readonly ulong[] capacities;
+    private readonly long[] loads;
+    private readonly int allowedExcessPercent;
+    private readonly UInt128 totalCapacity;
+    private readonly SortedSet<int> positionsByRelativeLoad;
+    private readonly UInt128 totalLoad;
+
+    /// <summary>Adds up the loads and sorts the candidates.</summary>
+    /// <param name="candidates">The candidates, in order of their ids.</param>
+    /// <param name="loads">The load of each candidate.</param>
+    /// <param name="tolerancePercent">How far above its share a candidate may be.</param>
+    public LoadDistribution(IReadOnlyList<Candidate> candidates, long[] loads, int tolerancePercent)
+    {
+        this.loads = loads;
+        // Convert capacities from bytes to mebibytes, so that the multiplications below cannot overflow.
+        capacities = [.. candidates.Select(candidate => Math.Max(candidate.Capacity >> BytesToMebibytesShift, 1))];
+        allowedExcessPercent = tolerancePercent;
+        foreach (var load in loads)
+        {
+            totalLoad += (UInt128)load;
+        }
+
+        foreach (var one in capacities)
+        {
+            totalCapacity += one;
+        }
+
+        positionsByRelativeLoad = new SortedSet<int>(
+            Enumerable.Range(0, loads.Length), Comparer<int>.Create(Compare));
+    }
+
+    /// <summary>Positions of all candidates, the least loaded for its capacity first.</summary>
+    public IEnumerable<int> Ascending => positionsByRelativeLoad;
+
+    /// <summary>Positions of all candidates, the most loaded for its capacity first.</summary>
+    public IEnumerable<int> Descending => positionsByRelativeLoad.Reverse();
+
+    /// <summary>The load of a candidate.</summary>
+    public long this[int position] => loads[position];
+
+    /// <summary>The load that a candidate would have if the load were perfectly balanced.</summary>
+    public long GetFairShare(int position) => (long)(totalLoad * capacities[position] / totalCapacity);
+
+    /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
+    public bool IsOverloaded(int position) => ExceedsShare(position, loads[position], 100, allowedExcessPercent);
+
+    /// <summary>
+    /// Whether a candidate can take more load and still exceed its share by at most half the tolerance.
+    /// </summary>
+    public bool CanAccept(int position, long addedLoad) => !ExceedsShare(position, loads[position] + addedLoad, 200, allowedExcessPercent);
+
+    /// <summary>
+    /// Whether load may move between two candidates. Either the load fits on the target, or the target still ends up
+    /// clearly less loaded than the source was.
+    /// </summary>
+    public bool ImprovesBalance(int from, int to, long load) => CanAccept(to, load)
+        || (UInt128)Math.Max(loads[to] + load + (GetFairShare(to) * allowedExcessPercent / 200), 0) * capacities[from]
+            <= (UInt128)loads[from] * capacities[to];
+
+    /// <summary>Whether a candidate can give load away without dropping far below its share.</summary>
+    public bool CanSpare(int position, long removedLoad) =>
+        (UInt128)Math.Max(loads[position] - removedLoad, 0) * totalCapacity * 200
+        >= totalLoad * capacities[position] * (uint)Math.Max(200 - allowedExcessPercent, 0);
+
+    /// <summary>Moves load from one candidate to another.</summary>
+    public void Shift(int from, int to, long load)
+    {
+        AdjustLoad(from, -load);
+        AdjustLoad(to, load);
+    }
+
+    private void AdjustLoad(int position, long delta)
+    {
+        positionsByRelativeLoad.Remove(position);
+        loads[position] = Math.Max(loads[position] + delta, 0);
+        positionsByRelativeLoad.Add(position);
+    }
+
+    // Tests load / share > 1 + excessPercent / divisor, without dividing. A divisor of 100 allows the whole percentage,
+    // and 200 allows half of it.
+    private bool ExceedsShare(int position, long load, int divisor, int excessPercent) =>
+        (UInt128)Math.Max(load, 0) * totalCapacity * (uint)divisor > totalLoad * capacities[position] * (uint)(divisor + excessPercent);
+
+    private int Compare(int one, int other)
+    {
+        var order = ((UInt128)loads[one] * capacities[other]).CompareTo((UInt128)loads[other] * capacities[one]);
+        return order != 0 ? order : one.CompareTo(other);
+    }
+}

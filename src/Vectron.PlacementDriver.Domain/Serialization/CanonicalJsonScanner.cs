@@ -1,0 +1,159 @@
+using System.Buffers.Text;
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Vectron.PlacementDriver.Domain.Serialization;
+
+/// <summary>
+/// Reads JSON that is laid out exactly as this program writes it, and is several times as fast as the serializer. It
+/// fails on any other layout, and the caller then falls back to the serializer.
+/// </summary>
+/// <remarks>Where a method takes a prefix, that text must come before the value.</remarks>
+internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
+{
+    private const int MaxIds = 16;
+
+    private ReadOnlySpan<byte> remaining = json;
+
+    /// <summary>Reads one element of an array.</summary>
+    public delegate T ElementReader<out T>(ref CanonicalJsonScanner scanner);
+
+    /// <summary>Whether the input had an unexpected layout. If so, the values read are meaningless.</summary>
+    public bool HasFailed { get; private set; }
+
+    /// <summary>Skips the given text if it comes next.</summary>
+    public bool TrySkip(ReadOnlySpan<byte> text)
+    {
+        var matches = remaining.StartsWith(text);
+        remaining = matches ? remaining[text.Length..] : remaining;
+        return matches;
+    }
+
+    /// <summary>Skips the given text, and fails if something else comes next.</summary>
+    public void Expect(ReadOnlySpan<byte> text) => HasFailed |= !TrySkip(text);
+
+    /// <summary>Requires that only this text is left.</summary>
+    public void ExpectEnd(ReadOnlySpan<byte> text) => HasFailed |= !remaining.SequenceEqual(text);
+
+    /// <summary>Reads a non-negative integer.</summary>
+    public ulong ReadUInt64(ReadOnlySpan<byte> prefix = default)
+    {
+        Expect(prefix);
+        if (!Utf8Parser.TryParse(remaining, out ulong number, out var length) || (remaining[0] == '0' && length > 1))
+        {
+            HasFailed = true;
+            return 0;
+        }
+
+        remaining = remaining[length..];
+        return number;
+    }
+
+    /// <summary>Reads a non-negative integer that fits in an <see cref="int"/>.</summary>
+    public int ReadInt32(ReadOnlySpan<byte> prefix = default)
+    {
+        var number = ReadUInt64(prefix);
+        HasFailed |= number > int.MaxValue;
+        return HasFailed ? 0 : (int)number;
+    }
+
+    /// <summary>Reads a non-negative integer that fits in a <see cref="long"/>.</summary>
+    public long ReadInt64(ReadOnlySpan<byte> prefix = default)
+    {
+        var number = ReadUInt64(prefix);
+        HasFailed |= number > long.MaxValue;
+        return HasFailed ? 0 : (long)number;
+    }
+
+    /// <summary>Reads <c>true</c> or <c>false</c>.</summary>
+    public bool ReadBoolean(ReadOnlySpan<byte> prefix)
+    {
+        Expect(prefix);
+        var value = TrySkip("true"u8);
+        HasFailed |= !value && !TrySkip("false"u8);
+        return value;
+    }
+
+    /// <summary>Reads a GUID with hyphens.</summary>
+    public Guid ReadGuid(ReadOnlySpan<byte> prefix)
+    {
+        Expect(prefix);
+        Expect("\""u8);
+        HasFailed |= !Utf8Parser.TryParse(remaining, out Guid value, out var length, 'D');
+        remaining = remaining[length..];
+        Expect("\""u8);
+        return value;
+    }
+
+    /// <summary>Reads an array of non-negative integers.</summary>
+    public ImmutableArray<ulong> ReadUInt64Array(ReadOnlySpan<byte> prefix) => ReadArray(prefix, static (ref scanner) => scanner.ReadUInt64(), ""u8);
+
+    /// <summary>Reads an array of objects. <paramref name="readElement"/> reads each object up to its closing brace.</summary>
+    public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement) => ReadArray(prefix, readElement, "}"u8);
+
+    /// <summary>Reads a short array of ids.</summary>
+    /// <param name="reusableIds">An existing array that is reused if it has the same ids.</param>
+    public ImmutableArray<ulong> ReadIds(ImmutableArray<ulong> reusableIds)
+    {
+        Expect("["u8);
+        Span<ulong> ids = stackalloc ulong[MaxIds];
+        var count = 0;
+        while (!HasFailed && !TrySkip("]"u8))
+        {
+            HasFailed |= count == MaxIds || (count > 0 && !TrySkip(","u8));
+            if (!HasFailed)
+            {
+                ids[count++] = ReadUInt64();
+            }
+        }
+
+        return reusableIds.AsSpan().SequenceEqual(ids[..count]) ? reusableIds : ImmutableArray.Create<ulong>(ids[..count]);
+    }
+
+    /// <summary>Reads the next value with the serializer, and returns its JSON as well.</summary>
+    public (ReadOnlyMemory<byte> Json, T? Value) ReadWithJson<T>(JsonTypeInfo<T> typeInfo)
+    {
+        var before = remaining;
+        var value = Read(typeInfo);
+        return (before[..(before.Length - remaining.Length)].ToArray(), value);
+    }
+
+    private T? Read<T>(JsonTypeInfo<T> typeInfo)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(remaining);
+            var value = JsonSerializer.Deserialize(ref reader, typeInfo);
+            remaining = remaining[(int)reader.BytesConsumed..];
+            HasFailed |= value is null;
+            return value;
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            HasFailed = true;
+            return default;
+        }
+    }
+
+    private ImmutableArray<T> ReadArray<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement, ReadOnlySpan<byte> elementEnd)
+    {
+        Expect(prefix);
+        Expect("["u8);
+        if (HasFailed || TrySkip("]"u8))
+        {
+            return [];
+        }
+
+        var elements = ImmutableArray.CreateBuilder<T>();
+        do
+        {
+            elements.Add(readElement(ref this));
+            Expect(elementEnd);
+        }
+        while (!HasFailed && TrySkip(","u8));
+
+        Expect("]"u8);
+        return elements.DrainToImmutable();
+    }
+}

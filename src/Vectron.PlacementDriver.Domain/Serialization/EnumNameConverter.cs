@@ -1,0 +1,8 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Vectron.PlacementDriver.Domain.Serialization;
+
+/// <summary>Persists enums by name, so that reordering members cannot change the meaning of old entries.</summary>
+internal sealed class EnumNameConverter<TEnum>() : JsonStringEnumConverter<TEnum>(JsonNamingPolicy.CamelCase, false)
+    where TEnum : struct, Enum;

@@ -1,0 +1,35 @@
+using System.Text.Json.Serialization.Metadata;
+
+namespace Vectron.PlacementDriver.Domain.Serialization;
+
+/// <summary>
+/// Caches a value that is usually the same on consecutive snapshot lines, so that it is parsed only when it changes.
+/// </summary>
+internal sealed class LastValueCache<T>(JsonTypeInfo<T> typeInfo)
+    where T : notnull
+{
+    private ReadOnlyMemory<byte> lastJson;
+    private T? lastValue;
+
+    /// <summary>Reads the next value; null only on failure.</summary>
+    public T? Read(ref CanonicalJsonScanner scanner)
+    {
+        if (lastJson.IsEmpty || !scanner.TrySkip(lastJson.Span))
+        {
+            (lastJson, lastValue) = scanner.ReadWithJson(typeInfo);
+        }
+
+        return lastValue;
+    }
+
+    /// <summary>Returns the previous value if it is equal, so that both share one instance.</summary>
+    public T Deduplicate(T value)
+    {
+        if (lastValue is null || !lastValue.Equals(value))
+        {
+            (lastJson, lastValue) = (default, value);
+        }
+
+        return lastValue;
+    }
+}

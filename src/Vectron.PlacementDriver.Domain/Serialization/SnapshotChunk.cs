@@ -1,0 +1,145 @@
+using System.Buffers;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Serialization;
+
+/// <summary>
+/// A block of consecutive snapshot lines. Parsing is the slowest part of reading a snapshot, so a caller may parse
+/// several chunks in parallel.
+/// </summary>
+public sealed class SnapshotChunk
+{
+    // Small enough that the buffer stays off the large object heap, even with one more line.
+    private const int TargetSizeBytes = 64 * 1024;
+
+    private readonly ArrayBufferWriter<byte> bytes = new(TargetSizeBytes + (8 * 1024));
+    private readonly List<int> lineEndOffsets = [];
+    private readonly List<SnapshotLine> lines = [];
+    private readonly ShardLineReader shardReader = new();
+    private readonly bool omitsInitialValues;
+    private long linesBefore;
+    private long bytesBefore;
+
+    /// <summary>Creates an empty chunk.</summary>
+    /// <param name="omitsInitialValues">
+    /// Whether the snapshot omits members that still have their initial value. See
+    /// <see cref="FeatureLevels.CompactSnapshots"/>.
+    /// </param>
+    internal SnapshotChunk(bool omitsInitialValues) => this.omitsInitialValues = omitsInitialValues;
+
+    /// <summary>The JSON metadata for reading lines. A member that is missing from a line keeps its initial value.</summary>
+    internal static JsonTypeInfo<SnapshotLine> LineTypeInfo { get; } = CreateLineTypeInfo();
+
+    /// <summary>The parsed lines, up to the first damaged line.</summary>
+    internal IReadOnlyList<SnapshotLine> Lines => lines;
+
+    /// <summary>The error in the line after <see cref="Lines"/>; null if there is no error.</summary>
+    internal UnreadableStateException? Error { get; set; }
+
+    internal bool IsEmpty => lineEndOffsets.Count == 0 && Error is null;
+
+    internal bool IsFull => bytes.WrittenCount >= TargetSizeBytes;
+
+    /// <summary>Parses the lines. Errors are stored, and thrown later when the chunks are combined.</summary>
+    public SnapshotChunk Parse()
+    {
+        try
+        {
+            lines.Capacity = lineEndOffsets.Count;
+            for (var i = 0; i < lineEndOffsets.Count; i++)
+            {
+                lines.Add(ParseLine(i));
+            }
+        }
+        catch (UnreadableStateException exception)
+        {
+            Error = exception;
+        }
+
+        return this;
+    }
+
+    /// <summary>Empties the chunk, so that its memory can be used again.</summary>
+    internal void Reset(long precedingLines, long precedingBytes)
+    {
+        (linesBefore, bytesBefore) = (precedingLines, precedingBytes);
+        bytes.ResetWrittenCount();
+        lineEndOffsets.Clear();
+        lines.Clear();
+    }
+
+    internal void Add(ReadOnlySpan<byte> line)
+    {
+        bytes.Write(line);
+        lineEndOffsets.Add(bytes.WrittenCount);
+    }
+
+    /// <summary>The bytes of the first <paramref name="count"/> lines.</summary>
+    internal ReadOnlySpan<byte> GetBytesOfFirstLines(int count) => bytes.WrittenSpan[..GetLineOffset(count)];
+
+    /// <summary>Converts an index in this chunk to a one-based line number in the snapshot.</summary>
+    internal long GetLineNumber(int lineIndex) => linesBefore + lineIndex + 1;
+
+    internal UnreadableStateException CreateDamageError(int lineIndex, string problem, Exception? cause = null) =>
+        new($"snapshot: line {GetLineNumber(lineIndex)} (byte {bytesBefore + GetLineOffset(lineIndex)}) is damaged: {problem}", cause);
+
+    private SnapshotLine ParseLine(int lineIndex)
+    {
+        if (omitsInitialValues && shardReader.TryRead(GetLineBytes(lineIndex)) is { } shard)
+        {
+            return new SnapshotLine { Shard = shard };
+        }
+
+        try
+        {
+            var parsed = JsonSerializer.Deserialize(GetLineBytes(lineIndex), LineTypeInfo) ?? throw CreateDamageError(lineIndex, "it is null");
+            return parsed.Shard is null ? parsed : parsed with { Shard = shardReader.Deduplicate(parsed.Shard) };
+        }
+        catch (JsonException exception)
+        {
+            throw CreateDamageError(lineIndex, $"at byte {exception.BytePositionInLine ?? 0} of the line, path '{exception.Path}': {exception.Message}", exception);
+        }
+        catch (InvalidOperationException exception)
+        {
+            // The parser throws this exception, instead of JsonException, for an unpaired surrogate in a name.
+            throw CreateDamageError(lineIndex, exception.Message, exception);
+        }
+    }
+
+    private static JsonTypeInfo<SnapshotLine> CreateLineTypeInfo()
+    {
+        var options = new JsonSerializerOptions(DomainJson.Default.Options)
+        {
+            TypeInfoResolver = DomainJson.Default.WithAddedModifier(KeepInitialValues),
+        };
+        return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));
+    }
+
+    // Generated code assigns every "init" property, so a member that is left out would become null or zero. This
+    // modifier sets only the members that are present. The reflection works with Native AOT, because the generated code
+    // references each constructor and property.
+    private static void KeepInitialValues(JsonTypeInfo type)
+    {
+        if (type.ConstructorAttributeProvider is not ConstructorInfo constructor || constructor.GetParameters().Length > 0)
+        {
+            return;
+        }
+
+        type.CreateObject = ConstructorInvoker.Create(constructor).Invoke;
+        foreach (var property in type.Properties)
+        {
+            if (property is { Set: not null, AttributeProvider: PropertyInfo { SetMethod: { } method } })
+            {
+                var setter = MethodInvoker.Create(method);
+                property.Set = (target, value) => setter.Invoke(target, value);
+            }
+        }
+    }
+
+    private int GetLineOffset(int lineIndex) => lineIndex == 0 ? 0 : lineEndOffsets[lineIndex - 1];
+
+    private ReadOnlySpan<byte> GetLineBytes(int lineIndex) => bytes.WrittenSpan[GetLineOffset(lineIndex)..lineEndOffsets[lineIndex]];
+}

@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Serialization;
+
+/// <summary>The snapshot line with the cluster-wide values, such as counters, identity and settings.</summary>
+internal sealed record SnapshotGlobals
+{
+    public required long AppliedIndex { get; init; }
+
+    /// <summary>The cluster's feature level; null means level 1.</summary>
+    [SinceLevel(FeatureLevels.CodedMessages)]
+    public int? FeatureLevel { get; init; }
+
+    public required long Revision { get; init; }
+
+    public required long ClockUnixMs { get; init; }
+
+    public required ulong NextWorkerId { get; init; }
+
+    public required ulong NextShardId { get; init; }
+
+    public required ulong NextRerankerId { get; init; }
+
+    public required ulong AssignmentsEpoch { get; init; }
+
+    public ClusterIdentity? Identity { get; init; }
+
+    public required ClusterSettings Settings { get; init; }
+
+    public required ImmutableArray<SchedulingPause> Pauses { get; init; }
+
+    public ClusterFreeze? Freeze { get; init; }
+
+    public required ImmutableArray<IdRange> SkippedShardIds { get; init; }
+
+    /// <summary>Worker ids that unregistered workers are using, and that must not be assigned; null for none.</summary>
+    [SinceLevel(FeatureLevels.ConfirmedFreezes)]
+    public ImmutableArray<ulong>? StrangerIds { get; init; }
+
+    /// <summary>The backup that is being uploaded for a restore; null for none.</summary>
+    public IncomingBackup? Incoming { get; init; }
+}

@@ -1,0 +1,34 @@
+namespace Vectron.PlacementDriver.Domain.Shards;
+
+/// <summary>
+/// Ranks replicas for routing, best first. Replicas that may be complete rank highest even if they are unreachable,
+/// because a failed search is better than a wrong result from an empty replica.
+/// </summary>
+internal enum RouteTier
+{
+    /// <summary>The replica is serving and is complete, which means that it is proven to hold all vectors.</summary>
+    Complete,
+
+    /// <summary>
+    /// The replica is serving and was complete before its worker restarted. The driver does not know yet how many
+    /// writes the replica missed; usually only a few.
+    /// </summary>
+    Restarted,
+
+    /// <summary>
+    /// The replica may be complete, and its worker sends heartbeats, but the replica does not answer calls.
+    /// </summary>
+    Hung,
+
+    /// <summary>The replica may be complete, but its worker is silent or does not run it.</summary>
+    Silent,
+
+    /// <summary>The replica is serving, but is not proven complete, or a scrub found that it lacks vectors.</summary>
+    Incomplete,
+
+    /// <summary>The replica is still catching up, or it is hung and incomplete.</summary>
+    Lagging,
+
+    /// <summary>The replica is neither serving nor complete.</summary>
+    Unusable,
+}

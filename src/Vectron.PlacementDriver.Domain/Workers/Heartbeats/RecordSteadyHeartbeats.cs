@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
+/// <summary>
+/// Records the heartbeat times and changed loads of many workers in one command, for heartbeats that needed no log
+/// entry of their own (see <see cref="SteadyHeartbeat"/>). Skips workers that have a newer heartbeat or are not
+/// serving.
+/// </summary>
+/// <param name="UnixMs">The reference time for <paramref name="AgesMs"/>, by the cluster clock.</param>
+/// <param name="WorkerIds">The workers, ascending.</param>
+/// <param name="AgesMs">The age of each worker's last heartbeat at that time.</param>
+/// <param name="Loads">The changed loads of some of these workers, ascending by worker.</param>
+public sealed record RecordSteadyHeartbeats(
+    long UnixMs, ImmutableArray<ulong> WorkerIds, ImmutableArray<long> AgesMs, ImmutableArray<WorkerLoadUpdate> Loads) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate() =>
+        WorkerIds.IsDefault || AgesMs.IsDefault || Loads.IsDefault || WorkerIds.Length != AgesMs.Length
+            ? "each worker needs an age, and the list of loads must be there"
+            : null;
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => FeatureLevels.SteadyHeartbeats;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes()
+    {
+        // The size of one worker id and its heartbeat age.
+        const int BytesPerHeartbeat = 20;
+        return base.EstimateBytes() + (BytesPerHeartbeat * WorkerIds.Length) + Loads.Sum(load => load.EstimateBytes());
+    }
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        var loadIndex = 0;
+        for (var i = 0; i < WorkerIds.Length; i++)
+        {
+            var id = WorkerIds[i];
+            while (loadIndex < Loads.Length && Loads[loadIndex].WorkerId < id)
+            {
+                loadIndex++;
+            }
+
+            var heartbeatUnixMs = Math.Min(UnixMs - AgesMs[i], draft.ClockUnixMs);
+            if (draft.FindWorker(id) is { IsServing: true } worker && heartbeatUnixMs >= worker.LastHeartbeatUnixMs)
+            {
+                var updated = worker with { LastHeartbeatUnixMs = heartbeatUnixMs };
+                draft.Put(loadIndex < Loads.Length && Loads[loadIndex].WorkerId == id ? Loads[loadIndex].ApplyTo(updated) : updated);
+            }
+        }
+
+        return CommandOutcome.Accepted();
+    }
+}

@@ -1,0 +1,104 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Integrity;
+
+/// <summary>
+/// Protects committed entries that may exist only on this node. After a conflict with the leader's log, the node stays
+/// out of the cluster, even after a restart. This class also backs up the log before the node installs a snapshot that
+/// may come from a diverged log history.
+/// </summary>
+internal sealed class LogHistoryGuard
+{
+    private const string ConflictFileKind = "vectron-conflict";
+    private const int ConflictFileVersion = 1;
+
+    private readonly DataDirectory directory;
+    private readonly SnapshotStore snapshots;
+    private readonly RaftEngine engine;
+    private readonly ElectionControl elections;
+    private readonly AppendGate gate;
+    private readonly ILogger logger;
+
+    /// <summary>Creates an instance and subscribes it to the events of <paramref name="gate"/>.</summary>
+    public LogHistoryGuard(
+        DataDirectory directory, SnapshotStore snapshots, RaftEngine engine, ElectionControl elections, AppendGate gate, ILogger logger)
+    {
+        (this.directory, this.snapshots, this.engine) = (directory, snapshots, engine);
+        (this.elections, this.gate, this.logger) = (elections, gate, logger);
+        gate.ConflictFound += RecordConflict;
+        gate.ReplacingHistory += BackUpHistory;
+    }
+
+    /// <summary>Why this node must not serve; empty if there is no conflict.</summary>
+    public string ConflictReason => gate.Conflict?.Describe() ?? "";
+
+    /// <summary>Reads the conflict that an earlier run has recorded; null when there is none.</summary>
+    /// <exception cref="DataDirectoryException">The record is damaged.</exception>
+    public static HistoryConflict? ReadRecordedConflict(DataDirectory directory)
+    {
+        var path = directory.ConflictPath;
+        try
+        {
+            return File.Exists(path) ? ChecksummedFile.Read(path, ConflictFileKind, ConflictFileVersion, StorageJson.Default.HistoryConflict) : null;
+        }
+        catch (DataDirectoryException e)
+        {
+            throw new DataDirectoryException(
+                $"{e.MessageWithoutAdvice}. This file recorded a conflict with the leader's history. Keep the data directory and run the salvage command to save its state", e);
+        }
+    }
+
+    /// <summary>If a conflict was found, reports the conflict and keeps this node out of elections.</summary>
+    public async Task StepDownOnConflictAsync()
+    {
+        if (gate.Conflict is null)
+        {
+            return;
+        }
+
+        ReplicationMetrics.Quarantines.Add(1);
+        IntegrityLog.HistoryConflicts(logger, directory.Identity.NodeId, ConflictReason);
+        try
+        {
+            await elections.StepDownPermanentlyAsync(engine.Lifetime);
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+        {
+            // The node is stopping.
+        }
+    }
+
+    private void RecordConflict(HistoryConflict conflict)
+    {
+        try
+        {
+            ChecksummedFile.Write(directory.ConflictPath, ConflictFileKind, ConflictFileVersion, conflict, StorageJson.Default.HistoryConflict);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            IntegrityLog.ConflictNotRecorded(logger, directory.ConflictPath, e.Message);
+        }
+
+        _ = StepDownOnConflictAsync();
+    }
+
+    private void BackUpHistory(SnapshotHeader header)
+    {
+        try
+        {
+            var backupPath = DataDirectoryBackups.Create(directory, snapshots, engine.AuditTrail.LastCommittedEntryIndex);
+            IntegrityLog.HistoryKeptAside(logger, header.SnapshotIndex, engine.AuditTrail.LastEntryIndex, backupPath);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            var reason = $"the log cannot be backed up before the snapshot replaces it: {e.Message}";
+            TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Members;
+
+/// <summary>Asks other nodes for their identity. Each request uses a new connection.</summary>
+internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, TimeProvider time)
+{
+    /// <summary>Explains why a node cannot join a cluster at this feature level, or returns null if it can.</summary>
+    public static string? FindFeatureLevelProblem(NodeIdentity node, int featureLevel)
+    {
+        var maxSupportedLevel = Math.Max(FeatureLevels.First, (int)node.MaxFeatureLevel);
+        return maxSupportedLevel >= featureLevel
+            ? null
+            : $"node {node.NodeId} (version {node.Version}) supports feature levels up to {maxSupportedLevel}, but the cluster is at level {featureLevel}: " +
+              "run the same version as the other nodes, without -max-feature-level";
+    }
+
+    /// <summary>Requests the identity of one node.</summary>
+    /// <param name="nodeId">The id that the node should have.</param>
+    /// <param name="address">The node's Raft address.</param>
+    /// <param name="isEmpty">Whether this node reports that it holds no data yet.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="RpcException">The node does not answer.</exception>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
+    public async Task<HelloResponse> SendHelloAsync(ulong nodeId, PeerAddress address, bool isEmpty, CancellationToken cancellationToken)
+    {
+        using var channel = local.Connect(nodeId, address);
+        var client = new PeerService.PeerServiceClient(channel);
+        var deadline = (time.GetUtcNow() + timings.ConnectTimeout + timings.ControlCallTimeout).UtcDateTime;
+        var request = new HelloRequest { Sender = local.CreateNodeIdentity(isEmpty) };
+        try
+        {
+            return await client.HelloAsync(request, deadline: deadline, cancellationToken: cancellationToken);
+        }
+        catch (RpcException cancelled) when (cancellationToken.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(cancelled.Message, cancelled, cancellationToken);
+        }
+    }
+
+    /// <summary>Requests the identity of a node that may still be starting. Retries for a limited time.</summary>
+    /// <inheritdoc cref="SendHelloAsync"/>
+    public async Task<HelloResponse> SendHelloWithRetriesAsync(ulong nodeId, PeerAddress address, CancellationToken cancellationToken)
+    {
+        var startTimestamp = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await SendHelloAsync(nodeId, address, isEmpty: false, cancellationToken);
+            }
+            catch (RpcException) when (time.GetElapsedTime(startTimestamp) < timings.HelloRetryDuration)
+            {
+                await Task.Delay(timings.HelloRetryDelay, time, cancellationToken);
+            }
+        }
+    }
+}

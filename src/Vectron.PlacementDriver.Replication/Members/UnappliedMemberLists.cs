@@ -1,0 +1,49 @@
+using DotNext.IO.Log;
+using DotNext.Net.Cluster.Consensus.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
+
+namespace Vectron.PlacementDriver.Replication.Members;
+
+/// <summary>
+/// Finds committed member lists that are in the log but not applied yet, for example after the node was killed. Every
+/// list except the last is committed, because a leader writes a new list only after applying the previous list.
+/// </summary>
+/// <remarks>
+/// Consecutive lists differ by one member, so their majorities overlap. Lists that are further apart give no such
+/// guarantee. A node that is two lists behind could be elected alongside another leader.
+/// </remarks>
+internal static class UnappliedMemberLists
+{
+    /// <summary>Saves the newest committed list among the entries that were not applied yet.</summary>
+    public static async ValueTask SaveCommittedAsync(INodeLog log, MemberListStore members, CancellationToken cancellationToken)
+    {
+        var (first, last) = (log.LastAppliedIndex + 1, log.LastEntryIndex);
+        if (first <= last && await log.ReadAsync(new MemberListIndexReader(first), first, last, cancellationToken) is [.., var committedListIndex, _])
+        {
+            _ = await log.ReadAsync(new ListSaver(members, committedListIndex), committedListIndex, committedListIndex, cancellationToken);
+        }
+    }
+
+    /// <summary>
+    /// Returns the indexes of the member lists in a range of entries. A snapshot may have replaced the start of the
+    /// range.
+    /// </summary>
+    private sealed class MemberListIndexReader(long first) : ILogEntryConsumer<IRaftLogEntry, long[]>
+    {
+        public bool LogEntryMetadataOnly => true;
+
+        public ValueTask<long[]> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
+            where TEntry : IRaftLogEntry
+            where TList : IReadOnlyList<TEntry> =>
+            new([.. Enumerable.Range(0, entries.Count).Where(i => entries[i].IsConfiguration).Select(i => (snapshotIndex ?? first) + i)]);
+    }
+
+    private sealed class ListSaver(MemberListStore members, long index) : ILogEntryConsumer<IRaftLogEntry, bool>
+    {
+        public ValueTask<bool> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
+            where TEntry : IRaftLogEntry
+            where TList : IReadOnlyList<TEntry> => snapshotIndex is null
+            ? members.SaveConfigurationAsync(entries[0], index, cancellationToken)
+            : new ValueTask<bool>(false); // A snapshot has replaced the entry, so the list was already applied.
+    }
+}

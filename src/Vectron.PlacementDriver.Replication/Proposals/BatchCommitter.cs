@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using DotNext.Buffers;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Replication.Heartbeats;
+using Vectron.PlacementDriver.Replication.Raft;
+
+namespace Vectron.PlacementDriver.Replication.Proposals;
+
+/// <summary>Commits a batch of proposals on the leader as one log entry that carries the leader's time.</summary>
+internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<int> getFeatureLevel, SteadyHeartbeatHandler? heartbeats = null)
+{
+    /// <summary>The cluster's feature level, as far as this node has applied its log.</summary>
+    public int FeatureLevel => getFeatureLevel();
+
+    /// <summary>Proposes a batch in this node's current term as leader, never in a newer term.</summary>
+    /// <returns>The result of the attempt and, if the batch was applied, its outcomes and log index.</returns>
+    public Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> CommitAsync(
+        ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
+        ? AppendAsync(proposals, cancellationToken)
+        : heartbeats.AppendAsync(proposals, AppendAsync, cancellationToken);
+
+    /// <summary>Proposes a follower's batch. Heartbeats that change nothing are answered without a log entry.</summary>
+    public Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> CommitForPeerAsync(
+        ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
+        ? AppendAsync(proposals, cancellationToken)
+        : heartbeats.HandleBatchAsync(proposals, AppendAsync, cancellationToken);
+
+    private async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AppendAsync(
+        ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
+    {
+        // Use the term in which this node became leader. The log's term may already be the next leader's term.
+        var term = node.LeadershipTerm;
+        if (!node.IsLeader)
+        {
+            return (SendResult.NotAppended, null);
+        }
+
+        var entry = Encode(new CommandBatch(clock.NowUnixMs, proposals));
+        using var span = ReplicationTracing.Source.StartActivity("commit entry");
+        span?.SetTag("vectron.term", term).SetTag("vectron.proposals", proposals.Length).SetTag("vectron.entry.bytes", entry.Length);
+        var pending = new PendingBatch(term, proposals[0].Id) { TraceSpan = span };
+        var outcome = await node.ReplicateAsync(entry, term, pending, cancellationToken);
+        if (pending.Applied is { } applied)
+        {
+            span?.SetTag("vectron.index", applied.Index);
+            return (SendResult.Applied, applied);
+        }
+
+        return (outcome == ReplicationOutcome.NotLeader ? SendResult.NotAppended : SendResult.Unknown, null);
+    }
+
+    // The log keeps the entry in memory for a while, so return an array of the exact size, not the larger buffer.
+    private byte[] Encode(CommandBatch batch)
+    {
+        using var buffer = new PoolingArrayBufferWriter<byte>();
+        CommandBatchCodec.Write(batch, FeatureLevel, buffer);
+        return buffer.WrittenMemory.ToArray();
+    }
+}

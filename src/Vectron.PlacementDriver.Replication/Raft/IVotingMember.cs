@@ -1,0 +1,17 @@
+namespace Vectron.PlacementDriver.Replication.Raft;
+
+/// <summary>A voting member, as seen by the leadership proof and the replication pipeline.</summary>
+internal interface IVotingMember
+{
+    /// <summary>The member's node id.</summary>
+    ulong NodeId { get; }
+
+    /// <summary>False for this node itself.</summary>
+    bool IsRemote { get; }
+
+    /// <summary>Asks the member for its current term. Returns null if it does not answer.</summary>
+    Task<long?> RequestTermAsync();
+
+    /// <summary>Sends this node's entries to the member while this node is the leader; null for this node itself.</summary>
+    FollowerReplicator? Replicator { get; }
+}

@@ -1,0 +1,94 @@
+namespace Vectron.PlacementDriver.Replication.Raft;
+
+/// <summary>
+/// Sends the leader's entries while earlier entries are still in flight, and commits the entries that a majority has
+/// stored (Ongaro, sections 3.5 and 10.2.2). DotNext waits for a member's answer before sending it more entries, so
+/// between distant nodes a write would take one and a half round trips. DotNext's replication rounds still run. They
+/// serve as heartbeats, and find where a member's log ends after an outage.
+/// </summary>
+/// <remarks>
+/// As in DotNext, the leader counts itself towards the majority as soon as an entry is in its log, before the flush.
+/// The entry is applied and acknowledged only after that flush. The leader counts itself only if the log's term is
+/// unchanged after the append. This is safe because a node enters a newer term before it compares logs for a vote. So a
+/// newer leader either has the entry or did not get this node's vote. An entry that a majority has therefore stays
+/// committed, even if leadership ends before the commit index is updated.
+/// </remarks>
+internal sealed class ReplicationPipeline(IRaftEngine engine)
+{
+    private const int MaxMembers = 16;
+
+    /// <summary>Whether the pipeline can currently send an entry of this term to a majority.</summary>
+    public bool CanReachMajority(long term)
+    {
+        var members = engine.VotingMembers;
+        var reachableCount = 0;
+        foreach (var member in members)
+        {
+            reachableCount += !member.IsRemote || member.Replicator?.Sender.GetSentIndex(term) is not null ? 1 : 0;
+        }
+
+        return members.Count > 1 && reachableCount * 2 > members.Count;
+    }
+
+    /// <summary>Signals that the log has grown, or that more of it is committed.</summary>
+    public void WakeReplicators()
+    {
+        foreach (var member in engine.VotingMembers)
+        {
+            member.Replicator?.Wake();
+        }
+    }
+
+    /// <summary>Sends the commit index to a member that is waiting to apply this entry.</summary>
+    public void SendCommitIndex(ulong nodeId, long index)
+    {
+        foreach (var member in engine.VotingMembers)
+        {
+            if (member.NodeId == nodeId)
+            {
+                member.Replicator?.SendCommitIndex(index);
+            }
+        }
+    }
+
+    /// <summary>Commits the entries that a majority has. Called whenever a member answers.</summary>
+    public void AdvanceCommitIndex()
+    {
+        var term = engine.LeadershipTerm;
+        var localIndex = engine.LastIndex;
+        Interlocked.MemoryBarrier();
+        var members = engine.VotingMembers;
+        if (term == 0 || engine.Term != term || members.Count > MaxMembers)
+        {
+            return;
+        }
+
+        Span<long> matchIndexes = stackalloc long[MaxMembers];
+        var count = 0;
+        foreach (var member in members)
+        {
+            matchIndexes[count++] = !member.IsRemote ? localIndex : member.Replicator?.Sender.GetMatchIndex(term) ?? 0;
+        }
+
+        matchIndexes = matchIndexes[..count];
+        matchIndexes.Sort();
+        var majorityIndex = count == 0 ? 0 : matchIndexes[(count - 1) / 2];
+        if (majorityIndex > engine.CommitIndex)
+        {
+            _ = CommitAsync(majorityIndex);
+        }
+    }
+
+    private async Task CommitAsync(long index)
+    {
+        try
+        {
+            await engine.CommitAsync(index, engine.Lifetime);
+            WakeReplicators();
+        }
+        catch (Exception e) when (e is OperationCanceledException || EntryWriter.IsLogFailure(e))
+        {
+            // The node is stopping or its disk has failed. The log reports disk failures to the watchdog.
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Reads;
+
+/// <summary>
+/// Handles the leader's part of a linearizable read (Ongaro, Consensus: Bridging Theory and Practice, section 6.4). It
+/// returns the commit index after proving that this node is still the leader.
+/// </summary>
+internal sealed class ReadIndexHandler
+{
+    private readonly IConsensus node;
+    private readonly RequestCoalescer<long?> rounds;
+
+    public ReadIndexHandler(IConsensus node)
+    {
+        this.node = node;
+        rounds = new RequestCoalescer<long?>(() => node.ProveLeadershipAsync(witness: default, node.Lifetime).AsTask(), askedByTag: "followers");
+    }
+
+    /// <summary>
+    /// Returns the read index for a follower. With three members, the leader and the asking follower are already a
+    /// majority, so no other member is asked.
+    /// </summary>
+    /// <exception cref="RpcException">FAILED_PRECONDITION: this node is not the leader.</exception>
+    public async Task<long> GetForFollowerAsync(TermWitness witness, CancellationToken cancellationToken)
+    {
+        var index = node.IsLeader && witness.Term == node.LeadershipTerm
+            ? await node.ProveLeadershipAsync(witness, cancellationToken)
+            : await rounds.JoinAsync(cancellationToken);
+        return index ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "this node is not the leader"));
+    }
+}

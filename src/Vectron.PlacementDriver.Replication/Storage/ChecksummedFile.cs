@@ -1,0 +1,79 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>
+/// Reads and writes small JSON files with a checksum. The first line holds the kind, the version and the SHA-256 of the
+/// JSON that follows.
+/// </summary>
+internal static class ChecksummedFile
+{
+    private const int MaxFileBytes = 1 << 20;
+
+    /// <summary>Writes the file durably.</summary>
+    public static void Write<T>(string path, string kind, int version, T content, JsonTypeInfo<T> typeInfo) =>
+        DurableFile.Write(path, Encode(kind, version, content, typeInfo));
+
+    /// <summary>Encodes the content with its header line.</summary>
+    public static byte[] Encode<T>(string kind, int version, T content, JsonTypeInfo<T> typeInfo)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(content, typeInfo);
+        return [.. Encoding.ASCII.GetBytes(FormatHeader(kind, version, json)), .. json];
+    }
+
+    /// <summary>Reads the file.</summary>
+    /// <exception cref="DataDirectoryException">The file is damaged, or has another kind or a newer version.</exception>
+    public static T Read<T>(string path, string kind, int maxVersion, JsonTypeInfo<T> typeInfo)
+        where T : class
+    {
+        var length = new FileInfo(path).Length;
+        return length <= MaxFileBytes
+            ? Decode(File.ReadAllBytes(path), path, kind, maxVersion, typeInfo)
+            : throw DataDirectoryException.CreateForDamage($"{path} is damaged: it is too large ({length} bytes)");
+    }
+
+    /// <summary>Verifies the header line and decodes the content.</summary>
+    /// <param name="bytes">The whole file.</param>
+    /// <param name="name">The file's name in error messages.</param>
+    /// <param name="kind">The expected kind.</param>
+    /// <param name="maxVersion">The newest version that this program supports.</param>
+    /// <param name="typeInfo">How to read the JSON.</param>
+    /// <exception cref="DataDirectoryException">The file is damaged, or has another kind or a newer version.</exception>
+    public static T Decode<T>(ReadOnlySpan<byte> bytes, string name, string kind, int maxVersion, JsonTypeInfo<T> typeInfo)
+        where T : class
+    {
+        var headerEnd = bytes.IndexOf((byte)'\n');
+        var headerFields = headerEnd < 0 ? [] : Encoding.ASCII.GetString(bytes[..headerEnd]).Split(' ');
+        if (headerFields.Length != 3 || headerFields[0] != kind || !int.TryParse(headerFields[1], out var fileVersion) || fileVersion < 1)
+        {
+            throw DataDirectoryException.CreateForDamage($"{name} is damaged: it has no valid {kind} header");
+        }
+
+        if (fileVersion > maxVersion)
+        {
+            throw new DataDirectoryException(
+                $"{name} has version {fileVersion}, but this program knows versions up to {maxVersion}: run the newer program");
+        }
+
+        var json = bytes[(headerEnd + 1)..];
+        if (FormatHeader(kind, fileVersion, json) != Encoding.ASCII.GetString(bytes[..(headerEnd + 1)]))
+        {
+            throw DataDirectoryException.CreateForDamage($"{name} is damaged: its checksum does not match");
+        }
+
+        try
+        {
+            return JsonSerializer.Deserialize(json, typeInfo) ?? throw DataDirectoryException.CreateForDamage($"{name} is damaged: it is empty");
+        }
+        catch (JsonException e)
+        {
+            throw DataDirectoryException.CreateForDamage($"{name} is damaged: {e.Message}", e);
+        }
+    }
+
+    private static string FormatHeader(string kind, int version, ReadOnlySpan<byte> json) =>
+        $"{kind} {version} {Convert.ToHexStringLower(SHA256.HashData(json))}\n";
+}

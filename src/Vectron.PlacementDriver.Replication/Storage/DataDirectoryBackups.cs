@@ -1,0 +1,110 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Replication.Wal;
+
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>
+/// Backs up the data directory before a leader's snapshot replaces its content. The offline commands can read a backup
+/// like any data directory. Snapshots and log segments are hard-linked, so a backup is fast and needs no more space
+/// than the node used before.
+/// </summary>
+internal static class DataDirectoryBackups
+{
+    /// <summary>The folder in the data directory that holds the backups.</summary>
+    public const string FolderName = "replaced";
+
+    /// <summary>The number of backups to keep. The oldest is deleted first.</summary>
+    public const int MaxBackups = 2;
+
+    /// <summary>Backs up the data directory. Nothing may be appended to the log during this call.</summary>
+    /// <returns>The backup's folder, which is named after the commit index.</returns>
+    public static string Create(DataDirectory directory, SnapshotStore snapshots, long commitIndex)
+    {
+        var backupsFolder = Directory.CreateDirectory(Path.Combine(directory.Path, FolderName)).FullName;
+        var backupPath = Path.Combine(backupsFolder, commitIndex.ToString("D20", CultureInfo.InvariantCulture));
+        var unfinishedPath = Path.Combine(backupsFolder, "copy" + DurableFile.TempSuffix);
+        DurableFile.DeleteDirectory(unfinishedPath);
+        try
+        {
+            CopyFiles(unfinishedPath, directory, snapshots);
+            DurableFile.DeleteDirectory(backupPath); // A failed snapshot installation may have left a backup behind.
+            Directory.Move(unfinishedPath, backupPath);
+        }
+        finally
+        {
+            DurableFile.DeleteDirectory(unfinishedPath);
+        }
+
+        DurableFile.SynchronizeDirectory(backupsFolder);
+        DurableFile.SynchronizeDirectory(directory.Path);
+        foreach (var oldBackup in Directory.GetDirectories(backupsFolder).Where(other => other != backupPath).OrderDescending(StringComparer.Ordinal).Skip(MaxBackups - 1))
+        {
+            DurableFile.DeleteDirectory(oldBackup);
+        }
+
+        return backupPath;
+    }
+
+    // Copy the files that record the log's end first, then the log, then the snapshot. In this order, the backup is
+    // complete even if a new snapshot finishes meanwhile.
+    private static void CopyFiles(string target, DataDirectory directory, SnapshotStore snapshots)
+    {
+        var space = new FreeSpaceGuard(directory.Path);
+        string[] metadataFiles = [.. Directory.GetFiles(directory.Path, "*.json"), directory.SealPath, Path.Combine(directory.LogPath, LogEndMarker.FileName)];
+        foreach (var file in metadataFiles.Where(File.Exists))
+        {
+            Copy(file, PrepareDestination(file), space);
+        }
+
+        // Link the newest segment first, because old ones may be deleted meanwhile and the backup must have no gap.
+        _ = LogSegments.GetSegmentFiles(directory.LogPath).Reverse().All(segment => TryLinkOrCopy(segment, PrepareDestination(segment), space));
+        if (Directory.Exists(directory.LegacyLogPath))
+        {
+            foreach (var file in Directory.GetFiles(directory.LegacyLogPath, "*", SearchOption.AllDirectories).OrderBy(file => file.Length))
+            {
+                Copy(file, PrepareDestination(file), space);
+            }
+        }
+
+        if (snapshots.Current is { } snapshot && !TryLinkOrCopy(snapshot.Path, PrepareDestination(snapshot.Path), space))
+        {
+            throw new FileNotFoundException($"{snapshot.Path} was replaced by a newer snapshot during the backup");
+        }
+
+        foreach (var folder in Directory.GetDirectories(target, "*", SearchOption.AllDirectories).Append(target))
+        {
+            DurableFile.SynchronizeDirectory(folder);
+        }
+
+        string PrepareDestination(string file)
+        {
+            var destination = Path.Combine(target, Path.GetRelativePath(directory.Path, file));
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(destination)!);
+            return destination;
+        }
+    }
+
+    // Returns false if the file no longer exists.
+    private static bool TryLinkOrCopy(string file, string destination, FreeSpaceGuard space)
+    {
+        if (!DurableFile.TryCreateHardLink(file, destination) && File.Exists(file))
+        {
+            Copy(file, destination, space);
+        }
+
+        return File.Exists(destination);
+    }
+
+    private static void Copy(string file, string destination, FreeSpaceGuard space)
+    {
+        using var source = DurableFile.OpenWithoutLock(file);
+        if (!space.HasRoomFor(source.Length))
+        {
+            throw new IOException($"the disk has no room for a copy of {file}. Free some space");
+        }
+
+        using var copy = DurableFile.Create(destination);
+        source.CopyTo(copy);
+        copy.Flush();
+    }
+}

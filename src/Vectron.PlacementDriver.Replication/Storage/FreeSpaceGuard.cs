@@ -1,0 +1,57 @@
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>
+/// Keeps the log from filling its disk. The node exits while some space is left, so it can restart cleanly once the
+/// operator has freed more.
+/// </summary>
+internal sealed class FreeSpaceGuard
+{
+    /// <summary>The number of bytes that must stay free. It is well above the size of all writes in flight.</summary>
+    public const long ReservedBytes = 16 * 1024 * 1024;
+
+    /// <summary>If at least this many bytes are free, <see cref="ThrowIfDiskFull"/> reuses its result for <see cref="RecheckInterval"/>.</summary>
+    public const long AmpleFreeBytes = 1L << 30;
+
+    /// <summary>How long a result is reused. The log cannot write <see cref="AmpleFreeBytes"/> bytes in this time.</summary>
+    public static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(100);
+
+    private const long Never = long.MinValue;
+
+    private readonly string directory;
+    private readonly Func<long> getFreeBytes;
+    private readonly TimeProvider time;
+    private long ampleSpaceTimestamp = Never;
+
+    /// <summary>Creates a guard for the disk that holds a directory.</summary>
+    /// <param name="directory">An existing directory.</param>
+    /// <param name="getFreeBytes">Returns the free bytes; null to query the file system.</param>
+    /// <param name="time">The clock; null for the system clock.</param>
+    public FreeSpaceGuard(string directory, Func<long>? getFreeBytes = null, TimeProvider? time = null)
+    {
+        this.time = time ?? TimeProvider.System;
+        this.directory = directory;
+        var disk = new DriveInfo(Path.GetFullPath(directory));
+        this.getFreeBytes = getFreeBytes ?? (() => disk.AvailableFreeSpace);
+    }
+
+    /// <summary>Whether enough free space would remain after writing a file of this size.</summary>
+    public bool HasRoomFor(long bytes) => getFreeBytes() - ReservedBytes >= bytes;
+
+    /// <summary>Throws when the disk is almost full.</summary>
+    /// <exception cref="IOException">Fewer than <see cref="ReservedBytes"/> bytes are free.</exception>
+    public void ThrowIfDiskFull()
+    {
+        if (Volatile.Read(ref ampleSpaceTimestamp) is not Never and var checkTimestamp && time.GetElapsedTime(checkTimestamp) < RecheckInterval)
+        {
+            return;
+        }
+
+        var freeBytes = getFreeBytes();
+        Volatile.Write(ref ampleSpaceTimestamp, freeBytes >= AmpleFreeBytes ? time.GetTimestamp() : Never);
+        if (freeBytes < ReservedBytes)
+        {
+            throw new IOException(
+                $"the disk of {directory} is full: {freeBytes} bytes are free, but the log needs {ReservedBytes}. Free some space and start again");
+        }
+    }
+}

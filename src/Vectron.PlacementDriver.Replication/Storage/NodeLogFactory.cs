@@ -1,0 +1,59 @@
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Replication.LegacyLog;
+using Vectron.PlacementDriver.Replication.Wal;
+
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>
+/// Opens a data directory's log, in the current or the legacy format. A legacy log is converted as soon as the
+/// cluster's feature level allows the current format.
+/// </summary>
+internal static class NodeLogFactory
+{
+    /// <summary>Opens the log, or creates it. No entries are applied yet.</summary>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="stateMachine">The state machine, already restored.</param>
+    /// <param name="options">The node's options.</param>
+    /// <param name="logger">Where to log.</param>
+    /// <param name="beforeFlush">Awaited before a follower's entries are written; may be null.</param>
+    /// <param name="time">The clock for timing disk writes; null for the system clock.</param>
+    /// <exception cref="DataDirectoryException">The log is damaged.</exception>
+    public static INodeLog Open(
+        DataDirectory directory, ReplicatedStateMachine stateMachine, ReplicationOptions options, ILogger logger,
+        Func<CancellationToken, Task>? beforeFlush = null, TimeProvider? time = null)
+    {
+        var disk = new DiskMonitor(options, time ?? TimeProvider.System, logger);
+        if (!LogSegments.HasSegments(directory.LogPath))
+        {
+            var hasLegacyLog = Directory.Exists(directory.LegacyLogPath);
+            if (hasLegacyLog
+                ? stateMachine.FeatureLevel < FeatureLevels.SegmentLog || !LogConversion.HasEnoughDiskSpace(directory, logger)
+                : options.MaxFeatureLevel < FeatureLevels.SegmentLog)
+            {
+                return DurableLog.Open(directory, stateMachine, disk, options.LogPageSize, logger, beforeFlush);
+            }
+
+            if (hasLegacyLog)
+            {
+                LogConversion.Run(directory, stateMachine, disk, options.LogPageSize, logger);
+            }
+        }
+
+        var log = SegmentLog.Open(directory, stateMachine, disk, logger, beforeFlush);
+        DeleteLegacyLog(directory);
+        return log;
+    }
+
+    // Deletes the legacy log, including any leftovers from a crash. The new log's directory entry must be on disk
+    // first.
+    private static void DeleteLegacyLog(DataDirectory directory)
+    {
+        if (File.Exists(directory.SealPath) || Directory.Exists(directory.LegacyLogPath))
+        {
+            DurableFile.SynchronizeDirectory(directory.Path);
+            File.Delete(directory.SealPath);
+            DurableFile.DeleteDirectory(directory.LegacyLogPath);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+
+namespace Vectron.PlacementDriver.Replication.Transport;
+
+/// <summary>
+/// Passes a leader's stream of appends to the <see cref="AppendGate"/>. Requests that arrive during a write are merged
+/// and flushed together, but each gets its own response.
+/// </summary>
+internal static class AppendStreamReceiver
+{
+    // The leader has only a few requests in flight, so this limit is rarely reached.
+    private const int MaxMergedRequests = 64;
+    private const int MaxMergedEntries = 1_024;
+
+    /// <summary>Answers every request in turn until the leader or <paramref name="cancellationToken"/> ends the stream.</summary>
+    /// <param name="requests">The leader's requests.</param>
+    /// <param name="responses">The responses to the leader.</param>
+    /// <param name="appendAsync">Handles one append, which may consist of several merged requests.</param>
+    /// <param name="cancellationToken">Ends the stream.</param>
+    /// <exception cref="RpcException"><paramref name="appendAsync"/> refused an append; the stream has then ended.</exception>
+    public static async Task RunAsync(
+        IAsyncStreamReader<AppendEntriesRequest> requests, IAsyncStreamWriter<AppendEntriesResponse> responses,
+        Func<AppendEntriesRequest, Task<AppendEntriesResponse>> appendAsync, CancellationToken cancellationToken)
+    {
+        using var readCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var nextRead = requests.MoveNext(readCancellation.Token);
+        try
+        {
+            while (await nextRead)
+            {
+                var request = requests.Current;
+                var mergedCount = 1;
+                nextRead = requests.MoveNext(readCancellation.Token);
+                while (mergedCount < MaxMergedRequests && nextRead.IsCompletedSuccessfully && await nextRead
+                    && TryMerge(request, requests.Current))
+                {
+                    mergedCount++;
+                    nextRead = requests.MoveNext(readCancellation.Token);
+                }
+
+                var response = await appendAsync(request);
+                for (; mergedCount > 0; mergedCount--)
+                {
+                    await responses.WriteAsync(response, cancellationToken);
+                }
+            }
+        }
+        finally
+        {
+            // Kestrel reuses HTTP/2 streams: a read that is left pending would make the next call on the stream fail.
+            await readCancellation.CancelAsync();
+            await ((Task)nextRead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>
+    /// Merges the next request into the first. Returns false if they are not consecutive or would be too large
+    /// together.
+    /// </summary>
+    public static bool TryMerge(AppendEntriesRequest request, AppendEntriesRequest next)
+    {
+        var count = request.Entries.Count;
+        if (next.Term != request.Term
+            || next.Sequence <= request.Sequence
+            || next.PrevIndex != request.PrevIndex + count
+            || next.PrevTerm != (count == 0 ? request.PrevTerm : request.Entries[^1].Term)
+            || count + next.Entries.Count > MaxMergedEntries
+            || request.CalculateSize() > PeerChannel.ChunkSize)
+        {
+            return false;
+        }
+
+        request.Entries.Add(next.Entries);
+        request.Traceparent = request.Traceparent.Length > 0 ? request.Traceparent : next.Traceparent;
+        (request.Sequence, request.CommitIndex) = (next.Sequence, Math.Max(request.CommitIndex, next.CommitIndex));
+        return true;
+    }
+}

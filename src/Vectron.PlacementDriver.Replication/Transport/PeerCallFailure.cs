@@ -1,0 +1,61 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Grpc.Core;
+
+namespace Vectron.PlacementDriver.Replication.Transport;
+
+/// <summary>
+/// Classifies failed calls to peers: whether a call never reached the peer, and which misconfiguration may be the
+/// cause.
+/// </summary>
+internal static class PeerCallFailure
+{
+    // The HTTP/2 error code INADEQUATE_SECURITY (RFC 9113, section 7).
+    private const long InadequateSecurity = 0xc;
+
+    /// <summary>
+    /// Whether connecting failed, which means that the call was never sent and had no effect. The cause is a socket
+    /// exception or an HTTP exception, depending on which layer made the connection.
+    /// </summary>
+    public static bool IsUnsent(RpcException failure) => failure is { StatusCode: StatusCode.Unavailable, Status.DebugException: { } cause }
+        && cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostUnreachable or SocketError.NetworkUnreachable or SocketError.HostNotFound }
+            or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError };
+
+    /// <summary>
+    /// Describes the misconfiguration that caused the failure, as a phrase in which "it" means the other node. Returns
+    /// null if that node may simply be down.
+    /// </summary>
+    public static string? FindMisconfiguration(RpcException failure) =>
+        IsUnknownHost(failure) ? "its host name cannot be resolved: correct the name or check DNS"
+        : IsPeerUsingPlainText(failure) ? "it answers in plain text, but this node uses TLS: give all nodes -tls-cert, -tls-key and -tls-ca, or none"
+        : IsTlsRequiredByPeer(failure) ? "it does not accept plain text: if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too"
+        : FindCertificateRejection(failure);
+
+    /// <summary>Whether the other node's host name cannot be resolved, so that no connection was even tried.</summary>
+    public static bool IsUnknownHost(RpcException failure) => EnumerateCauses(failure).Any(cause => cause
+        is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain });
+
+    // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
+    private static bool IsPeerUsingPlainText(RpcException failure) =>
+        EnumerateCauses(failure).Any(cause => cause is AuthenticationException { InnerException: null }
+            && cause.Message.Contains("frame", StringComparison.Ordinal));
+
+    // A TLS listener answers plain text with this error. Nodes running the first release just close the connection.
+    private static bool IsTlsRequiredByPeer(RpcException failure) =>
+        EnumerateCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity })
+        || failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
+
+    private static IEnumerable<Exception> EnumerateCauses(RpcException failure)
+    {
+        for (var cause = failure.Status.DebugException; cause is not null; cause = cause.InnerException)
+        {
+            yield return cause;
+        }
+    }
+
+    /// <summary>
+    /// Returns why this node rejected the other node's certificate, without the messages of the wrapping exceptions.
+    /// Returns null for any other failure.
+    /// </summary>
+    public static string? FindCertificateRejection(RpcException failure) => EnumerateCauses(failure).OfType<AuthenticationException>().FirstOrDefault()?.Message;
+}

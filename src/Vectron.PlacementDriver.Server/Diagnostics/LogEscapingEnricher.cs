@@ -1,0 +1,27 @@
+using Serilog.Core;
+using Serilog.Events;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Server.Diagnostics;
+
+/// <summary>
+/// Escapes the string values in a log line. Names, paths and reasons come from callers, and must not be able to inject line
+/// breaks or terminal control codes.
+/// </summary>
+internal sealed class LogEscapingEnricher : ILogEventEnricher
+{
+    /// <inheritdoc/>
+    public void Enrich(LogEvent logEvent, ILogEventPropertyFactory propertyFactory)
+    {
+        List<LogEventProperty>? escapedProperties = null;
+        foreach (var (name, value) in logEvent.Properties)
+        {
+            if (value is ScalarValue { Value: string text } && VisibleText.Of(text) is var escaped && !ReferenceEquals(escaped, text))
+            {
+                (escapedProperties ??= []).Add(new LogEventProperty(name, new ScalarValue(escaped)));
+            }
+        }
+
+        escapedProperties?.ForEach(logEvent.AddOrUpdateProperty);
+    }
+}

@@ -1,0 +1,51 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+
+namespace Vectron.PlacementDriver.Server.Health;
+
+/// <summary>
+/// Shares one health report between the API, the page and the metrics. Building a report scans the whole state, so
+/// reports are built on demand and by one caller at a time.
+/// </summary>
+internal sealed class HealthReportCache(TimeProvider time)
+{
+    // For periodic readers, a report stays valid for its build time multiplied by this factor. This limits the time
+    // spent building reports to 5% of one core.
+    private const int LifetimeFactor = 20;
+
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
+
+    private readonly Lock sync = new();
+    private Entry? latest;
+
+    /// <summary>Returns the health report for exactly this snapshot.</summary>
+    public EvaluatedState GetOrCreate(PlacementSnapshot snapshot)
+    {
+        lock (sync)
+        {
+            if (latest is { State: var cached } && ReferenceEquals(cached.Snapshot, snapshot))
+            {
+                return cached;
+            }
+
+            var startTimestamp = time.GetTimestamp();
+            var evaluated = new EvaluatedState(snapshot, HealthReport.Of(snapshot));
+            var lifetime = time.GetElapsedTime(startTimestamp) * LifetimeFactor;
+            latest = new Entry(evaluated, time.GetTimestamp(), lifetime < MaxAge ? lifetime : MaxAge);
+            return evaluated;
+        }
+    }
+
+    /// <summary>
+    /// Returns a recent health report. In a large cluster it may describe a snapshot that is a few seconds older.
+    /// </summary>
+    public EvaluatedState GetRecent(PlacementSnapshot snapshot)
+    {
+        lock (sync)
+        {
+            return latest is { } entry && time.GetElapsedTime(entry.CreatedTimestamp) < entry.Lifetime ? entry.State : GetOrCreate(snapshot);
+        }
+    }
+
+    private sealed record Entry(EvaluatedState State, long CreatedTimestamp, TimeSpan Lifetime);
+}

@@ -1,0 +1,57 @@
+using Microsoft.AspNetCore.Connections;
+using Vectron.PlacementDriver.Server.Security;
+
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>
+/// Immediately closes connections over the limit. All listeners share the limit, because they share the process's file
+/// descriptors, and the Raft log needs free descriptors for every flush. Clients get a lower limit, so that the
+/// other nodes and health checks still get through.
+/// </summary>
+internal sealed class ConnectionLimiter(RefusalLog refusalLog)
+{
+    // An idle node has about 200 files open. The log, snapshots and calls to other nodes need more.
+    private const int ReservedFiles = 256;
+    private const int MinConnections = 16;
+    private const int MaxReservedConnections = 64;
+
+    private int openCount;
+
+    /// <summary>The maximum number of connections that the process may accept.</summary>
+    /// <param name="configuredLimit">The limit that the operator set.</param>
+    /// <param name="maxOpenFiles">How many files the process may have open; null for no limit.</param>
+    public static int ComputeTotalLimit(int configuredLimit, long? maxOpenFiles) => maxOpenFiles is { } fileLimit
+        ? (int)Math.Min(configuredLimit, Math.Max(MinConnections, fileLimit - Math.Max(ReservedFiles, fileLimit / 10)))
+        : configuredLimit;
+
+    /// <summary>Serves a connection, or closes it.</summary>
+    /// <param name="connection">A connection that was just accepted.</param>
+    /// <param name="kind">The listener that accepted the connection.</param>
+    /// <param name="totalLimit">The limit for all listeners together.</param>
+    /// <param name="next">The rest of the connection pipeline.</param>
+    public async Task ServeAsync(ConnectionContext connection, ListenerKind kind, int totalLimit, ConnectionDelegate next)
+    {
+        var reservedConnections = Math.Min(MaxReservedConnections, totalLimit / 10);
+        var limit = kind switch
+        {
+            ListenerKind.Clients => totalLimit - (2 * reservedConnections),
+            ListenerKind.Http => totalLimit - reservedConnections,
+            _ => totalLimit,
+        };
+        try
+        {
+            if (Interlocked.Increment(ref openCount) <= limit)
+            {
+                await next(connection);
+                return;
+            }
+
+            // Kestrel closes a connection that is not passed on.
+            refusalLog.TooMany(limit);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref openCount);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text.Json.Serialization.Metadata;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Page;
+
+/// <summary>
+/// Handles the page's API requests, except for the feed. Uses this node's own state, without asking the leader.
+/// </summary>
+internal sealed class PageApi(IReplicationHost replication, TimeProvider time)
+{
+    // The progress response is cached for this long, because finding the needed moves is slow in a large cluster.
+    private static readonly TimeSpan MaxProgressAge = TimeSpan.FromSeconds(3);
+
+    private readonly Lock sync = new();
+    private PageProgress? cachedProgress;
+    private long progressTimestamp;
+
+    /// <summary>
+    /// Explains a shard. With <c>?worker=ID</c>, also explains why the shard is or is not on that worker.
+    /// </summary>
+    public Task ServeExplanationAsync(HttpContext context)
+    {
+        var state = replication.Current;
+        if (!TryParseId(context.GetRouteValue("id") as string, out var id))
+        {
+            return WriteErrorAsync(context, StatusCodes.Status400BadRequest, $"shard id '{context.GetRouteValue("id")}' must be a whole number");
+        }
+
+        if (!state.Shards.TryGetValue(id, out var shard))
+        {
+            return WriteErrorAsync(context, StatusCodes.Status404NotFound, $"shard {id} not found");
+        }
+
+        var workerParameter = context.Request.Query["worker"].ToString();
+        if (workerParameter.Length == 0)
+        {
+            return WriteJsonAsync(context, PageExplanation.Of(state, shard, null), PageJson.Default.PageExplanation);
+        }
+
+        return !TryParseId(workerParameter, out var workerId)
+            ? WriteErrorAsync(context, StatusCodes.Status400BadRequest, $"worker id '{workerParameter}' must be a whole number")
+            : state.FindWorker(workerId) is not { } worker
+                ? WriteErrorAsync(context, StatusCodes.Status404NotFound, $"worker {workerId} not found")
+                : WriteJsonAsync(context, PageExplanation.Of(state, shard, worker), PageJson.Default.PageExplanation);
+    }
+
+    /// <summary>Reports the progress of the moves; the response is at most a few seconds old.</summary>
+    public Task ServeProgressAsync(HttpContext context) =>
+        WriteJsonAsync(context, GetProgress(replication.Current), PageJson.Default.PageProgress);
+
+    private PageProgress GetProgress(PlacementSnapshot state)
+    {
+        lock (sync)
+        {
+            if (cachedProgress is null || (cachedProgress.Revision != state.Revision && time.GetElapsedTime(progressTimestamp) >= MaxProgressAge))
+            {
+                cachedProgress = PageProgress.Of(state);
+                progressTimestamp = time.GetTimestamp();
+            }
+
+            return cachedProgress;
+        }
+    }
+
+    private static bool TryParseId(string? text, out ulong id) =>
+        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
+
+    private static Task WriteErrorAsync(HttpContext context, int statusCode, string reason)
+    {
+        context.Response.Headers.CacheControl = "no-store";
+        context.Response.StatusCode = statusCode;
+        return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
+    }
+
+    private static Task WriteJsonAsync<T>(HttpContext context, T response, JsonTypeInfo<T> typeInfo)
+    {
+        context.Response.Headers.CacheControl = "no-store";
+        return context.Response.WriteAsJsonAsync(response, typeInfo, cancellationToken: context.RequestAborted);
+    }
+}

@@ -1,0 +1,110 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>
+/// Validates and converts the fields of one request, and collects all errors. Each error names the field, the value and
+/// the limit. An invalid field is converted to a placeholder value, so that the remaining fields are still checked.
+/// </summary>
+internal sealed class RequestValidator
+{
+    private readonly List<string> errors = [];
+
+    /// <summary>Throws INVALID_ARGUMENT if any field was invalid.</summary>
+    public void EnsureValid()
+    {
+        if (errors.Count > 0)
+        {
+            throw RpcStatus.InvalidArgument(string.Join("; ", errors));
+        }
+    }
+
+    /// <summary>Returns the command, or throws INVALID_ARGUMENT if the command or any field is invalid.</summary>
+    public T EnsureValid<T>(T command)
+        where T : Command
+    {
+        AddError(command.Validate());
+        EnsureValid();
+        return command;
+    }
+
+    /// <summary>Parses a worker id: a positive decimal number without a sign or leading zeros.</summary>
+    public ulong ParseWorkerId(string text) => ParseId("worker_id", text);
+
+    /// <summary>Parses an id: a positive decimal number without a sign or leading zeros.</summary>
+    public ulong ParseId(string field, string text)
+    {
+        AddError(WorkerRule.ValidateId(text, out var id, field));
+        return id;
+    }
+
+    /// <summary>Rejects a wildcard address. The address format is validated later, by the command.</summary>
+    public string RequireNonWildcard(string field, string address)
+    {
+        if (HostPort.TryParse(address, out var parsed) && parsed is { Host.Length: > 0, IsWildcard: true })
+        {
+            AddError($"{field} {QuotedText.Of(address)} is a wildcard, which clients cannot connect to");
+        }
+
+        return address;
+    }
+
+    /// <summary>Rejects a negative number.</summary>
+    public long RequireNonNegative(string field, long value)
+    {
+        if (value < 0)
+        {
+            AddError(string.Create(CultureInfo.InvariantCulture, $"{field} {value} must not be negative"));
+        }
+
+        return value;
+    }
+
+    /// <summary>
+    /// Converts a percentage to thousandths of a percent, 0 to 100,000. A busy worker may report more than 100 % by
+    /// rounding up or by summing its cores. Such values are capped, so that the heartbeat is not rejected.
+    /// </summary>
+    public int ToMilliPercent(string field, float percent) => (int)Math.Min(
+        ToThousandths(field, percent, RequestBounds.MaxPercent), RequestBounds.HundredPercentInMilliPercent);
+
+    /// <summary>Converts a rate to thousandths.</summary>
+    public long ToMilliRate(string field, float rate) => ToThousandths(field, rate, RequestBounds.MaxRate);
+
+    /// <summary>Parses the distance function; empty means cosine.</summary>
+    public Distance ParseDistance(string text)
+    {
+        if (!DistanceName.TryParse(text, out var distance))
+        {
+            AddError($"distance {QuotedText.Of(text)} must be {DistanceName.Allowed}");
+            return Domain.Collections.Distance.Cosine;
+        }
+
+        return distance;
+    }
+
+    private long ToThousandths(string field, float value, double max)
+    {
+        // NaN fails both comparisons. Values that round to zero count as zero, even negative ones.
+        var thousandths = Math.Round(value * 1000.0, MidpointRounding.AwayFromZero);
+        if (thousandths >= 0 && value <= max)
+        {
+            return (long)thousandths;
+        }
+
+        AddError(string.Create(CultureInfo.InvariantCulture, $"{field} {value} must be from 0 to {max}"));
+        return 0;
+    }
+
+    private void AddError(string? error)
+    {
+        if (error is not null)
+        {
+            errors.Add(error);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Assignments;
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Decision = Vectron.PlacementDriver.Protocol.Admin.V1.Decision;
+using SchedulingPause = Vectron.PlacementDriver.Protocol.Admin.V1.SchedulingPause;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
+
+/// <summary>Builds the responses of <see cref="OperationsService"/>.</summary>
+internal static class OperationsResponses
+{
+    // This limit is generous for a human reader, and keeps a response far below gRPC's 4 MiB limit.
+    private const int MaxListedItems = 1_000;
+
+    public static ExplainShardResponse Of(ShardExplanation explanation)
+    {
+        var response = new ExplainShardResponse { Revision = explanation.Revision };
+        response.Sentences.AddRange(explanation.Sentences);
+        response.Decisions.AddRange(explanation.Decisions.Select(decision => new Decision
+        {
+            Decider = decision.Decider,
+            Verdict = decision.Verdict switch { Verdict.Yes => "yes", Verdict.Throttle => "throttle", _ => "no" },
+            Sentence = decision.Reason,
+        }));
+        return response;
+    }
+
+    public static PlanMovesResponse Of(MovePlan plan, PlacementSnapshot snapshot, PlacementSnapshot? hypotheticalState, bool canApply)
+    {
+        var response = new PlanMovesResponse
+        {
+            Revision = plan.Revision,
+            Hash = canApply ? plan.Hash : "",
+            Total = plan.Moves.Length,
+        };
+        response.Moves.AddRange(plan.Moves.Take(MaxListedItems).Select(move => new PlannedMove
+        {
+            ShardId = move.ShardId,
+            Kind = MoveName.Of(move.Kind),
+            SourceWorkerId = move.SourceId,
+            TargetWorkerId = move.TargetId,
+            ShardEpoch = move.Epoch,
+            Reason = move.Reason,
+        }));
+        response.Sentences.AddRange(plan.Describe(snapshot, hypotheticalState));
+        return response;
+    }
+
+    public static CanStopResponse Of(StopForecast forecast, long revision)
+    {
+        var response = new CanStopResponse
+        {
+            CanStop = forecast.CanStop,
+            Shards = forecast.ShardCount,
+            ShardsLosingQuorum = forecast.ShardsLosingQuorum.Length,
+            ShardsLosingRedundancy = forecast.ShardsLosingRedundancy.Length,
+            ShardsWithoutQuorumAlready = forecast.ShardsWithoutQuorum.Length,
+            ShardsWithoutRefill = forecast.UnrepairableShards.Length,
+            ShardsRouted = forecast.RoutedShardCount,
+            ShardsLosingQuorumWithMaintenance = forecast.LosingQuorumWithMaintenanceCount,
+            Revision = revision,
+        };
+        response.Sentences.AddRange(forecast.Sentences);
+        response.WorkerIds.AddRange(forecast.WorkerIds.Select(id => id.ToString(CultureInfo.InvariantCulture)));
+        response.LosingQuorum.AddRange(forecast.ShardsLosingQuorum.Take(MaxListedItems));
+        return response;
+    }
+
+    public static GetProgressResponse Of(MoveProgress progress, PlacementSnapshot snapshot)
+    {
+        var response = new GetProgressResponse
+        {
+            Revision = progress.Revision,
+            OnTheirWay = progress.MovingShards.Length,
+            Wanted = progress.PlannedCount,
+            CompletedLately = progress.RecentlyCompletedCount,
+            BytesLeft = progress.RemainingBytes,
+            MsLeft = progress.RemainingMs,
+        };
+        response.Sentences.AddRange(progress.Describe(snapshot));
+        response.Moves.AddRange(progress.MovingShards.Take(MaxListedItems).Select(shard => DescribeMove(snapshot, shard)));
+        return response;
+    }
+
+    public static GetSchedulingResponse DescribeScheduling(PlacementSnapshot snapshot, HealthReport health)
+    {
+        var response = new GetSchedulingResponse
+        {
+            DoubtfulCopies = string.Join("; ", health.Findings.Where(finding => finding.CheckName == "copies").Select(finding => finding.Problem)),
+        };
+        response.WorkersWithTooLongLists.AddRange(AssignmentListSize.FindUndeliverable(snapshot));
+        response.Pauses.AddRange(snapshot.Pauses.Select(pause => new SchedulingPause
+        {
+            Kind = SchedulingKindName.Of(pause.Kind),
+            SinceUnixMs = pause.SinceUnixMs,
+            Reason = pause.Reason,
+        }));
+        if (snapshot.Freeze is { } freeze)
+        {
+            response.Freeze = new Protocol.Admin.V1.ClusterFreeze
+            {
+                SinceUnixMs = freeze.SinceUnixMs,
+                Reason = freeze.Reason,
+                SeenWorkerId = freeze.SeenWorkerId,
+                SeenShardId = freeze.SeenShardId,
+                SeenShardEpoch = freeze.SeenShardEpoch,
+            };
+            var review = FreezeReview.Of(snapshot, freeze);
+            response.Freeze.DivergingShardIds.AddRange(review.ShardsWithDifferentMembers.Take(MaxListedItems));
+            response.Freeze.UnheardShards = review.UnreportedShards.Length;
+            response.Freeze.Obstacles.AddRange(review.Obstacles.Select(obstacle => obstacle.ToString()));
+        }
+
+        return response;
+    }
+
+    private static MoveOnItsWay DescribeMove(PlacementSnapshot snapshot, Shard shard)
+    {
+        var move = shard.Move!;
+        return new MoveOnItsWay
+        {
+            ShardId = shard.Id,
+            Collection = shard.Collection,
+            Kind = MoveName.Of(move.Kind),
+            SourceWorkerId = move.SourceId,
+            TargetWorkerId = move.TargetId,
+            Phase = MoveName.Of(move.Phase),
+            StartedUnixMs = move.StartedUnixMs,
+            PhaseSinceUnixMs = move.PhaseSinceUnixMs,
+            Attempts = move.Attempts,
+            WaitsFor = MoveProgress.DescribeWait(snapshot, shard),
+            Reason = move.Reason,
+        };
+    }
+}

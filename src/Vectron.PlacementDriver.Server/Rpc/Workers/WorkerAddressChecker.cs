@@ -1,0 +1,74 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Server.Diagnostics;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Workers;
+
+/// <summary>
+/// Checks the addresses with which workers register. A worker is identified by its Raft address, ignoring case. If two
+/// workers share a Raft address, for example because a configuration was copied, they look like a single worker that
+/// keeps changing its gRPC address, and routes alternate between the two workers. This class detects that situation and
+/// warns the operator.
+/// </summary>
+internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex, OperatorNotices notices, TimeProvider time, ILoggerFactory loggerFactory)
+{
+    private const int MaxTrackedChanges = 10_000;
+
+    // A return to the previous gRPC address within this time indicates two workers, not one worker that has moved.
+    private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(30);
+
+    // Keep the category name of earlier releases: operators filter by it.
+    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Rpc.WorkerAddresses");
+
+    private readonly Lock sync = new();
+    private readonly Dictionary<string, (string OldGrpcAddress, long Timestamp)> addressChanges = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Checks a registration and returns it with the Raft address in its stored casing.</summary>
+    /// <param name="state">The newest state on this node.</param>
+    /// <param name="registration">The worker's registration.</param>
+    public RegisterWorker CheckAndNormalize(PlacementSnapshot state, RegisterWorker registration)
+    {
+        var storedAddress = addressIndex.FindStoredAddress(state, registration.RaftAddress);
+        if (storedAddress is not null && state.FindWorker(state.WorkerIdsByRaftAddress[storedAddress]) is { } worker
+            && !worker.GrpcAddress.Equals(registration.GrpcAddress, StringComparison.OrdinalIgnoreCase))
+        {
+            RecordAddressChange(worker, registration.GrpcAddress);
+        }
+
+        return storedAddress is null ? registration : registration with { RaftAddress = storedAddress };
+    }
+
+    private void RecordAddressChange(Worker worker, string newGrpcAddress)
+    {
+        lock (sync)
+        {
+            var isFlapping = addressChanges.TryGetValue(worker.RaftAddress, out var lastChange)
+                && lastChange.OldGrpcAddress.Equals(newGrpcAddress, StringComparison.OrdinalIgnoreCase)
+                && time.GetElapsedTime(lastChange.Timestamp) < FlappingWindow;
+            if (addressChanges.Count >= MaxTrackedChanges)
+            {
+                addressChanges.Clear();
+            }
+
+            addressChanges[worker.RaftAddress] = (worker.GrpcAddress, time.GetTimestamp());
+            if (!isFlapping)
+            {
+                return;
+            }
+        }
+
+        string[] addresses = [worker.GrpcAddress, newGrpcAddress];
+        var bothAddresses = string.Join(" and ", addresses.Order(StringComparer.OrdinalIgnoreCase));
+        if (notices.Add($"two workers, {bothAddresses}, register with the same raft address {worker.RaftAddress} and are both treated as worker {worker.Id}: give each its own address"))
+        {
+            Log.SameAddress(logger, worker.RaftAddress, bothAddresses, worker.Id);
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(3111, LogLevel.Error, "Two workers, {GrpcAddresses}, register with the same raft address {RaftAddress} and are both treated as worker {WorkerId}, so requests reach either of them. Give each its own address")]
+        public static partial void SameAddress(ILogger logger, string raftAddress, string grpcAddresses, ulong workerId);
+    }
+}

@@ -1,0 +1,59 @@
+namespace Vectron.PlacementDriver.Server.Scheduling;
+
+/// <summary>
+/// Tracks when each shard's leader last reported the shard's members. Uses only four bytes per shard, because there may
+/// be a million shards. Thread-safe.
+/// </summary>
+internal sealed class MembershipReportTimes
+{
+    private const int PageSize = 1024;
+
+    private readonly Lock sync = new();
+    private readonly Dictionary<ulong, int[]> pages = [];
+    private readonly HashSet<ulong> reporters = [];
+    private long startUnixMs;
+
+    /// <summary>Clears all reports and sets the start time to now.</summary>
+    public void Restart(long nowUnixMs)
+    {
+        lock (sync)
+        {
+            pages.Clear();
+            reporters.Clear();
+            startUnixMs = nowUnixMs;
+        }
+    }
+
+    /// <summary>Records that a worker has reported a shard's members.</summary>
+    public void Record(ulong workerId, ulong shardId, long nowUnixMs)
+    {
+        lock (sync)
+        {
+            reporters.Add(workerId);
+            if (!pages.TryGetValue(shardId / PageSize, out var page))
+            {
+                pages[shardId / PageSize] = page = new int[PageSize];
+            }
+
+            page[shardId % PageSize] = (int)Math.Clamp((nowUnixMs - startUnixMs) / 1000, 0, int.MaxValue);
+        }
+    }
+
+    /// <summary>Whether a worker has reported the members of any shard.</summary>
+    public bool HasReported(ulong workerId)
+    {
+        lock (sync)
+        {
+            return reporters.Contains(workerId);
+        }
+    }
+
+    /// <summary>Returns when a shard's members were last reported; the start time if there was no report.</summary>
+    public long GetLastReportUnixMs(ulong shardId)
+    {
+        lock (sync)
+        {
+            return startUnixMs + (pages.TryGetValue(shardId / PageSize, out var page) ? page[shardId % PageSize] * 1000L : 0);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text;
+using Grpc.Core;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Vectron.PlacementDriver.Server.Security;
+
+/// <summary>
+/// Identifies the caller: by its bearer token if the call has a token, and otherwise by the connection's certificate.
+/// </summary>
+internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider time)
+{
+    private const string BearerPrefix = "Bearer ";
+    private const string BasicPrefix = "Basic ";
+
+    private static readonly AuthenticationResult MalformedHeaderResult =
+        AuthenticationResult.Failure("the authorization header is neither \"Bearer TOKEN\" nor \"Basic\" with the token as the password");
+
+    /// <summary>Returns the caller's identity for a call that passed access control; null if TLS is off.</summary>
+    public static Identity? GetIdentity(ServerCallContext call) => call.GetHttpContext().Features.Get<Identity>();
+
+    /// <summary>Whether TLS is on and the caller is not authenticated.</summary>
+    public static bool IsUnauthenticated(HttpContext context) =>
+        context.Features.Get<CallerFeature>() is not null && context.Features.Get<Identity>() is null;
+
+    /// <summary>Identifies the caller.</summary>
+    public AuthenticationResult Authenticate(HttpContext context)
+    {
+        var connection = context.Features.Get<CallerFeature>();
+        if (connection is { Credentials.Superseded.IsCompleted: true })
+        {
+            // Close the connection gracefully, so that the client reconnects with the current credentials.
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+
+        var authorization = context.Request.Headers.Authorization;
+        if (authorization.Count > 0)
+        {
+            return ReadToken(authorization.ToString()) is { } token ? credentials.Current.Tokens.Authenticate(token) : MalformedHeaderResult;
+        }
+
+        return connection is null ? AuthenticationResult.Anonymous
+            : connection.AuthenticationResult.Identity is { } identity && connection.NotAfter < time.GetUtcNow()
+                ? AuthenticationResult.Failure($"the certificate of {identity} has expired: renew it and connect again")
+                : connection.AuthenticationResult;
+    }
+
+    private static string? ReadToken(string authorization)
+    {
+        if (authorization.StartsWith(BearerPrefix, StringComparison.OrdinalIgnoreCase))
+        {
+            return authorization[BearerPrefix.Length..].Trim();
+        }
+
+        if (!authorization.StartsWith(BasicPrefix, StringComparison.OrdinalIgnoreCase))
+        {
+            return null;
+        }
+
+        // RFC 7617: user:password. The token is the password, for browsers and scrapers that support only Basic
+        // authentication.
+        var bytes = new byte[authorization.Length];
+        return Convert.TryFromBase64String(authorization[BasicPrefix.Length..].Trim(), bytes, out var length)
+            && Encoding.UTF8.GetString(bytes, 0, length) is var userAndPassword
+            && userAndPassword.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colonIndex
+                ? userAndPassword[(colonIndex + 1)..]
+                : null;
+    }
+}

@@ -1,0 +1,49 @@
+using System.Net;
+using System.Threading.RateLimiting;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Security;
+
+/// <summary>Limits the call rate of each identity with a token bucket that holds one second's worth of calls.</summary>
+internal sealed class CallerRateLimiter : IDisposable
+{
+    private readonly PartitionedRateLimiter<object> limiter;
+
+    public CallerRateLimiter(PlacementDriverOptions options) => limiter = PartitionedRateLimiter.Create<object, object>(
+        caller => caller switch
+        {
+            // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
+            Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(caller),
+            Identity { Role: Role.Gateway or Role.Operator } => CreateBucket(caller, options.GatewayRateLimit),
+            _ => CreateBucket(caller, options.WorkerRateLimit),
+        });
+
+    /// <summary>Takes a token from the caller's bucket; false if the caller is over its limit.</summary>
+    /// <param name="identity">
+    /// The caller's identity; null for anonymous callers, which share one bucket per address.
+    /// </param>
+    /// <param name="address">The caller's address.</param>
+    /// <param name="allowsAnonymous">Whether the call allows anonymous access.</param>
+    public bool TryAcquire(Identity? identity, IPAddress? address, bool allowsAnonymous)
+    {
+        var remoteAddress = address ?? IPAddress.None;
+        using var lease = limiter.AttemptAcquire((object?)identity ?? (allowsAnonymous ? new AnonymousEndpointKey(remoteAddress) : remoteAddress));
+        return lease.IsAcquired;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => limiter.Dispose();
+
+    private static RateLimitPartition<object> CreateBucket(object caller, int callsPerSecond) =>
+        RateLimitPartition.GetTokenBucketLimiter(caller, _ => new TokenBucketRateLimiterOptions
+        {
+            TokenLimit = callsPerSecond,
+            TokensPerPeriod = Math.Max(1, callsPerSecond / 10),
+            ReplenishmentPeriod = callsPerSecond < 10 ? TimeSpan.FromSeconds(1.0 / callsPerSecond) : TimeSpan.FromMilliseconds(100),
+            AutoReplenishment = true,
+        });
+
+    // Calls that allow anonymous access have their own bucket, so that refused calls cannot make a health check from
+    // the same address fail.
+    private sealed record AnonymousEndpointKey(IPAddress Address);
+}

@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Vectron.PlacementDriver.Server.Security;
+
+/// <summary>
+/// Closes a connection when the client's certificate expires. The client is asked to reconnect a minute before the
+/// expiry, so that no call fails if the client has renewed its certificate. Streams that are still open a minute after
+/// the expiry, such as watches, are aborted.
+/// </summary>
+internal sealed class ConnectionExpiryMonitor(TimeProvider time)
+{
+    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(1);
+
+    // A timer cannot wait longer than 49 days.
+    private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromDays(30);
+
+    /// <summary>Monitors a connection until it closes.</summary>
+    /// <param name="connection">The connection, after its handshake.</param>
+    /// <param name="notAfter">When the client's certificate expires.</param>
+    /// <param name="shouldAbortStreams">
+    /// Whether to abort open streams too. False between nodes, so that the cluster keeps its majority over existing
+    /// connections even after the certificates expire.
+    /// </param>
+    public async Task MonitorAsync(ConnectionContext connection, DateTimeOffset notAfter, bool shouldAbortStreams)
+    {
+        try
+        {
+            // A client that connects shortly before the expiry has no new certificate yet, so do not ask it to
+            // reconnect early.
+            var hasTimeToRenew = notAfter - time.GetUtcNow() > 2 * Margin;
+            await WaitUntilAsync(hasTimeToRenew ? notAfter - Margin : notAfter, connection.ConnectionClosed);
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+            if (shouldAbortStreams)
+            {
+                await WaitUntilAsync(notAfter + Margin, connection.ConnectionClosed);
+                connection.Abort(new ConnectionAbortedException("the client's certificate has expired"));
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The connection has already ended.
+        }
+    }
+
+    private async Task WaitUntilAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
+    {
+        for (TimeSpan remaining; (remaining = deadline - time.GetUtcNow()) > TimeSpan.Zero;)
+        {
+            // Rounded up, because timers count whole milliseconds and would not wait for less than a millisecond.
+            var delay = remaining < MaxTimerDelay ? TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)) : MaxTimerDelay;
+            await Task.Delay(delay, time, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using Grpc.AspNetCore.Server;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Vectron.PlacementDriver.Server.Security;
+
+/// <summary>
+/// Refuses a gRPC call whose path is not exactly the method's name. Routing ignores letter case and a trailing slash,
+/// but the audit log, the metrics and load shedding look up a call by its exact name.
+/// </summary>
+internal static class ExactMethodPathMiddleware
+{
+    /// <summary>Calls the next handler, or refuses the call. Runs between routing and the endpoints.</summary>
+    public static Task InvokeAsync(HttpContext context, RequestDelegate next)
+    {
+        if (context.GetEndpoint()?.Metadata.GetMetadata<GrpcMethodMetadata>() is not { } call || IsExactPath(context, call.Method.FullName))
+        {
+            return next(context);
+        }
+
+        // The same status as for any unknown method.
+        return RefusalResponse.WriteAsync(
+            context, new Status(StatusCode.Unimplemented, $"unknown method: the path must be exactly {call.Method.FullName}"));
+    }
+
+    // Compares the raw target, because Request.Path is decoded and omits the query string.
+    private static bool IsExactPath(HttpContext context, string name) =>
+        context.Request.Path.Value == name && context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget == name;
+}

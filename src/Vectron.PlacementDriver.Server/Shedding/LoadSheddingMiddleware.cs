@@ -1,0 +1,38 @@
+using System.Diagnostics.Metrics;
+using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Security;
+
+namespace Vectron.PlacementDriver.Server.Shedding;
+
+/// <summary>
+/// Refuses calls that would wait too long. It runs as early as possible, before routing and before the request is read.
+/// <see cref="Rpc.Calls.RpcInterceptor"/> counts the admitted calls.
+/// </summary>
+internal sealed class LoadSheddingMiddleware
+{
+    private readonly AdmissionLimiters limiters;
+
+    public LoadSheddingMiddleware(AdmissionLimiters limiters, IMeterFactory meters)
+    {
+        this.limiters = limiters;
+        meters.Create(ServerMetrics.MeterName).CreateObservableCounter(
+            "vectron.pd.rpc.shed",
+            () => limiters.All.Select(static limiter => new Measurement<long>(limiter.RefusedCount, new KeyValuePair<string, object?>("what", limiter.CallKind))),
+            "{call}",
+            "Calls refused because they would have waited too long, by kind: reads or writes.");
+    }
+
+    /// <summary>Calls the next handler, or refuses the call.</summary>
+    public Task InvokeAsync(HttpContext context, RequestDelegate next)
+    {
+        if (!limiters.IsShedding
+            || limiters.FindRule(context.Request.Path.Value ?? "") is not { } rule
+            || rule.Limiter.FindRefusal(rule.IsBulk) is not { } refusal)
+        {
+            return next(context);
+        }
+
+        RefusalResponse.Write(context.Response, refusal);
+        return Task.CompletedTask;
+    }
+}

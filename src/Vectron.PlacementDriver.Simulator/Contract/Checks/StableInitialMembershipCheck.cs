@@ -1,0 +1,43 @@
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
+
+/// <summary>Checks that a shard's members do not change before its group has a leader.</summary>
+internal sealed class StableInitialMembershipCheck : IContractCheck
+{
+    private readonly Dictionary<ulong, string> firstSeenMembers = [];
+
+    public string Name => "frozen-until-led";
+
+    public string Rule =>
+        "A shard's replicas and initial_members do not change until a leader is reported.";
+
+    public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
+    {
+        if (exchange is not { Request: HeartbeatRequest request, Assignments: { } list }
+            || cluster.FindSender(request) is { IsSearchOnly: true })
+        {
+            yield break;
+        }
+
+        foreach (var item in list.Items)
+        {
+            if (cluster.Shards.GetValueOrDefault(item.ShardId) is { WasLeaderReported: true })
+            {
+                continue;
+            }
+
+            var currentMembers = string.Join(", ", item.Replicas.Order()) + " at "
+                + string.Join(", ", item.InitialMembers.Select(member => $"{member.Key}:{member.Value}"));
+            if (firstSeenMembers.TryAdd(item.ShardId, currentMembers))
+            {
+                continue;
+            }
+
+            if (firstSeenMembers[item.ShardId] != currentMembers)
+            {
+                yield return $"shard {item.ShardId} changed its members from {firstSeenMembers[item.ShardId]} to {currentMembers}";
+            }
+        }
+    }
+}

@@ -1,6 +1,0 @@
-namespace Vectron.PlacementDriver.Simulator.Contract;
-
-/// <summary>
-/// The driver is not empty. Its existing state would be confused with the state that this run creates.
-/// </summary>
-internal sealed class UsedDriverException(string message) : Exception(message);

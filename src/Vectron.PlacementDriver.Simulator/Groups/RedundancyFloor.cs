@@ -1,0 +1,44 @@
+namespace Vectron.PlacementDriver.Simulator.Groups;
+
+/// <summary>
+/// The minimum number of live, complete replicas that the driver must keep for a shard. The minimum is the number of
+/// replicas that the shard had, minus the replicas lost to faults.
+/// </summary>
+/// <remarks>
+/// During a move a shard has one extra replica, which must not raise the minimum. The minimum therefore rises only
+/// after five minutes without membership changes, and never above the member count rounded down to an odd number.
+/// </remarks>
+internal sealed class RedundancyFloor
+{
+    private static readonly TimeSpan QuietPeriod = TimeSpan.FromMinutes(5);
+
+    private DateTimeOffset lastChangeAt;
+
+    /// <summary>The minimum number of complete replicas that must remain after a removal.</summary>
+    public int MinCompleteReplicas { get; private set; }
+
+    /// <summary>Records a membership change.</summary>
+    public void RecordMembershipChange(DateTimeOffset now) => lastChangeAt = now;
+
+    /// <summary>Lowers the minimum after a replica was lost, whatever the reason.</summary>
+    public void RecordReplicaLoss(int completeReplicas) => MinCompleteReplicas = Math.Min(MinCompleteReplicas, completeReplicas);
+
+    /// <summary>Raises the minimum if the members have not changed for long enough.</summary>
+    /// <returns>When to call this again.</returns>
+    public DateTimeOffset RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
+    {
+        var oddMemberCount = memberCount - (1 - (memberCount % 2));
+        if (Math.Min(completeReplicas, oddMemberCount) <= MinCompleteReplicas)
+        {
+            return DateTimeOffset.MaxValue;
+        }
+
+        if (now - lastChangeAt < QuietPeriod)
+        {
+            return lastChangeAt + QuietPeriod;
+        }
+
+        MinCompleteReplicas = Math.Min(completeReplicas, oddMemberCount);
+        return DateTimeOffset.MaxValue;
+    }
+}

@@ -1,0 +1,122 @@
+namespace Vectron.PlacementDriver.Simulator.Groups;
+
+/// <summary>Simulates the processes that take time in a group: elections and catching up.</summary>
+internal sealed partial class ShardGroup
+{
+    /// <summary>Applies all events that are due.</summary>
+    public void ApplyDueEvents(DateTimeOffset now)
+    {
+        if (now < nextEventAt)
+        {
+            return;
+        }
+
+        nextEventAt = DateTimeOffset.MaxValue;
+        UpdateLeader(now);
+        UpdateReplicas(now);
+        ScheduleAt(redundancyFloor.RaiseIfStable(Members.Count, memberIds.Count(IsLiveWithoutGaps), now));
+    }
+
+    private void ScheduleAt(DateTimeOffset dueAt) => nextEventAt = dueAt < nextEventAt ? dueAt : nextEventAt;
+
+    // Re-evaluates the group immediately, after a change that may affect it.
+    private void Reevaluate(DateTimeOffset now)
+    {
+        nextEventAt = now;
+        ApplyDueEvents(now);
+    }
+
+    private void UpdateLeader(DateTimeOffset now)
+    {
+        var hasQuorum = HasQuorum;
+        HasFormed |= hasQuorum;
+        if (Leader != 0 && !(hasQuorum && Members.ContainsKey(Leader) && IsLive(Leader)))
+        {
+            Leader = 0;
+        }
+
+        if (Leader != 0)
+        {
+            return;
+        }
+
+        var candidates = hasQuorum ? memberIds.Where(IsLive).ToArray() : [];
+        // Only the candidates with the longest log can win an election.
+        var longestLog = candidates.Select(workerId => GetAppliedCount(replicas[workerId])).DefaultIfEmpty().Max();
+        candidates = [.. candidates.Where(workerId => GetAppliedCount(replicas[workerId]) == longestLog)];
+        if (candidates.Length == 0)
+        {
+            electionEndsAt = null;
+            ClearKnownLeader();
+            return;
+        }
+
+        var randomBits = SplitMix.Of(seed ^ (shardId << 20) ^ (term + 1));
+        electionEndsAt ??= now + (timings.ElectionTime * (1 + ((randomBits >> 40) / (double)(1 << 24))));
+        if (now >= electionEndsAt)
+        {
+            electionEndsAt = null;
+            SetLeader(candidates[randomBits % (ulong)candidates.Length], now);
+        }
+        else
+        {
+            ScheduleAt(electionEndsAt.Value);
+        }
+    }
+
+    private void UpdateReplicas(DateTimeOffset now)
+    {
+        foreach (var workerId in memberIds)
+        {
+            if (replicas.GetValueOrDefault(workerId) is not { IsRunning: true } replica)
+            {
+                continue;
+            }
+
+            if (!replica.IsComplete && Leader != 0)
+            {
+                replica.CatchUpEndsAt ??= now + timings.CatchUpTime;
+                replica.IsComplete = now >= replica.CatchUpEndsAt;
+                ScheduleAt(replica.IsComplete ? DateTimeOffset.MaxValue : replica.CatchUpEndsAt.Value);
+            }
+
+            if (replica is { IsComplete: true, IsInSync: false } && Leader != 0)
+            {
+                CatchUp(replica);
+            }
+
+            replica.WasComplete |= replica.IsComplete;
+            // A member that starts late also learns the leader, from the leader's heartbeats.
+            replica.KnownLeaderId = Leader != 0 ? Leader : replica.KnownLeaderId;
+        }
+    }
+
+    // Clears the known leader when no election is possible. During a normal election, members still report the old
+    // leader.
+    private void ClearKnownLeader()
+    {
+        foreach (var replica in replicas.Values)
+        {
+            replica.KnownLeaderId = 0;
+        }
+    }
+
+    private void SetLeader(ulong workerId, DateTimeOffset now)
+    {
+        term++;
+        Leader = workerId;
+        if (!replicas[workerId].IsInSync)
+        {
+            CatchUp(replicas[workerId]);
+        }
+
+        nextEventAt = now;
+    }
+
+    private void OnMembershipChanged(DateTimeOffset now)
+    {
+        ConfigChangeId++;
+        redundancyFloor.RecordMembershipChange(now);
+        Reevaluate(now);
+    }
+}

@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+
+namespace Vectron.PlacementDriver.Simulator.Scenarios;
+
+/// <summary>Computes the minimum number of replica moves that lead to an even placement.</summary>
+internal static class MinimumMoves
+{
+    /// <summary>
+    /// Every replica on an unusable worker must be replaced, and every usable worker must reach its even share. One
+    /// move can serve both purposes, so the result is the larger of the two counts.
+    /// </summary>
+    /// <param name="initialReplicaCounts">The replica count by worker number before the first step.</param>
+    /// <param name="usableWorkers">The workers that may hold replicas at the end.</param>
+    public static int Compute(ImmutableSortedDictionary<int, int> initialReplicaCounts, ImmutableSortedSet<int> usableWorkers)
+    {
+        var replicasToReplace = initialReplicaCounts.Where(worker => !usableWorkers.Contains(worker.Key)).Sum(worker => worker.Value);
+        var evenShare = usableWorkers.IsEmpty ? 0 : initialReplicaCounts.Values.Sum() / usableWorkers.Count;
+        var shortfall = usableWorkers.Sum(number => Math.Max(0, evenShare - initialReplicaCounts.GetValueOrDefault(number)));
+        return Math.Max(replicasToReplace, shortfall);
+    }
+}

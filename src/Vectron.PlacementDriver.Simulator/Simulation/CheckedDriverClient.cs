@@ -1,0 +1,90 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Simulator.Contract;
+
+namespace Vectron.PlacementDriver.Simulator.Simulation;
+
+/// <summary>Wraps a driver client. Counts retries and failures, and runs the contract checks on every response.</summary>
+internal sealed class CheckedDriverClient(
+    string source, PlacementDriverClient client, RunCounters counters, ContractInspector inspector, TimeProvider time)
+{
+    private readonly long startTimestamp = time.GetTimestamp();
+
+    /// <summary>The client used to make the calls.</summary>
+    public PlacementDriverClient Client => client;
+
+    /// <summary>Makes a call.</summary>
+    /// <returns>
+    /// The response and the latency, or null if the call failed after all retries. Failures are counted.
+    /// </returns>
+    public async Task<(TResponse Response, TimeSpan Latency)?> CallAsync<TRequest, TResponse>(
+        string method,
+        TRequest request,
+        Func<TRequest, PlacementCallOptions?, CancellationToken, Task<PlacementAnswer<TResponse>>> call,
+        CancellationToken cancellationToken)
+        where TRequest : class, IMessage
+        where TResponse : class, IMessage
+    {
+        var (response, _, latency) = await TryCallAsync(method, request, call, cancellationToken);
+        return response is null ? null : (response, latency);
+    }
+
+    /// <summary>Makes a call that may be refused.</summary>
+    /// <param name="method">The RPC's name.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="call">Sends the request.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="allowedStatus">An expected error status, which is not counted as a failure.</param>
+    /// <param name="beforeCheck">
+    /// Runs before the response is checked, to fetch information that the checks need. If it returns false, the
+    /// response is treated as lost.
+    /// </param>
+    /// <returns>The response (null if the call failed after all retries), the status and the latency.</returns>
+    public async Task<(TResponse? Response, StatusCode Status, TimeSpan Latency)> TryCallAsync<TRequest, TResponse>(
+        string method,
+        TRequest request,
+        Func<TRequest, PlacementCallOptions?, CancellationToken, Task<PlacementAnswer<TResponse>>> call,
+        CancellationToken cancellationToken,
+        StatusCode? allowedStatus = null,
+        Func<TResponse, Task<bool>>? beforeCheck = null)
+        where TRequest : class, IMessage
+        where TResponse : class, IMessage
+    {
+        var deletionCount = inspector.DeletionCount;
+        var callStartTimestamp = time.GetTimestamp();
+        try
+        {
+            var result = await call(request, null, cancellationToken);
+            var latency = time.GetElapsedTime(callStartTimestamp);
+            counters.CountAttempts(result.Attempts);
+            if (beforeCheck is not null && !await beforeCheck(result.Value))
+            {
+                return (null, StatusCode.Unknown, latency);
+            }
+
+            inspector.Inspect(new Exchange
+            {
+                Source = source,
+                Method = method,
+                Node = result.Node,
+                Request = request,
+                Response = result.Value,
+                Attempts = result.Attempts,
+                CompletedAt = time.GetElapsedTime(startTimestamp),
+                DeletionCountAtSend = deletionCount,
+            });
+            return (result.Value, StatusCode.OK, latency);
+        }
+        catch (PlacementDriverException failure)
+        {
+            counters.CountAttempts(failure.Attempts);
+            if (failure.StatusCode != allowedStatus)
+            {
+                counters.CountError(method, failure.StatusCode);
+            }
+
+            return (null, failure.StatusCode, time.GetElapsedTime(callStartTimestamp));
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Simulator.Workers;
+
+/// <summary>Converts requests to those of a basic worker, which sends only the fields of the original specification.</summary>
+internal static class BasicWorkerRequests
+{
+    public static RegisterWorkerRequest From(RegisterWorkerRequest request) => new()
+    {
+        GrpcAddress = request.GrpcAddress,
+        RaftAddress = request.RaftAddress,
+        Capabilities = { request.Capabilities },
+        Timestamp = request.Timestamp,
+    };
+
+    /// <summary>
+    /// A basic worker can report a running shard only through a leader entry. If it knows no leader, it reports
+    /// leader id 0.
+    /// </summary>
+    public static HeartbeatRequest From(HeartbeatRequest heartbeat) => new()
+    {
+        WorkerId = heartbeat.WorkerId,
+        Timestamp = heartbeat.Timestamp,
+        ShardLeaderInfo =
+        {
+            heartbeat.ShardLeaderInfo,
+            heartbeat.RunningShards.Except(heartbeat.ShardLeaderInfo.Select(leaderInfo => leaderInfo.ShardId)).Select(id => new ShardLeaderInfo { ShardId = id }),
+        },
+    };
+}

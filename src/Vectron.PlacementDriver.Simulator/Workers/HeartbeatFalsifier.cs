@@ -1,0 +1,66 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Simulator.Workers;
+
+/// <summary>Falsifies a heartbeat, to simulate a misbehaving worker.</summary>
+internal static class HeartbeatFalsifier
+{
+    // The worker falsely claims to run the shards with ids from 1 to this number. These shards exist in every test
+    // cluster. The driver would mistake an unknown shard id for state from another driver.
+    private const ulong ForeignShardCount = 6;
+    private const ulong NonMemberLeaderId = 1_000_000;
+
+    public static void Falsify(HeartbeatRequest heartbeat, WorkerLie lie)
+    {
+        switch (lie)
+        {
+            case WorkerLie.RunsForeignShards:
+                AddForeignShards(heartbeat);
+                break;
+            case WorkerLie.NamesStrangeLeader:
+                foreach (var leaderInfo in heartbeat.ShardLeaderInfo)
+                {
+                    leaderInfo.LeaderId = NonMemberLeaderId;
+                }
+
+                break;
+            case WorkerLie.ReportsLowerEpoch:
+                foreach (var progress in heartbeat.ShardProgress)
+                {
+                    progress.ShardEpoch = Math.Max(progress.ShardEpoch, 1) - 1;
+                }
+
+                break;
+            case WorkerLie.ClaimsToLeadAlone:
+                ReportAsOnlyMember(heartbeat);
+                break;
+            case WorkerLie.None:
+            default:
+                break;
+        }
+    }
+
+    private static void AddForeignShards(HeartbeatRequest heartbeat)
+    {
+        for (var shard = 1UL; shard <= ForeignShardCount; shard++)
+        {
+            if (!heartbeat.RunningShards.Contains(shard))
+            {
+                heartbeat.RunningShards.Add(shard);
+            }
+        }
+    }
+
+    private static void ReportAsOnlyMember(HeartbeatRequest heartbeat)
+    {
+        var workerId = ulong.Parse(heartbeat.WorkerId, CultureInfo.InvariantCulture);
+        heartbeat.ShardMembership.Clear();
+        foreach (var leaderInfo in heartbeat.ShardLeaderInfo)
+        {
+            leaderInfo.LeaderId = workerId;
+            heartbeat.ShardMembership.Add(
+                new ShardMembershipInfo { ShardId = leaderInfo.ShardId, ConfigChangeId = 1_000, NodeIds = { workerId } });
+        }
+    }
+}

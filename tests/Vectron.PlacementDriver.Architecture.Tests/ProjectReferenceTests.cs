@@ -1,0 +1,87 @@
+using System.Xml.Linq;
+
+namespace Vectron.PlacementDriver.Architecture.Tests;
+
+/// <summary>Checks project and package references against the project map in src/README.md.</summary>
+public sealed class ProjectReferenceTests
+{
+    // The allowed references. A transitive reference is listed if the project uses its types directly.
+    private static readonly Dictionary<string, string[]> AllowedReferences = new(StringComparer.Ordinal)
+    {
+        ["Protocol"] = [],
+        ["Routing"] = [],
+        ["Domain"] = ["Routing"],
+        ["Replication"] = ["Domain", "Protocol"],
+        ["Server"] = ["Domain", "Protocol", "Replication"],
+        ["Client"] = ["Protocol", "Routing"],
+        ["Simulator"] = ["Client"],
+        ["Cli"] = ["Client"],
+        ["Samples"] = ["Client"],
+    };
+
+    // Packages that only certain projects may use, by name prefix.
+    private static readonly Dictionary<string, string[]> RestrictedPackages = new(StringComparer.Ordinal)
+    {
+        ["DotNext"] = ["Replication"],
+        ["Serilog"] = ["Server"],
+        ["OpenTelemetry"] = ["Server"],
+        ["Spectre.Console"] = ["Simulator", "Cli"],
+    };
+
+    public static TheoryData<string> Projects => [.. GetProjectFiles().Select(GetShortName)];
+
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void ProjectReferences_AreAllAllowed(string project)
+    {
+        AllowedReferences.Should().ContainKey(project, "a new project must be added to AllowedReferences");
+
+        GetReferences(project, "ProjectReference").Select(GetShortName).Should().BeSubsetOf(AllowedReferences[project]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void RestrictedPackages_AreUsedOnlyWhereAllowed(string project)
+    {
+        var forbidden = GetReferences(project, "PackageReference")
+            .Where(package => RestrictedPackages.Any(rule =>
+                package.StartsWith(rule.Key, StringComparison.Ordinal) && !rule.Value.Contains(project)));
+
+        forbidden.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData("Routing")]
+    [InlineData("Domain")]
+    public void RoutingAndDomain_ReferenceNoPackages(string project) =>
+        GetReferences(project, "PackageReference").Concat(GetReferences(project, "FrameworkReference")).Should().BeEmpty();
+
+    [Theory]
+    [InlineData("Server", "DotNext")]
+    [InlineData("Domain", "Grpc")]
+    [InlineData("Domain", "Google")]
+    [InlineData("Domain", "Microsoft.Extensions")]
+    [InlineData("Client", "Vectron.PlacementDriver.Domain")]
+    [InlineData("Simulator", "Vectron.PlacementDriver.Domain")]
+    public void Usings_AvoidForbiddenNamespaces(string project, string forbiddenNamespace)
+    {
+        var offenders = Repository.GetCSharpFiles($"src/{Repository.ProjectPrefix}{project}")
+            .Where(path => File.ReadLines(path).Any(line =>
+                line.StartsWith("using ", StringComparison.Ordinal) &&
+                line.Contains($" {forbiddenNamespace}", StringComparison.Ordinal)))
+            .Select(Repository.GetRelativePath);
+
+        offenders.Should().BeEmpty();
+    }
+
+    private static string[] GetProjectFiles() =>
+        Directory.GetFiles(Path.Combine(Repository.Root, "src"), "*.csproj", SearchOption.AllDirectories);
+
+    private static string GetShortName(string projectPath) =>
+        Path.GetFileNameWithoutExtension(projectPath)[Repository.ProjectPrefix.Length..];
+
+    private static IEnumerable<string> GetReferences(string project, string elementName) =>
+        XDocument.Load(GetProjectFiles().Single(path => GetShortName(path) == project))
+            .Descendants(elementName)
+            .Select(reference => reference.Attribute("Include")!.Value);
+}

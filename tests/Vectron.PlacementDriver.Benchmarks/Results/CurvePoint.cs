@@ -1,4 +1,0 @@
-namespace Vectron.PlacementDriver.Benchmarks.Results;
-
-/// <summary>A point of a chart's line.</summary>
-internal sealed record CurvePoint(double X, double Y);

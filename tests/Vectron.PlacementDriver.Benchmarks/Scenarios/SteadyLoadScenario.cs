@@ -1,0 +1,101 @@
+using Vectron.PlacementDriver.Benchmarks.Load;
+using Vectron.PlacementDriver.Benchmarks.Results;
+
+namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
+
+/// <summary>
+/// Tracks the nodes' resources under heartbeats and lookups at 70 % of the leader's capacity.
+/// <see cref="ScenarioRun.Duration"/> is the length of the whole run. The first third is a warm-up.
+/// </summary>
+internal sealed class SteadyLoadScenario() : Scenario("steady", "memory, handles and threads at 70 % load, for the duration of --seconds")
+{
+    private const double LoadFraction = 0.7;
+    private const int CapacityRounds = 6;
+    private const int WarmUpDivisor = 3;
+    private const int SamplesPerMinute = 12;
+
+    private static readonly TimeSpan CapacityRoundDuration = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
+    private static readonly LoadShape Unthrottled = new(Connections: 8, Streams: 32);
+
+    /// <inheritdoc/>
+    public override async Task RunAsync(ScenarioRun run)
+    {
+        await using var cluster = await BenchmarkFixture.StartAsync();
+        var (writeCapacity, readCapacity) = await MeasureCapacityAsync(run, cluster);
+        var load = RunLoadAsync(
+            new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), cluster,
+            Unthrottled with { CallsPerSecond = LoadFraction * writeCapacity }, Unthrottled with { CallsPerSecond = LoadFraction * readCapacity });
+        var samples = cluster.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
+        var startTimestamp = TimeProvider.System.GetTimestamp();
+        for (var sampleCount = 1; await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation)) != load; sampleCount++)
+        {
+            var seconds = TimeProvider.System.GetElapsedTime(startTimestamp).TotalSeconds;
+            foreach (var (node, nodeSamples) in cluster.Cluster.Nodes.Zip(samples))
+            {
+                nodeSamples.Add(Sample.Measure(seconds, node.ProcessId));
+            }
+
+            if (sampleCount % SamplesPerMinute == 0)
+            {
+                run.ReportProgress(FormattableString.Invariant($"{seconds / 60:F0} minutes of {run.Duration.TotalMinutes:F0}: {string.Join("; ", samples.Select(nodeSamples => nodeSamples[^1]))}"));
+            }
+        }
+
+        var (writeResult, readResult) = await load;
+        await cluster.WarnIfLeaderChangedAsync(run);
+        var afterWarmUp = samples.Select(nodeSamples => nodeSamples[(nodeSamples.Count / WarmUpDivisor)..]).ToArray();
+        run.Record(new Figure("heartbeats a second", [writeResult.SuccessesPerSecond]));
+        run.Record(new Figure("lookups a second", [readResult.SuccessesPerSecond]));
+        run.Record(new Figure("largest growth of memory", [afterWarmUp.Max(nodeSamples => ComputePercentGrowth(nodeSamples, sample => sample.Megabytes))], "%") { AtMost = 1 });
+        run.Record(new Figure("largest growth of memory, excluding mapped files", [afterWarmUp.Max(nodeSamples => ComputePercentGrowth(nodeSamples, sample => sample.AnonymousMegabytes))], "%") { AtMost = 1 });
+        run.Record(new Figure("resident memory per node at the end", [.. afterWarmUp.Select(nodeSamples => nodeSamples[^1].Megabytes)], "MB"));
+        run.Record(new Figure("memory per node at the end, excluding mapped files", [.. afterWarmUp.Select(nodeSamples => nodeSamples[^1].AnonymousMegabytes)], "MB"));
+        run.Record(new Figure("growth of handles per node", [.. afterWarmUp.Select(nodeSamples => ComputeGrowth(nodeSamples, sample => sample.Handles))]));
+        run.Record(new Figure("growth of threads per node", [.. afterWarmUp.Select(nodeSamples => ComputeGrowth(nodeSamples, sample => sample.Threads))]));
+        run.Record(new Chart("steady-memory", "Memory at 70 % load", "minutes", "MB resident", false, [.. samples.Select((nodeSamples, i) => new ChartLine(
+            $"node {i + 1}", [.. nodeSamples.Where((_, sampleIndex) => sampleIndex % SamplesPerMinute == 0).Select(sample => new ChartPoint(sample.Seconds / 60, sample.Megabytes))]))]));
+    }
+
+    private static async Task<(LoadResult Writes, LoadResult Reads)> RunLoadAsync(H2Load generator, BenchmarkFixture cluster, LoadShape writes, LoadShape reads)
+    {
+        var leader = cluster.Leader.Addresses.Grpc;
+        var writing = generator.RunAsync(leader, BenchmarkFixture.HeartbeatPayload, writes, allowRefusals: true);
+        var reading = generator.RunAsync(leader, BenchmarkFixture.LookupPayload, reads, allowRefusals: true);
+        return (await writing, await reading);
+    }
+
+    // Uses the last round, because a node is slower until the JIT compiler has finished.
+    private static async Task<(double Writes, double Reads)> MeasureCapacityAsync(ScenarioRun run, BenchmarkFixture cluster)
+    {
+        (double Writes, double Reads) capacity = default;
+        for (var round = 0; round < CapacityRounds; round++)
+        {
+            var (writes, reads) = await RunLoadAsync(new H2Load(TimeSpan.FromSeconds(1), CapacityRoundDuration, run.Cancellation), cluster, Unthrottled, Unthrottled);
+            capacity = (writes.SuccessesPerSecond, reads.SuccessesPerSecond);
+            run.ReportProgress(FormattableString.Invariant($"finding the capacity: {capacity.Writes:F0} heartbeats/s and {capacity.Reads:F0} lookups/s concurrently"));
+        }
+
+        return capacity;
+    }
+
+    // Fits a line by least squares, and returns how much it rises from the first sample to the last.
+    private static double ComputeGrowth(List<Sample> samples, Func<Sample, double> selector)
+    {
+        var (meanTime, mean) = (samples.Average(sample => sample.Seconds), samples.Average(selector));
+        var slope = samples.Sum(sample => (sample.Seconds - meanTime) * (selector(sample) - mean))
+            / samples.Sum(sample => Math.Pow(sample.Seconds - meanTime, 2));
+        return slope * (samples[^1].Seconds - samples[0].Seconds);
+    }
+
+    private static double ComputePercentGrowth(List<Sample> samples, Func<Sample, double> selector) =>
+        100 * ComputeGrowth(samples, selector) / samples.Average(selector);
+
+    private readonly record struct Sample(double Seconds, double Megabytes, double AnonymousMegabytes, int Handles, int Threads)
+    {
+        public static Sample Measure(double seconds, int processId) => new(
+            seconds, ProcessUsage.GetResidentMegabytes(processId), ProcessUsage.GetAnonymousMegabytes(processId), ProcessUsage.GetHandleCount(processId), ProcessUsage.GetThreadCount(processId));
+
+        public override string ToString() => FormattableString.Invariant($"{Megabytes:F0} MB, {AnonymousMegabytes:F0} MB without mapped files, {Handles} handles, {Threads} threads");
+    }
+}

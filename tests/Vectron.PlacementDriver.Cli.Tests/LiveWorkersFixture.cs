@@ -1,0 +1,98 @@
+using System.Text.Json;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Serving;
+
+namespace Vectron.PlacementDriver.Cli.Tests;
+
+/// <summary>
+/// Runs one node as a real process, and three simulated workers that serve the two shards of <c>docs</c> over gRPC.
+/// </summary>
+internal sealed class LiveWorkersFixture : IAsyncDisposable
+{
+    /// <summary>Enough writes to make both shards compact their logs.</summary>
+    public const int WritesToForceCompaction = 1_000;
+
+    private readonly ProcessCluster cluster;
+
+    private LiveWorkersFixture(ProcessCluster cluster)
+    {
+        this.cluster = cluster;
+        Workers = new LiveWorkers([Address]);
+        Client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Address], CallTimeout = Eventually.Limit });
+    }
+
+    public LiveWorkers Workers { get; }
+
+    public PlacementDriverClient Client { get; }
+
+    public LiveCollection Docs { get; private set; } = null!;
+
+    /// <summary>What the node has logged.</summary>
+    public string Log => cluster.Nodes[0].Output;
+
+    private string Address => cluster.Nodes[0].Addresses.Grpc;
+
+    public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 3, string distance = "cosine")
+    {
+        var fixture = new LiveWorkersFixture(await ProcessCluster.StartAsync(
+            1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}"));
+        await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == featureLevel);
+        await fixture.Workers.AddAsync(3);
+        fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", distance: distance);
+        return fixture;
+    }
+
+    public Task<CliRun> RunAsync(params string[] arguments) => InProcessCli.RunAsync([.. arguments, "--address", Address, "--timeout", "1m"]);
+
+    /// <summary>Scrubs <c>docs</c>.</summary>
+    /// <returns>The exit code, and "worker:status" for each copy that is not ok. Duplicate
+    /// entries are removed.</returns>
+    public async Task<(int ExitCode, string Findings)> ScrubAsync(params string[] arguments)
+    {
+        var run = await RunAsync(["scrub", "docs", "-o", "json", "--rate", "100000", .. arguments]);
+        using var json = JsonDocument.Parse(run.Output);
+        var findings = json.RootElement.GetProperty("copies").EnumerateArray()
+            .Select(copy => $"{copy.GetProperty("workerId")}:{copy.GetProperty("status")}")
+            .Where(finding => !finding.EndsWith(":ok", StringComparison.Ordinal));
+        return (run.ExitCode, string.Join(' ', findings.Distinct().Order(StringComparer.Ordinal)));
+    }
+
+    /// <summary>Runs a command and compares its output with a golden file.</summary>
+    public async Task ShouldMatchGoldenAsync(string name, params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+        var output = Workers.All.Aggregate(run.Output, (text, worker) => text.Replace(worker.Address, $"<worker-{worker.Id}>", StringComparison.Ordinal));
+        GoldenOutput.ShouldEqual(name, run with { Output = output }, cluster: null);
+    }
+
+    /// <summary>The ids of the workers in the route of any shard.</summary>
+    public async Task<ulong[]> GetRoutedWorkerIdsAsync()
+    {
+        var status = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
+        var addresses = status.Value.Shards.SelectMany(shard => shard.ReplicaGrpcAddresses.Append(shard.LeaderGrpcAddress)).ToHashSet();
+        return [.. Workers.All.Where(worker => addresses.Contains(worker.Address)).Select(worker => worker.Id)];
+    }
+
+    public async Task<CopyDescription[]> GetCopiesAsync() =>
+        [.. (await Client.Admin.DescribeCopiesAsync(new DescribeCopiesRequest { Collection = "docs" })).Value.Shards.SelectMany(shard => shard.Copies)];
+
+    /// <summary>Stops a worker, runs an action, and starts the worker again.</summary>
+    public async Task RunWhileStoppedAsync(LiveWorker worker, Action action)
+    {
+        await Workers.SendHeartbeatsAsync();
+        await worker.StopAsync();
+        action();
+        await Workers.SendHeartbeatsAsync();
+        await worker.StartAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Workers.DisposeAsync();
+        await Client.DisposeAsync();
+        await cluster.DisposeAsync();
+    }
+}

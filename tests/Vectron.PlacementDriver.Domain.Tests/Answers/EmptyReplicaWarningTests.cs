@@ -1,0 +1,86 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Health;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Answers;
+
+/// <summary>
+/// Tests the messages that operators see when moves are blocked because a new replica might not receive the existing
+/// vectors. The cluster has four workers and one shard on workers 1, 2 and 3. Worker 2 is the shard's leader.
+/// </summary>
+public sealed class EmptyReplicaWarningTests
+{
+    private const string DocsLink = "See docs/vectron-workers.md";
+
+    private readonly TestCluster cluster = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
+
+    public EmptyReplicaWarningTests()
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.CreateCollection("docs");
+        SendHeartbeats(appliedIndex: 150);
+    }
+
+    [Fact]
+    public void Explain_ReplicaOnASilentWorker_DoesNotPromiseAReplacement()
+    {
+        cluster.MarkUnhealthy(1);
+        SendHeartbeats(appliedIndex: 151, 2, 3);
+
+        var messages = Explain();
+
+        messages[^1].Should().StartWith("Worker 1 is silent. The replica on worker 1 stays: ").And.Contain(DocsLink).And.NotContain("repair starts");
+    }
+
+    [Fact]
+    public void Explain_DownWorkerWithCompleteCopies_AdvisesRestartingItOrDeclaringItsDiskLost()
+    {
+        cluster.MarkDown(1);
+        SendHeartbeats(appliedIndex: 151, 2, 3);
+
+        Explain()[^1].Should().EndWith("Start worker 1 again. If its disk is lost, run vectron-pd worker disk-lost 1.");
+        cluster.Apply(new RemoveWorker(1)).Message.ToString().Should()
+            .Contain("start it again").And.EndWith("vectron-pd worker disk-lost 1");
+    }
+
+    [Fact]
+    public void StopForecast_ReplicasThatCannotBeReplaced_PromisesNoReplacement()
+    {
+        var forecast = StopForecaster.Forecast(cluster.Current, [1]);
+
+        forecast.UnrepairableShards.Should().BeEmpty();
+        forecast.Sentences.TakeLast(2).Should().Equal(
+            "Shard 1 would never be repaired, because new replicas might be empty; run vectron-pd doctor for details.",
+            "They may stop. To remove them for good, drain them first.");
+    }
+
+    [Fact]
+    public void Replica_ThatMissedTooManyWrites_IsReportedAsUnverified()
+    {
+        cluster.Current.GetFindingsText("copies").Should().NotContain("might lack vectors");
+        cluster.Register(3);
+        SendHeartbeats(appliedIndex: 300, 1, 2);
+        cluster.UnixMs += 10_000;
+        SendHeartbeats(appliedIndex: 300, 1, 2, 3);
+
+        cluster.Current.GetFindingsText("copies").Should().StartWith(
+            "shard 1 has an unverified replica that might lack vectors on worker 3: check it with vectron-pd scrub 'docs', then run vectron-pd worker confirm 3");
+        Explain().Should().Contain("Worker 3 (follower) is live. Its copy is unverified and might lack vectors.");
+    }
+
+    [Fact]
+    public void Progress_WhileMovesAreBlocked_GivesTheReasonAndADocsLink() =>
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("*might be empty*see docs/vectron-workers.md.");
+
+    private IReadOnlyList<string> Explain() => [.. ShardExplainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];
+
+    private void SendHeartbeats(ulong appliedIndex, params ulong[] workerIds)
+    {
+        foreach (var id in workerIds.Length == 0 ? MoveScenario.InitialMembers : workerIds)
+        {
+            MoveScenario.SendHeartbeat(cluster, id, epoch: 1, appliedIndex);
+        }
+    }
+}

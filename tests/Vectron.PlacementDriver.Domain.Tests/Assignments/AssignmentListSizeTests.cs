@@ -1,0 +1,96 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Assignments;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.SplitMerge;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Assignments;
+
+public sealed class AssignmentListSizeTests
+{
+    private const int MaxListBytes = 4 << 20;
+
+    private static readonly ClusterSettings LargeCollectionSettings = new() { ShardsPerCollection = 4096 };
+
+    [Fact]
+    public void CreateCollection_ThatWouldMakeAnAssignmentListTooLarge_IsRefused()
+    {
+        var cluster = TestCluster.WithWorkers(3, LargeCollectionSettings);
+        var createdCount = 0;
+        while (cluster.CreateCollection($"tenant-{createdCount}") is { IsAccepted: true })
+        {
+            createdCount++;
+        }
+
+        createdCount.Should().BeInRange(2, 4);
+        cluster.GetAssignmentsJson(1).Length.Should().BeInRange(MaxListBytes / 2, MaxListBytes);
+        cluster.CreateCollection("one-more").Message.ToString().Should().Contain("4 MiB");
+        AssignmentListSize.FindUndeliverable(cluster.Current).Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Drain_WhileAllOtherAssignmentListsAreFull_IsRefusedUntilAWorkerJoins()
+    {
+        var cluster = FillAssignmentLists(TestCluster.WithWorkers(2, LargeCollectionSettings with { ReplicationFactor = 1, TrustReplicas = 1 }));
+
+        cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain(": 1 with a full assignment list");
+
+        cluster.Register(3);
+        cluster.SendHeartbeat(3);
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
+        cluster.ReportLeaders();
+        var moves = MovePlan.CreateForNextMoves(cluster.Current).Moves;
+        moves.Should().NotBeEmpty().And.OnlyContain(move => move.TargetId == 3);
+        cluster.Apply(new StartMoves([moves[0] with { TargetId = 2 }])).Message.ToString().Should().Contain("4 MiB");
+    }
+
+    [Fact]
+    public void Split_OnAWorkerWhoseAssignmentListIsFull_IsNotAllowed()
+    {
+        var cluster = FillAssignmentLists(TestCluster.WithWorkers(1, LargeCollectionSettings with { ReplicationFactor = 1 }));
+        cluster.Register(1, "", WorkerCapability.Split);
+        cluster.ReportLeaders();
+
+        // The last collection is small, so the limit on shards per collection cannot be the obstacle.
+        var shard = cluster.Current.Shards.Values.Last();
+        var obstacle = ReshapeRule.FindObstacle(
+            new PlacementContext(cluster.Current), new ReshapeStart(ReshapeKind.Split, [shard.Id], [shard.Epoch], shard.Id, CodedMessage.FromText("large")));
+
+        obstacle!.ToString().Should().Contain("4 MiB");
+    }
+
+    [Fact]
+    public void FindUndeliverable_SearchOnlyWorkerWithTooManyShards_IsReportedAndDoesNotBlockCreation()
+    {
+        var cluster = TestCluster.WithWorkers(9, LargeCollectionSettings);
+        cluster.Register(10, capabilities: "search_only");
+        cluster.SendHeartbeat(10);
+
+        for (var number = 0; number < 5; number++)
+        {
+            cluster.CreateCollection($"tenant-{number}").IsAccepted.Should().BeTrue();
+        }
+
+        AssignmentListSize.FindUndeliverable(cluster.Current).Should().Equal(10UL);
+    }
+
+    // Adds smaller and smaller collections until no assignment list has room for another shard.
+    private static TestCluster FillAssignmentLists(TestCluster cluster)
+    {
+        var createdCount = 0;
+        for (var shards = LargeCollectionSettings.ShardsPerCollection; shards > 0; shards /= 2)
+        {
+            cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", shards)])).IsAccepted.Should().BeTrue();
+            while (cluster.CreateCollection($"tenant-{createdCount:0000}").IsAccepted)
+            {
+                createdCount++;
+            }
+        }
+
+        return cluster;
+    }
+}

@@ -1,0 +1,278 @@
+using System.Text.Json;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Moves;
+
+/// <summary>
+/// Simulated workers that follow their assignment lists. Their shard groups behave like Raft groups: they track current
+/// and former members, and change nothing without a majority.
+/// </summary>
+internal sealed class SimulatedWorkers(TestCluster cluster)
+{
+    private const long HeartbeatIntervalMs = 5_000;
+    private const long MembershipIntervalMs = 15_000;
+
+    private readonly SortedDictionary<ulong, FakeRaftGroup> groups = [];
+    private readonly SortedDictionary<(ulong Worker, ulong Shard), ulong> epochs = [];
+    private readonly SortedDictionary<ulong, long> lastMembershipReportMs = [];
+
+    // For each shard epoch, the workers that the driver knew were silent when it changed the shard's members.
+    private readonly SortedDictionary<(ulong Shard, ulong Epoch), ulong[]> silentWorkersAtEpoch = [];
+
+    /// <summary>Workers that neither send heartbeats nor take part in their groups.</summary>
+    public SortedSet<ulong> DeadWorkers { get; } = [];
+
+    /// <summary>Workers that take part in their groups but cannot reach the driver.</summary>
+    public SortedSet<ulong> CutOffFromDriver { get; } = [];
+
+    /// <summary>Workers that fail to start any shard that they are not already running.</summary>
+    public SortedSet<ulong> FailingToStart { get; } = [];
+
+    /// <summary>Workers whose heartbeat responses get lost.</summary>
+    public SortedSet<ulong> LosingResponses { get; } = [];
+
+    /// <summary>Whether shards receive writes. If so, each heartbeat of a leader adds one write.</summary>
+    public bool HasWriteTraffic { get; set; } = true;
+
+    /// <summary>
+    /// Returns the load that a worker reports for a shard, given the worker id and the shard id. If this property is
+    /// null, workers report no shard loads.
+    /// </summary>
+    public Func<ulong, ulong, ShardLoad>? ShardLoadProvider { get; set; }
+
+    /// <summary>
+    /// Returns a worker's disk usage in thousandths of a percent, given its id and its number of running replicas. If
+    /// this property is null, workers report 0.
+    /// </summary>
+    public Func<ulong, int, int>? DiskUsageProvider { get; set; }
+
+    /// <summary>The number of replicas that were added to groups.</summary>
+    public int AddedReplicaCount { get; private set; }
+
+    /// <summary>Descriptions of unsafe instructions that the driver gave to workers. Tests expect none.</summary>
+    public List<string> Violations { get; } = [];
+
+    public FakeRaftGroup this[ulong shard] => groups[shard];
+
+    /// <summary>Runs until every shard has a leader that the driver knows about.</summary>
+    public SimulatedWorkers Bootstrap()
+    {
+        RunFor(30_000);
+        cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Bootstrapped);
+        return this;
+    }
+
+    /// <summary>Advances the clock while workers send heartbeats and the driver runs its periodic tasks.</summary>
+    public void RunFor(long durationMs)
+    {
+        for (var endUnixMs = cluster.UnixMs + durationMs; cluster.UnixMs < endUnixMs;)
+        {
+            cluster.UnixMs += HeartbeatIntervalMs;
+            foreach (var id in cluster.Current.Workers.Keys.Where(id => !DeadWorkers.Contains(id) && !CutOffFromDriver.Contains(id)).ToArray())
+            {
+                SendHeartbeat(id);
+            }
+
+            ElectLeaders();
+            RunScheduledTasks();
+        }
+    }
+
+    /// <summary>Sends one heartbeat of a worker and then applies the assignment list in the response.</summary>
+    public void SendHeartbeat(ulong id)
+    {
+        var isMembershipReportDue = cluster.UnixMs - lastMembershipReportMs.GetValueOrDefault(id) >= MembershipIntervalMs;
+        lastMembershipReportMs[id] = isMembershipReportDue ? cluster.UnixMs : lastMembershipReportMs.GetValueOrDefault(id);
+        var running = GetRunningShards(id).ToArray();
+        foreach (var (shard, group) in running.Where(entry => HasWriteTraffic && entry.Group.Leader == id))
+        {
+            group.ReplicateWrite();
+            _ = shard;
+        }
+
+        cluster.Apply(TestCluster.Heartbeat(id) with
+        {
+            Load = WorkerLoad.None with { DiskMilliPercent = DiskUsageProvider?.Invoke(id, running.Length) ?? 0 },
+            RunningShards = [.. running.Select(entry => entry.Shard)],
+            Leaders = [.. running.Where(entry => entry.Group.Leader != 0).Select(entry => new ShardLeaderReport(entry.Shard, entry.Group.GetLeaderSeenBy(id)))],
+            Memberships = [.. running.Where(entry => isMembershipReportDue && entry.Group.Leader == id).Select(
+                entry => new ShardMembershipReport(entry.Shard, entry.Group.ConfigChangeId, [.. entry.Group.Members]))],
+            Progress = [.. running.Select(
+                entry => new ShardProgressReport(entry.Shard, entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
+            ShardLoads = ShardLoadProvider is null ? [] : [.. running.Select(entry => ShardLoadProvider(id, entry.Shard))],
+        });
+        RecordSilentWorkers();
+        if (!LosingResponses.Contains(id))
+        {
+            ApplyAssignments(id);
+        }
+    }
+
+    /// <summary>Finds dead workers, reviews the running moves and plans new moves.</summary>
+    public void RunScheduledTasks()
+    {
+        var state = cluster.Current;
+        cluster.Apply(new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, cluster.UnixMs, 0)));
+        cluster.Apply(new MarkWorkersDown(LivenessCheck.FindDown(state, cluster.UnixMs, 0)));
+        if (ShardBootstrap.FindReplaceableShards(cluster.Current) is { IsEmpty: false } replaceableShards)
+        {
+            cluster.Apply(new ReplaceLeaderlessShards(replaceableShards));
+        }
+
+        if (MoveTimeouts.FindShardsToReview(cluster.Current, cluster.UnixMs) is { IsEmpty: false } dueShards)
+        {
+            cluster.Apply(new ReviewMoves(dueShards));
+        }
+
+        if (LeaderPlanner.Plan(cluster.Current) is { IsEmpty: false } leaders)
+        {
+            cluster.Apply(new PreferLeaders(leaders));
+        }
+
+        if (MovePlanner.Plan(cluster.Current) is { IsEmpty: false } moves)
+        {
+            var outcome = cluster.Apply(new StartMoves(moves));
+            outcome.Id.Should().Be((ulong)moves.Length, "a planned move must be valid in the state that it was planned from: {0}", outcome.Message);
+        }
+    }
+
+    /// <summary>Restarts a worker, which loses its in-memory state.</summary>
+    public void Restart(ulong id)
+    {
+        foreach (var key in epochs.Keys.Where(key => key.Worker == id).ToArray())
+        {
+            epochs.Remove(key);
+        }
+
+        foreach (var group in groups.Values)
+        {
+            group.DropInMemoryState(id);
+        }
+
+        var existingWorker = cluster.Current.FindWorker(id);
+        var registration = TestCluster.Registration((int)id);
+        cluster.Apply(existingWorker is null ? registration : registration with { Resources = existingWorker.Resources, Location = existingWorker.Location });
+    }
+
+    private void RecordSilentWorkers()
+    {
+        ulong[] silent = [.. cluster.Current.Workers.Values.Where(worker => !worker.Healthy).Select(worker => worker.Id)];
+        foreach (var shard in cluster.Current.MovingShards.Select(id => cluster.Current.Shards[id]))
+        {
+            silentWorkersAtEpoch.TryAdd((shard.Id, shard.Epoch), silent);
+        }
+    }
+
+    private IEnumerable<(ulong Shard, FakeRaftGroup Group)> GetRunningShards(ulong worker) =>
+        groups.Where(entry => entry.Value.RunningWorkers.Contains(worker)).Select(entry => (entry.Key, entry.Value));
+
+    private bool IsLive(ulong worker) => !DeadWorkers.Contains(worker);
+
+    private void ElectLeaders()
+    {
+        foreach (var group in groups.Values)
+        {
+            group.ElectLeader(IsLive);
+        }
+    }
+
+    private void ApplyAssignments(ulong id)
+    {
+        var list = cluster.GetAssignments(id).EnumerateArray().ToArray();
+        if (list.Length == 0)
+        {
+            return;
+        }
+
+        var assigned = list.ToDictionary(assignment => assignment.GetProperty("shard_info").GetProperty("shard_id").GetUInt64());
+        foreach (var (shard, group) in GetRunningShards(id).Where(entry => !assigned.ContainsKey(entry.Shard)).ToArray())
+        {
+            if (group.Members.Contains(id))
+            {
+                Violations.Add($"worker {id} was told to delete shard {shard} while it was a member");
+            }
+
+            group.StopReplica(id);
+        }
+
+        foreach (var (shard, assignment) in assigned)
+        {
+            StartReplica(id, shard, assignment);
+        }
+    }
+
+    private void StartReplica(ulong id, ulong shard, JsonElement assignment)
+    {
+        var shardInfo = assignment.GetProperty("shard_info");
+        ulong[] replicas = [.. shardInfo.GetProperty("replicas").EnumerateArray().Select(entry => entry.GetUInt64())];
+        if (FailingToStart.Contains(id) && !(groups.TryGetValue(shard, out var existingGroup) && existingGroup.RunningWorkers.Contains(id)))
+        {
+            return;
+        }
+
+        if (!groups.TryGetValue(shard, out var group))
+        {
+            if (!assignment.GetProperty("bootstrap").GetBoolean())
+            {
+                return;
+            }
+
+            groups[shard] = group = new FakeRaftGroup(replicas);
+        }
+
+        group.RunningWorkers.Add(id);
+        epochs[(id, shard)] = shardInfo.GetProperty("epoch").GetUInt64();
+        if (group.Leader == id && group.HasQuorum(IsLive))
+        {
+            ReconcileMembers(id, shard, group, replicas);
+            ApplyPreferredLeader(id, shardInfo, group);
+        }
+    }
+
+    private void ApplyPreferredLeader(ulong id, JsonElement shardInfo, FakeRaftGroup group)
+    {
+        if (cluster.Worker(id).Capabilities.Contains(WorkerCapability.LeaderTransfer)
+            && shardInfo.TryGetProperty("preferred_leader", out var preferred))
+        {
+            group.TransferLeadership([preferred.GetUInt64()], IsLive);
+        }
+    }
+
+    private void ReconcileMembers(ulong id, ulong shard, FakeRaftGroup group, ulong[] replicas)
+    {
+        if (!replicas.Contains(id))
+        {
+            group.TransferLeadership(replicas, IsLive);
+            return;
+        }
+
+        foreach (var addedMember in replicas.Where(entry => !group.Members.Contains(entry)))
+        {
+            AddedReplicaCount++;
+            if (!group.TryAddMember(addedMember))
+            {
+                Violations.Add($"worker {addedMember} was added to shard {shard} although it is a former member");
+            }
+        }
+
+        foreach (var removedMember in group.Members.Where(entry => !replicas.Contains(entry)).ToArray())
+        {
+            group.RemoveMember(removedMember);
+        }
+
+        // A member may die after the driver ordered a change and before the group applies it. The driver cannot prevent
+        // that, so this counts as a violation only if the driver already knew that the member was silent.
+        var unavailableMembers = group.Members.Where(entry => !group.RunningWorkers.Contains(entry) || !IsLive(entry)).ToArray();
+        var knownSilent = silentWorkersAtEpoch.GetValueOrDefault((shard, epochs[(id, shard)]), []);
+        if (!group.HasQuorum(IsLive) && unavailableMembers.Any(knownSilent.Contains))
+        {
+            Violations.Add($"shard {shard} lost its quorum in a membership change: members {string.Join(", ", group.Members)}, missing {string.Join(", ", unavailableMembers)}");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using System.Buffers;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
+
+/// <summary>The estimated size of a large command is at least the size of its serialized log entry.</summary>
+public sealed class CommandSizeEstimateTests
+{
+    private const int ItemCount = 1_000;
+
+    public static TheoryData<Command> LargeCommands =>
+    [
+        EmptyHeartbeat with { RunningShards = [.. Enumerable.Repeat(ulong.MaxValue, ItemCount)] },
+        EmptyHeartbeat with { Leaders = [.. Enumerable.Repeat(new ShardLeaderReport(ulong.MaxValue, ulong.MaxValue), ItemCount)] },
+        EmptyHeartbeat with { Progress = [.. Enumerable.Repeat(new ShardProgressReport(ulong.MaxValue, ulong.MaxValue, ulong.MaxValue), ItemCount)] },
+        EmptyHeartbeat with { Memberships = [.. Enumerable.Repeat(new ShardMembershipReport(ulong.MaxValue, ulong.MaxValue, [1, 2, 3]), ItemCount)] },
+        EmptyHeartbeat with { Memberships = [new ShardMembershipReport(1, 1, [.. Enumerable.Repeat(ulong.MaxValue, ItemCount)])] },
+        EmptyHeartbeat with { ShardLoads = [.. Enumerable.Repeat(new ShardLoad(ulong.MaxValue, ShardLoad.MaxVectors, ShardLoad.MaxMilliQueriesPerSecond), ItemCount)] },
+        new RegisterWorker(
+            "w:1", "w:2", [.. Enumerable.Repeat(new string('c', 255), 64)], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), string.Empty),
+    ];
+
+    private static RecordHeartbeat EmptyHeartbeat => new(1, WorkerLoad.None, [], [], [], []);
+
+    [Theory]
+    [MemberData(nameof(LargeCommands))]
+    public void EstimateBytes_LargeCommand_IsAtLeastTheSizeOfItsEntry(Command command)
+    {
+        var entry = new ArrayBufferWriter<byte>();
+        CommandBatchCodec.Write(new CommandBatch(0, [new Proposal(Guid.Empty, command)]), FeatureLevels.First, entry);
+
+        command.EstimateBytes().Should().BeGreaterThanOrEqualTo(entry.WrittenCount);
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using Microsoft.Playwright;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Page.Tests;
+
+/// <summary>A real server with workers and collections, and a browser window that shows its web page.</summary>
+internal sealed class PageFixture : IAsyncDisposable
+{
+    private static readonly string[] Zones = ["eu-1a", "eu-1b", "eu-1c"];
+
+    private readonly IBrowserContext context;
+
+    private PageFixture(InMemoryReplicationHost replication, RunningServer server, IBrowserContext context, IPage page)
+    {
+        Replication = replication;
+        Server = server;
+        this.context = context;
+        Page = page;
+        page.Console += (_, message) =>
+        {
+            if (message.Type is "error" or "warning")
+            {
+                BrowserErrors.Enqueue($"{message.Type}: {message.Text}");
+            }
+        };
+        page.PageError += (_, error) => BrowserErrors.Enqueue(error);
+        page.Request += (_, request) => RequestedUrls.Enqueue(new Uri(request.Url));
+    }
+
+    public InMemoryReplicationHost Replication { get; }
+
+    public RunningServer Server { get; }
+
+    public IPage Page { get; }
+
+    /// <summary>
+    /// The browser's console errors, warnings and uncaught exceptions, such as content security policy violations.
+    /// </summary>
+    public ConcurrentQueue<string> BrowserErrors { get; } = [];
+
+    /// <summary>The URLs that the page requested.</summary>
+    public ConcurrentQueue<Uri> RequestedUrls { get; } = [];
+
+    public static async Task<PageFixture> OpenAsync(
+        Browser browser,
+        int workerCount = 6,
+        int collectionCount = 2,
+        int width = 1400,
+        int height = 1000,
+        ColorScheme scheme = ColorScheme.Light,
+        TimeProvider? time = null)
+    {
+        time ??= TimeProvider.System;
+        var replication = new InMemoryReplicationHost(time);
+        var server = await RunningServer.StartAsync(replication, time);
+        await Eventually.TrueAsync(() => replication.Current.Peers.Count == 1);
+        // Use a long heartbeat timeout, so that no worker becomes unhealthy during a slow test.
+        replication.Restore(replication.Current with { Settings = replication.Current.Settings with { UnhealthyAfterMs = 3_600_000 } });
+        var context = await browser.NewContextAsync(width, height, scheme);
+        var fixture = new PageFixture(replication, server, context, await context.NewPageAsync());
+        await fixture.PopulateClusterAsync(workerCount, collectionCount);
+        return fixture;
+    }
+
+    /// <summary>Opens a view, for example <c>shards/3</c>, and waits until it shows the cluster.</summary>
+    public async Task NavigateAsync(string view)
+    {
+        await Page.GotoAsync(new Uri(Server.Http, $"/ui/#/{view}").ToString());
+        await Assertions.Expect(Page.Locator(".live")).ToContainTextAsync("live from node 1");
+    }
+
+    /// <summary>Marks a worker as healthy or unhealthy, as the leader would.</summary>
+    public void SetWorkerHealth(ulong workerId, bool isHealthy)
+    {
+        var state = Replication.Current;
+        Replication.Restore(state with
+        {
+            Revision = state.Revision + 1,
+            Workers = state.Workers.SetItem(workerId, state.Workers[workerId] with { Healthy = isHealthy }),
+        });
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await context.DisposeAsync();
+        await Server.DisposeAsync();
+    }
+
+    private async Task PopulateClusterAsync(int workerCount, int collectionCount)
+    {
+        for (var i = 1; i <= workerCount; i++)
+        {
+            var registration = await Server.Placement.RegisterWorkerAsync(new RegisterWorkerRequest
+            {
+                GrpcAddress = $"worker-{i}:9090",
+                RaftAddress = $"worker-{i}:9191",
+                Region = "eu-1",
+                Zone = Zones[i % Zones.Length],
+                Rack = $"r{i % 7}",
+            });
+            await Server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = registration.WorkerId });
+        }
+
+        for (var i = 1; i <= collectionCount; i++)
+        {
+            await Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = $"collection-{i:000}", Dimension = 128 });
+        }
+
+        await ReportShardLeadersAsync();
+    }
+
+    // Reports the first replica of each shard as its leader.
+    private async Task ReportShardLeadersAsync()
+    {
+        var shardsByLeader = Replication.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
+        foreach (var worker in Replication.Current.Workers.Values)
+        {
+            var heartbeat = new HeartbeatRequest
+            {
+                WorkerId = $"{worker.Id}",
+                CpuUsagePercent = 10 + (worker.Id % 80),
+                MemoryUsagePercent = 40,
+                DiskUsagePercent = 30,
+                QueriesPerSecond = 12,
+                VectorCount = 1000 * (long)worker.Id,
+            };
+            heartbeat.RunningShards.Add(worker.Shards);
+            heartbeat.ShardLeaderInfo.Add(shardsByLeader[worker.Id].Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
+            await Server.Placement.HeartbeatAsync(heartbeat);
+        }
+    }
+}

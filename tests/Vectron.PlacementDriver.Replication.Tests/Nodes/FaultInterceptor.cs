@@ -1,0 +1,87 @@
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
+
+/// <summary>A server interceptor that lets a test delay or drop the calls to a node.</summary>
+internal sealed class FaultInterceptor : Interceptor
+{
+    /// <summary>A callback that is awaited before each call is handled. It receives the method name.</summary>
+    public Func<string, Task>? BeforeCall { get; set; }
+
+    /// <summary>Called with each response to a streamed append request.</summary>
+    public Action<AppendEntriesResponse>? OnAppendResponse { get; set; }
+
+    /// <summary>Whether to drop all calls.</summary>
+    public bool ShouldDropAllCalls { get; set; }
+
+    /// <summary>The id of a node whose calls are dropped; 0 for none.</summary>
+    public ulong BlockedCallerId { get; set; }
+
+    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
+        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
+    {
+        await ApplyFaultsAsync(context);
+        return await continuation(request, context);
+    }
+
+    public override async Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requestStream, ServerCallContext context, ClientStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        await ApplyFaultsAsync(context);
+        return await continuation(requestStream, context);
+    }
+
+    /// <summary>Treats each append in a stream like a separate call.</summary>
+    public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requestStream, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
+        continuation(
+            new FaultInjectingStreamReader<TRequest>(requestStream, () => ApplyFaultsAsync(context, "AppendEntries")), new ObservingStreamWriter<TResponse>(responseStream, this), context);
+
+    private Task ApplyFaultsAsync(ServerCallContext context) => ApplyFaultsAsync(context, context.Method.Split('/')[^1]);
+
+    private async Task ApplyFaultsAsync(ServerCallContext context, string method)
+    {
+        if (ShouldDropAllCalls || (BlockedCallerId != 0 && PeerMetadata.Read(context.RequestHeaders).FromNodeId == BlockedCallerId))
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "cut off by the test"));
+        }
+
+        if (BeforeCall is { } beforeCall)
+        {
+            await beforeCall(method);
+        }
+    }
+
+    private sealed class ObservingStreamWriter<T>(IServerStreamWriter<T> stream, FaultInterceptor faults) : IServerStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get => stream.WriteOptions; set => stream.WriteOptions = value; }
+
+        public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken)
+        {
+            faults.OnAppendResponse?.Invoke((AppendEntriesResponse)(object)message!);
+            return stream.WriteAsync(message, cancellationToken);
+        }
+    }
+
+    private sealed class FaultInjectingStreamReader<T>(IAsyncStreamReader<T> stream, Func<Task> applyFaultsAsync) : IAsyncStreamReader<T>
+    {
+        public T Current => stream.Current;
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            var hasNext = await stream.MoveNext(cancellationToken);
+            if (hasNext)
+            {
+                await applyFaultsAsync();
+            }
+
+            return hasNext;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Tests.Settings;
+
+/// <summary>Tests command lines and environment variables that were written for the original Go driver.</summary>
+public sealed class GoCompatibilityTests
+{
+    private const string GoVariables = "VECTRON_DEFAULT_SHARDS=8\r VECTRON_REPLICATION_FACTOR=+5";
+
+    private readonly SettingErrors errors = new();
+
+    [Theory]
+    [InlineData("", "", "{}", 8, 5)]
+    [InlineData("-shards-per-collection 16", "", "{}", 16, 5)]
+    [InlineData("", "VECTRON_PD_REPLICATION_FACTOR=1", "{}", 8, 1)]
+    [InlineData("", "", "{\"ShardsPerCollection\": 2, \"ReplicationFactor\": 3}", 2, 3)]
+    public void Read_GoVariables_HaveTheLowestPrecedence(string flags, string environment, string appSettings, int shards, int replicationFactor)
+    {
+        var initialSettings = TestSettingsReader.Read(errors, flags, $"{GoVariables} {environment}", appSettings).InitialClusterSettings;
+
+        (initialSettings.ShardsPerCollection, initialSettings.ReplicationFactor).Should().Be((shards, replicationFactor));
+        errors.Any.Should().BeFalse();
+        errors.Warnings.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData("VECTRON_REPLICATION_FACTOR", "2", "an odd number from 1 to 7; a new cluster uses 3")]
+    [InlineData("VECTRON_REPLICATION_FACTOR", "9", "an odd number from 1 to 7; a new cluster uses 3")]
+    [InlineData("VECTRON_DEFAULT_SHARDS", "0", "a whole number from 1 to 4096; a new cluster uses 16")]
+    [InlineData("VECTRON_DEFAULT_SHARDS", "many", "a whole number from 1 to 4096; a new cluster uses 16")]
+    public void Read_UnusableGoVariable_WarnsAndUsesTheDefault(string name, string value, string rule)
+    {
+        TestSettingsReader.Read(errors, "", $"{name}={value}").InitialClusterSettings.Should().Be(ClusterSettings.Default);
+
+        errors.Any.Should().BeFalse();
+        errors.Warnings.Should().Equal($"{name} = \"{value}\" is ignored: it must be {rule}");
+    }
+
+    [Fact]
+    public void Read_EmptyGoVariable_CountsAsNotSet()
+    {
+        TestSettingsReader.Read(errors, "", "VECTRON_DEFAULT_SHARDS=").InitialClusterSettings.Should().Be(ClusterSettings.Default);
+
+        errors.Warnings.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData("", "", true)]
+    [InlineData("-grpc-addr localhost:8001", "", true)]
+    [InlineData("-http-addr localhost:8001", "", false)]
+    [InlineData("", "VECTRON_PD_HTTP_ADDR=localhost:8001", false)]
+    public void Read_HttpAddress_IsOptionalUnlessSetExplicitly(string flags, string environment, bool isOptional)
+    {
+        TestSettingsReader.Read(errors, flags, environment).IsHttpOptional.Should().Be(isOptional);
+
+        errors.Any.Should().BeFalse();
+    }
+}

@@ -1,0 +1,40 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+
+namespace Vectron.PlacementDriver.Testing.VirtualTime;
+
+/// <summary>The server-side context for a direct, in-process call.</summary>
+internal sealed class InProcessCallContext(string method) : ServerCallContext
+{
+    private readonly Metadata trailers = [];
+
+    protected override string MethodCore => method;
+
+    protected override string HostCore => "in-process";
+
+    protected override string PeerCore => "in-process";
+
+    // Always report a deadline, because the service would start its own timer for a call without a deadline.
+    protected override DateTime DeadlineCore => DateTime.UnixEpoch;
+
+    // Grpc.AspNetCore's GetHttpContext extension method reads this key.
+    protected override IDictionary<object, object> UserStateCore { get; } =
+        new Dictionary<object, object> { ["__HttpContext"] = new DefaultHttpContext() };
+
+    protected override Metadata RequestHeadersCore { get; } = [];
+
+    protected override CancellationToken CancellationTokenCore => CancellationToken.None;
+
+    protected override Metadata ResponseTrailersCore => trailers;
+
+    protected override Status StatusCore { get; set; }
+
+    protected override WriteOptions? WriteOptionsCore { get; set; }
+
+    protected override AuthContext AuthContextCore { get; } = new(null, []);
+
+    protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options) =>
+        throw new NotSupportedException();
+
+    protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => Task.CompletedTask;
+}
