@@ -60,7 +60,7 @@ internal static class ShardOutlook
             [
                 $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
                 MovePlanner.Plan(snapshot).Any(start => start.ShardId == shard.Id) ? "It starts next."
-                    : snapshot.Pauses.IsEmpty ? "It waits until fewer moves are in progress."
+                    : snapshot.Pauses.IsEmpty || MovePlanner.PlanAll(snapshot).Any(start => start.ShardId == shard.Id) ? "It waits until fewer moves are in progress."
                     : $"It waits: an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
             ]
             : null;

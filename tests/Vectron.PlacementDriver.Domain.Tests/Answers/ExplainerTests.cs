@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -77,6 +78,20 @@ public sealed class ExplainerTests
         cluster.Apply(new PauseScheduling(SchedulingKind.Repair, ""));
 
         Explain()[^1].Should().Be("It waits: an operator has paused repair.");
+    }
+
+    [Fact]
+    public void Explain_ThrottledRepairWhileBalancingIsPaused_ReportsTheMoveLimit()
+    {
+        var (busyCluster, workers) = MoveTestCluster.Create(3, MoveTestCluster.Settings with { MaxMoves = 1 });
+        busyCluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
+        busyCluster.Register(4);
+        workers.SendHeartbeat(4);
+        busyCluster.MarkDown(3);
+
+        var lastSentences = busyCluster.Current.Shards.Values.Select(shard => ShardExplainer.Explain(busyCluster.Current, shard).Sentences[^1]);
+
+        lastSentences.Should().Contain("It waits until fewer moves are in progress.").And.NotContainMatch("*paused*");
     }
 
     [Fact]
