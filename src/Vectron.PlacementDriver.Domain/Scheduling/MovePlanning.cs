@@ -16,6 +16,7 @@ internal sealed class MovePlanning
     private readonly SortedDictionary<ulong, bool> isCutOffByWorkerId = [];
     private CandidatePool? pool;
     private ulong[]? safeShardIds;
+    private bool? hasWorkersToAvoid;
 
     public MovePlanning(PlacementSnapshot snapshot, bool enforcesMoveLimits)
     {
@@ -125,14 +126,24 @@ internal sealed class MovePlanning
 
         var isThrottled = false;
         var minSeparation = neighbourLimit == (1, 0) ? Separation.Zone : Separation.Worker;
-        if (Targets.Find(shard, kind, sourceId, neighbourLimit, CanReceive, isAcceptable => Pool.FindBest(GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable))
-            is not { } target)
+
+        // A worker that failed to start one shard will probably fail again, so it is used only if no other worker can be.
+        var target = FindTarget(candidate => !ShouldAvoid(candidate.Worker) && CanReceive(candidate));
+        if (target is null && !isThrottled && (hasWorkersToAvoid ??= Context.Eligible.Any(ShouldAvoid)))
+        {
+            target = FindTarget(CanReceive);
+        }
+
+        if (target is null)
         {
             return isThrottled ? RecordThrottledMove(shard) : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
         }
 
         Add(shard, kind, sourceId, target, reason);
         return null;
+
+        Candidate? FindTarget(Func<Candidate, bool> canReceive) => Targets.Find(
+            shard, kind, sourceId, neighbourLimit, canReceive, isAcceptable => Pool.FindBest(GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable));
 
         bool CanReceive(Candidate candidate)
         {
@@ -210,6 +221,9 @@ internal sealed class MovePlanning
 
         return others;
     }
+
+    private bool ShouldAvoid(Worker worker) =>
+        Snapshot.FeatureLevel >= FeatureLevels.ReturningWorkers && FailedStartDecider.HasRecentFailure(worker, Snapshot.ClockUnixMs);
 
     private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
         !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
@@ -184,17 +185,39 @@ public sealed class RepairTests
     [Fact]
     public void Target_ThatNeverStartsTheShard_IsReplacedByAnother()
     {
-        var (cluster, workers) = MoveTestCluster.Create(5);
+        var (cluster, workers) = MoveTestCluster.Create(3);
+        cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
+        cluster.Register(4);
+        cluster.Register(5);
+        ulong[] shardIds = [.. cluster.Worker(1).Shards];
         workers.DeadWorkers.Add(1);
-        workers.FailingToStart.UnionWith([4, 5]);
-        workers.RunFor(60_000);
-        workers.FailingToStart.Remove(5);
+        workers.FailingToStart.Add(4);
 
         workers.RunFor(3_600_000);
 
         workers.Violations.Should().BeEmpty();
-        cluster.Current.Shards.Values.Count(shard => shard.Replicas.Contains(1UL) || shard.Replicas.Length < 3)
-            .Should().BeLessThan(8);
+        shardIds.Should().NotBeEmpty()
+            .And.AllSatisfy(id => cluster.Shard(id).Replicas.Should().HaveCount(3).And.Contain(5).And.NotContain(1));
+    }
+
+    [Fact]
+    public void Target_ThatFailedToStartAShard_IsStillUsedIfNoOtherWorkerIsEligible()
+    {
+        var (cluster, workers) = MoveTestCluster.Create(3);
+        cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
+        cluster.Register(4);
+        workers.DeadWorkers.Add(1);
+        workers.FailingToStart.Add(4);
+        while (cluster.Worker(4).StartFailedUnixMs == 0)
+        {
+            workers.RunFor(60_000);
+        }
+
+        workers.FailingToStart.Clear();
+        workers.RunFor(1_800_000);
+
+        cluster.Worker(4).Shards.Should().HaveCount(8);
+        cluster.ShouldBeHealthy(workers);
     }
 
     [Fact]

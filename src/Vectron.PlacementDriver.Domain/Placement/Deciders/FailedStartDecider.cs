@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
@@ -13,13 +14,15 @@ internal sealed class FailedStartDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersThatFailed.With();
 
+    /// <summary>Whether a worker recently failed to start a shard, and no move to it has been completed since.</summary>
+    public static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
+        worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
+
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
     {
         var nowUnixMs = request.Context.State.ClockUnixMs;
-        if (request.Kind == MoveKind.Rebalance
-            && request.Worker.StartFailedUnixMs is var failedUnixMs and not 0
-            && nowUnixMs - failedUnixMs < MoveLimits.BalancingCooldownMs)
+        if (request.Kind == MoveKind.Rebalance && HasRecentFailure(request.Worker, nowUnixMs))
         {
             return Verdict.No;
         }
@@ -41,7 +44,7 @@ internal sealed class FailedStartDecider : IDecider
     public CodedMessage Explain(in PlacementRequest request) =>
         Evaluate(request) == Verdict.Yes
             ? MessageCode.DeciderStartsWell.With(request.Worker.Id)
-            : HasNoRecentFailure(request)
+            : WasOnlyCancelled(request)
             ? MessageCode.DeciderMoveEndedLately.With(request.Worker.Id, request.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)
             : MessageCode.DeciderStartFailed.With(
                 request.Worker.Id,
@@ -51,8 +54,7 @@ internal sealed class FailedStartDecider : IDecider
 
     // A cancelled move also blocks the worker for a while, so that the same move is not planned again at once. But a
     // cancellation does not count as a failure.
-    private static bool HasNoRecentFailure(in PlacementRequest request) =>
+    private static bool WasOnlyCancelled(in PlacementRequest request) =>
         request.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
-        && (request.Worker.StartFailedUnixMs == 0
-            || request.Context.State.ClockUnixMs - request.Worker.StartFailedUnixMs >= MoveLimits.BalancingCooldownMs);
+        && !HasRecentFailure(request.Worker, request.Context.State.ClockUnixMs);
 }
