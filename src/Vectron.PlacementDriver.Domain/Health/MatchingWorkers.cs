@@ -23,7 +23,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     public Topology Known => known ??= new(rules.Filter([.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
 
     /// <summary>The matching workers that may get replicas now.</summary>
-    public Topology Eligible => eligible ??= new(rules.Filter(context.Eligible));
+    public Topology Eligible => eligible ??= new(context.GetEligible(rules));
 
     /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
     public Topology GetMoveTargets(MoveKind kind) => kind == MoveKind.Rebalance

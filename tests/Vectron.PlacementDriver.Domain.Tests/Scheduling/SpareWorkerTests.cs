@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Health;
@@ -43,6 +44,20 @@ public sealed class SpareWorkerTests
         workers.RunFor(900_000);
 
         cluster.Worker(5).Shards.Should().HaveCount(4).And.Contain(unmovedShardIds);
+    }
+
+    [Fact]
+    public void ReservedSpareWorker_IsNotUsedWhenTheRulesExcludeAllOtherWorkers()
+    {
+        var (cluster, workers) = CreateClusterAndAddFourthWorker();
+        cluster.Apply(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
+        cluster.Apply(new SetCollectionPlacement("docs", 3, new CollectionPlacement([], [], ["far"]), Forced: false)).IsAccepted.Should().BeTrue();
+        cluster.Register(5, zone: "far");
+
+        workers.RunFor(900_000);
+
+        cluster.Worker(5).IsServing.Should().BeTrue();
+        cluster.Worker(4).Shards.Should().BeEmpty("worker 4 is the only worker that a repair could use");
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Assignments;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -11,6 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 public sealed class PlacementContext
 {
     private readonly SortedDictionary<ulong, long> listBytesByWorkerId = [];
+    private readonly List<(CollectionPlacement Rules, ImmutableArray<Worker> Workers)> eligibleByRules = [];
     private ImmutableArray<Worker> eligibleWorkers;
 
     /// <summary>Creates the context for a state.</summary>
@@ -47,6 +49,26 @@ public sealed class PlacementContext
 
             return eligibleWorkers;
         }
+    }
+
+    /// <summary>Returns the eligible workers that satisfy a collection's rules, in order of their ids.</summary>
+    internal ImmutableArray<Worker> GetEligible(CollectionPlacement rules)
+    {
+        if (rules.IsUnrestricted)
+        {
+            return Eligible;
+        }
+
+        foreach (var cached in eligibleByRules)
+        {
+            if (cached.Rules == rules)
+            {
+                return cached.Workers;
+            }
+        }
+
+        eligibleByRules.Add((rules, rules.Filter(Eligible)));
+        return eligibleByRules[^1].Workers;
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -20,15 +21,19 @@ internal sealed class SpareWorkerDecider : IDecider
     /// <summary>Counts the spare workers of a shard.</summary>
     public static int CountSpareWorkers(PlacementContext context, Shard shard)
     {
-        var spareCount = context.Eligible.Length;
+        // Lower feature levels also count the workers that the collection's rules exclude.
+        var rules = context.State.FeatureLevel >= FeatureLevels.LastSpareWorker && context.State.FindCollection(shard.Collection) is { } collection
+            ? collection.Placement
+            : CollectionPlacement.Anywhere;
+        var spareCount = context.GetEligible(rules).Length;
         foreach (var hostId in shard.Hosts)
         {
-            spareCount -= IsEligible(context, hostId) ? 1 : 0;
+            spareCount -= IsEligible(context, rules, hostId) ? 1 : 0;
         }
 
         foreach (var formerHost in shard.FormerHosts)
         {
-            spareCount -= formerHost.WasMember && !shard.IsHost(formerHost.WorkerId) && IsEligible(context, formerHost.WorkerId) ? 1 : 0;
+            spareCount -= formerHost.WasMember && !shard.IsHost(formerHost.WorkerId) && IsEligible(context, rules, formerHost.WorkerId) ? 1 : 0;
         }
 
         return spareCount;
@@ -49,7 +54,8 @@ internal sealed class SpareWorkerDecider : IDecider
     private static bool ReservesSpareWorker(IPlacementState state) =>
         state.FeatureLevel < FeatureLevels.LastSpareWorker || state.Settings.ReserveSpareWorker == 1;
 
-    private static bool IsEligible(PlacementContext context, ulong workerId) =>
+    private static bool IsEligible(PlacementContext context, CollectionPlacement rules, ulong workerId) =>
         context.State.FindWorker(workerId) is { } worker
+        && rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is null
         && DeciderChain.EvaluateWorker(new PlacementRequest(context, worker)) == Verdict.Yes;
 }
