@@ -1,5 +1,6 @@
 using System.Buffers;
 using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
@@ -21,6 +22,7 @@ public sealed class CommandSizeEstimateTests
         EmptyHeartbeat with { Memberships = [.. Enumerable.Repeat(new ShardMembershipReport(ulong.MaxValue, ulong.MaxValue, [1, 2, 3]), ItemCount)] },
         EmptyHeartbeat with { Memberships = [new ShardMembershipReport(1, 1, [.. Enumerable.Repeat(ulong.MaxValue, ItemCount)])] },
         EmptyHeartbeat with { ShardLoads = [.. Enumerable.Repeat(new ShardLoad(ulong.MaxValue, ShardLoad.MaxVectors, ShardLoad.MaxMilliQueriesPerSecond), ItemCount)] },
+        EmptyHeartbeat with { Origins = [.. Enumerable.Repeat(new OriginReport(ulong.MaxValue, ulong.MaxValue, false, ulong.MaxValue), ItemCount)] },
         new RegisterWorker(
             "w:1", "w:2", [.. Enumerable.Repeat(new string('c', 255), 64)], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), string.Empty),
     ];

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
@@ -9,13 +10,17 @@ public sealed class SnapshotTests
     [Fact]
     public async Task Restart_AfterSnapshotAndCompaction_GivesTheSameState()
     {
-        await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 200 });
+        // Feature level 1 uses DotNext's log, which deletes its page files when it is compacted.
+        await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 200, MaxFeatureLevel = FeatureLevels.First });
+        var firstPagePath = Path.Combine(cluster.Nodes[0].Folder, "wal", "metadata", "0");
+        await cluster.PutKeysAsync(1);
+        File.Exists(firstPagePath).Should().BeTrue();
         await cluster.PutKeysAsync(1000);
         var node = cluster.Nodes[0];
         await cluster.PutUntilAsync(() => node.Raft.SnapshotIndex >= 800);
         await cluster.PutKeysAsync(10, "tail");
         var hash = node.State.Hash;
-        await TestWait.UntilAsync(() => !File.Exists(Path.Combine(node.Folder, "wal", "metadata", "0")));
+        await TestWait.UntilAsync(() => !File.Exists(firstPagePath));
 
         await node.RestartAsync();
         await cluster.WaitForLeaderAsync();

@@ -49,7 +49,7 @@ public sealed record RecordHeartbeat(
     {
         // The size of a 64-bit number and its JSON property name.
         const int BytesPerNumber = 36;
-        var numberCount = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length));
+        var numberCount = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length)) + (4 * Origins.Length);
         foreach (var report in Memberships)
         {
             numberCount += 2 + report.Members.Length;
