@@ -23,7 +23,7 @@ public sealed record ClientSecurity
 
     /// <summary>
     /// A file with a bearer token to send with each call, or null. If set, the client is identified by the token,
-    /// not by its certificate. The file is reread after five seconds.
+    /// not by its certificate. The token is cached for five seconds, and then the file is read again.
     /// </summary>
     public string? TokenFile { get; init; }
 }

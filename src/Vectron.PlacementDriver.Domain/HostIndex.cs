@@ -25,7 +25,10 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     public static bool IsMisreplicated(Shard? shard) =>
         shard is { Retiring: false } && shard.Replicas.Length != shard.ReplicationFactor;
 
-    /// <summary>Updates the index after a shard changed. A null shard means that it did not or does not exist.</summary>
+    /// <summary>
+    /// Updates the index after a shard changed. <paramref name="before"/> is null for a new shard, and
+    /// <paramref name="after"/> is null for a removed shard.
+    /// </summary>
     public void Update(ulong shardId, Shard? before, Shard? after)
     {
         if (before is not null && after is not null && HasSameIndexedFields(before, after))

@@ -18,7 +18,7 @@ internal sealed partial class PlacementDraft
     /// </summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; private set; }
 
-    /// <summary>Unassigned worker ids that unregistered workers are using, ascending; null for none.</summary>
+    /// <summary>Ids that this state never assigned but that unknown workers use, in ascending order; null for none.</summary>
     public ImmutableArray<ulong>? ReservedWorkerIds { get; private set; }
 
     /// <summary>The revision of the last command that changed something.</summary>

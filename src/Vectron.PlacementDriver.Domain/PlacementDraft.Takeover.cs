@@ -41,6 +41,8 @@ internal sealed partial class PlacementDraft
         // An unused id below the highest imported id belongs to a shard that the other driver deleted. Only ids above
         // the highest imported id count as skipped.
         NextShardId = highestShardId + 1;
+
+        // Raise the counters in the same way as at the end of a freeze.
         LeaveFreeze(
             (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + idMargin,
             NextShardId + idMargin,

@@ -100,8 +100,8 @@ public sealed record PlacementSnapshot : IPlacementState
     public ImmutableArray<IdRange> SkippedShardIds { get; init; } = [];
 
     /// <summary>
-    /// Unassigned worker ids that unregistered workers are using, ascending; null for none. New workers never get these
-    /// ids.
+    /// Worker ids that this state has not assigned, but that unregistered workers are already using. Sorted ascending;
+    /// null for none. New workers never get these ids.
     /// </summary>
     public ImmutableArray<ulong>? ReservedWorkerIds { get; init; }
 

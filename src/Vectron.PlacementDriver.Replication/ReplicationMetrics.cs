@@ -26,22 +26,22 @@ public static class ReplicationMetrics
     private static readonly Meter Meter = new(MeterName);
 
     internal static readonly Counter<long> Proposals = CreateCounter(
-        "vectron.pd.proposals", "{proposal}", "Writes that this node was asked for, by result: applied (the state machine answered), unknown (leadership moved on the way), refused (no leader in time).");
+        "vectron.pd.proposals", "{proposal}", "Writes that this node received, by result: applied (the state machine answered), unknown (the leader changed meanwhile), refused (no leader in time).");
 
     internal static readonly Counter<long> QueueFullRejections = CreateCounter(
         "vectron.pd.proposal.queue.full", "{proposal}", "Writes refused at once because the queue was full.");
 
     internal static readonly Histogram<double> QueueTime = CreateDurationHistogram(
-        "vectron.pd.proposal.queue.duration", "How long the first write of each batch waited for its place.");
+        "vectron.pd.proposal.queue.duration", "How long the first write of each batch waited in the queue.");
 
     internal static readonly Histogram<int> BatchSize = Meter.CreateHistogram(
         "vectron.pd.proposal.batch.size", "{proposal}", "Writes that shared one log entry.", advice: BatchSizeBuckets);
 
     internal static readonly Histogram<double> BatchTime = CreateDurationHistogram(
-        "vectron.pd.proposal.batch.duration", "From sending a batch to its outcome, by path: local (this node leads) or forwarded.");
+        "vectron.pd.proposal.batch.duration", "Time from sending a batch until its outcome is known, by path: local (this node is the leader) or forwarded.");
 
     internal static readonly Histogram<double> ApplyTime = CreateDurationHistogram(
-        "vectron.pd.apply.duration", "Decoding and applying one log entry to the state.");
+        "vectron.pd.apply.duration", "Time to decode one log entry and apply it to the state.");
 
     internal static readonly Counter<long> Commands = CreateCounter(
         "vectron.pd.commands", "{command}", "Commands applied to the state, by outcome: accepted or rejected.");
@@ -50,72 +50,72 @@ public static class ReplicationMetrics
         "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without a log entry, because they changed nothing.");
 
     internal static readonly Histogram<double> ReadIndexTime = CreateDurationHistogram(
-        "vectron.pd.read_index.duration", "One shared round that makes reads linearizable, by who asked: here (readers of this node) or followers (on the leader, when it had to ask a majority for them).");
+        "vectron.pd.read_index.duration", "Duration of one read-index round, which concurrent linearizable reads share, by requester: here (reads on this node) or followers (the leader confirms its leadership for their reads).");
 
     internal static readonly Counter<long> Reads = CreateCounter(
-        "vectron.pd.read_index.reads", "{read}", "Reads that waited for such a round, by who asked.");
+        "vectron.pd.read_index.reads", "{read}", "Reads that waited for a read-index round, by requester.");
 
     internal static readonly Histogram<double> WalAppendTime = CreateDurationHistogram(
-        "vectron.pd.wal.append.duration", "Writing one entry into the leader's log, in memory.");
+        "vectron.pd.wal.append.duration", "Time to append one entry to the leader's log in memory.");
 
     internal static readonly Histogram<double> WalFlushWaitTime = CreateDurationHistogram(
         "vectron.pd.wal.flush.wait.duration", "How long a follower's acknowledgement waited until its entries were on disk.");
 
     internal static readonly Histogram<double> WalWriteTime = Meter.CreateHistogram(
-        "vectron.pd.wal.flush.duration", "ms", "One flush of the log to disk, in milliseconds.",
+        "vectron.pd.wal.flush.duration", "ms", "Duration of one flush of the log to disk, in milliseconds.",
         advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500] });
 
     internal static readonly Histogram<long> WalWriteSize = Meter.CreateHistogram(
-        "vectron.pd.wal.append.size", "By", "Bytes of one write into the log.",
+        "vectron.pd.wal.append.size", "By", "Size of one write to the log, in bytes.",
         advice: new InstrumentAdvice<long> { HistogramBucketBoundaries = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576] });
 
     internal static readonly Counter<long> SlowWrites = CreateCounter(
         "vectron.pd.wal.flush.slow", "{flush}", "Flushes of the log that took longer than 40% of the shortest election timeout.");
 
     internal static readonly Histogram<double> PeerAppendTime = CreateDurationHistogram(
-        "vectron.pd.peer.append.duration", "One append request to a peer and its answer, heartbeats included, by peer.");
+        "vectron.pd.peer.append.duration", "Round-trip time of append requests, including Raft heartbeats, by peer.");
 
     internal static readonly Counter<long> PeerFailures = CreateCounter(
         "vectron.pd.peer.failures", "{call}", "Calls to a peer that failed, by peer.");
 
     internal static readonly Counter<long> AppendsReceived = CreateCounter(
-        "vectron.pd.raft.appends", "{request}", "Append requests taken from leaders.");
+        "vectron.pd.raft.appends", "{request}", "Append requests accepted from leaders.");
 
     internal static readonly Counter<long> StaleAppends = CreateCounter(
-        "vectron.pd.raft.appends.stale", "{request}", "Append requests refused because a later one was seen before.");
+        "vectron.pd.raft.appends.stale", "{request}", "Append requests refused because a newer request had already arrived.");
 
     internal static readonly Counter<long> DuplicateEntriesSkipped = CreateCounter(
-        "vectron.pd.raft.entries.overlap", "{entry}", "Entries not written again because they were there.");
+        "vectron.pd.raft.entries.overlap", "{entry}", "Entries skipped because the log already had them.");
 
     internal static readonly Counter<long> LeaderChanges = CreateCounter(
-        "vectron.pd.raft.leader.changes", "{change}", "Times this node saw another leader, or none.");
+        "vectron.pd.raft.leader.changes", "{change}", "Leader changes that this node saw, including the loss of the leader.");
 
     internal static readonly Counter<long> ElectionsWon = CreateCounter(
         "vectron.pd.raft.elections.won", "{election}", "Times this node became leader.");
 
     internal static readonly Counter<long> SnapshotsSaved = CreateCounter(
-        "vectron.pd.snapshots.saved", "{snapshot}", "Snapshots of its own state that this node finished.");
+        "vectron.pd.snapshots.saved", "{snapshot}", "Snapshots that this node saved of its own state.");
 
     internal static readonly Counter<long> SnapshotsFailed = CreateCounter(
-        "vectron.pd.snapshots.failed", "{snapshot}", "Snapshots of its own state that could not be written.");
+        "vectron.pd.snapshots.failed", "{snapshot}", "Failed attempts to save a snapshot of this node's state.");
 
     internal static readonly Histogram<double> SnapshotTime = CreateDurationHistogram(
-        "vectron.pd.snapshot.duration", "Writing one snapshot, in the background.");
+        "vectron.pd.snapshot.duration", "Time to write one snapshot in the background.");
 
     internal static readonly Counter<long> SnapshotsSent = CreateCounter(
         "vectron.pd.snapshots.sent", "{snapshot}", "Snapshots that reached a peer.");
 
     internal static readonly Counter<long> SnapshotsInstalled = CreateCounter(
-        "vectron.pd.snapshots.installed", "{snapshot}", "Snapshots of a leader installed here.");
+        "vectron.pd.snapshots.installed", "{snapshot}", "Snapshots that this node received from a leader and installed.");
 
     internal static readonly Counter<long> StateMatches = CreateCounter(
-        "vectron.pd.states.compared", "{comparison}", "Comparisons of the nodes' states that found them equal; made by the leader.");
+        "vectron.pd.states.compared", "{comparison}", "Times that the leader compared the nodes' states and found them equal.");
 
     internal static readonly Counter<long> StateMismatches = CreateCounter(
         "vectron.pd.states.differing", "{comparison}", "Times that a node's state differed from the majority's, by node; found by the leader.");
 
     internal static readonly Counter<long> Quarantines = CreateCounter(
-        "vectron.pd.quarantines", "{quarantine}", "1 once this node's state or history was found to differ: it has stopped serving.");
+        "vectron.pd.quarantines", "{quarantine}", "1 if this node has stopped serving because its state or log history differs from the other nodes'.");
 
     /// <summary>
     /// Publishes every counter with the value zero, so that rate queries see its first increment. Call this after the

@@ -35,7 +35,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     {
         // The shell starts the command only after the test has closed the read end of the output pipe.
         using var shell = Process.Start(new ProcessStartInfo(
-            "sh", ["-c", "read go; exec \"$@\"", "sh", CliProcess.HostPath, CliProcess.ProgramPath, "backup", "-", "--address", cluster.Addresses])
+            "sh", ["-c", "read go; exec \"$@\"", "sh", CliProcess.LauncherPath, CliProcess.ProgramPath, "backup", "-", "--address", cluster.Addresses])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

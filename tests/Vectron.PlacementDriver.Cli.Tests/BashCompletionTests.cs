@@ -26,7 +26,7 @@ public sealed class BashCompletionTests
         var startInfo = new ProcessStartInfo("bash", ["--noprofile", "--norc", "-c", "\"$DOTNET\" \"$PROGRAM\" completion bash >&-"])
         {
             RedirectStandardError = true,
-            Environment = { ["DOTNET"] = CliProcess.HostPath, ["PROGRAM"] = CliProcess.ProgramPath },
+            Environment = { ["DOTNET"] = CliProcess.LauncherPath, ["PROGRAM"] = CliProcess.ProgramPath },
         };
         using var shell = Process.Start(startInfo)!;
         var errors = await shell.StandardError.ReadToEndAsync();
@@ -54,7 +54,7 @@ public sealed class BashCompletionTests
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["DOTNET"] = CliProcess.HostPath, ["PROGRAM"] = CliProcess.ProgramPath },
+            Environment = { ["DOTNET"] = CliProcess.LauncherPath, ["PROGRAM"] = CliProcess.ProgramPath },
         };
         using var shell = Process.Start(startInfo)!;
         var output = shell.StandardOutput.ReadToEndAsync();

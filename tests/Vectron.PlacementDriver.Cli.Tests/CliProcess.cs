@@ -6,18 +6,18 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// <summary>Runs the CLI in a separate process.</summary>
 internal static class CliProcess
 {
-    /// <summary>The path of the CLI program, which <see cref="HostPath"/> runs.</summary>
+    /// <summary>The path of the CLI program, which <see cref="LauncherPath"/> runs.</summary>
     public static readonly string ProgramPath = TestedPrograms.Cli;
 
     /// <summary>The executable that runs <see cref="ProgramPath"/>.</summary>
-    public static readonly string HostPath = TestedPrograms.HostOf(ProgramPath);
+    public static readonly string LauncherPath = TestedPrograms.GetLauncher(ProgramPath);
 
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Starts the CLI with redirected streams, as a script would.</summary>
     public static Process Start(params string[] arguments)
     {
-        var startInfo = new ProcessStartInfo(HostPath, [ProgramPath, .. arguments])
+        var startInfo = new ProcessStartInfo(LauncherPath, [ProgramPath, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

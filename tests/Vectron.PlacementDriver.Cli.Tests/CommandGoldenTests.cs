@@ -170,8 +170,8 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
 
     private async Task ChangeMembersAsync()
     {
-        var members = await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest());
-        var node3Incarnation = members.Nodes.Single(node => node.NodeId == 3).Incarnation;
+        var clusterStatus = await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest());
+        var node3Incarnation = clusterStatus.Nodes.Single(node => node.NodeId == 3).Incarnation;
         await CheckDryRunAsync("members-readmit", "members", "readmit", "3", node3Incarnation);
         await CheckTableAndJsonAsync("members-readmit", "members", "readmit", "3", node3Incarnation);
         var node4Address = await StartNewNodeAsync(4);
@@ -211,7 +211,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     {
         var node = cluster.CreateJoiningNode(nodeId);
         addedNodes.Add(node);
-        await node.StartAndWaitForStateAsync();
+        await node.StartAndWaitUntilRespondingAsync();
         return node.Addresses.Raft;
     }
 

@@ -50,7 +50,7 @@ public sealed class DoctorCheckTests
     [InlineData(23, nameof(DoctorSeverity.Error), "anna.pem expires ", "request a new certificate")]
     [InlineData(25, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node rejects your calls")]
     [InlineData(167, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node rejects your calls")]
-    public async Task CertificateChecks_CallersCertificateExpiresSoon_ReportTheExpiry(int hoursUntilExpiry, string severity, string expectedProblem, string expectedRemedy)
+    public async Task CertificateChecks_ClientCertificateExpiresSoon_ReportTheExpiry(int hoursUntilExpiry, string severity, string expectedProblem, string expectedRemedy)
     {
         await using var authority = TestAuthority.Create();
         var (certificatePath, _) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));

@@ -5,11 +5,11 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
 /// Runs the commands of <c>docs/getting-started.md</c> in order. They run in their own Linux namespaces, so they can
-/// use the ports that the page names.
+/// use the ports that the guide specifies.
 /// </summary>
 public sealed partial class GettingStartedTests : IDisposable
 {
-    // Redefines "dotnet run" to start the programs that were built with the tests. The page does not use the native
+    // Redefines "dotnet run" to start the programs that were built with the tests. The guide does not use the native
     // builds, so this test does not use them either.
     private const string ScriptPrelude = """
         PATH=$PATH:/usr/sbin:/sbin

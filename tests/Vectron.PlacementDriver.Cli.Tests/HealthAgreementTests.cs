@@ -117,8 +117,8 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 
         (await fixture.RunJsonAsync("workers")).GetProperty("workers").EnumerateArray().Select(worker => GetString(worker, "health"))
             .Should().Equal("up", "up", "up", "up", "up", "down");
-        var docs = (await fixture.RunJsonAsync("collections")).GetProperty("collections")[0];
-        (docs.GetProperty("underReplicatedShards").GetInt32(), docs.GetProperty("ledShards").GetInt32())
+        var collection = (await fixture.RunJsonAsync("collections")).GetProperty("collections")[0];
+        (collection.GetProperty("underReplicatedShards").GetInt32(), collection.GetProperty("ledShards").GetInt32())
             .Should().Be((DamagedShardIds.Length, expectedByShardId.Count - leaderlessShardIds.Length));
     }
 

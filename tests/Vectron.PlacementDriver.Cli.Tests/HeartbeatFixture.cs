@@ -79,7 +79,7 @@ internal sealed class HeartbeatFixture(ProcessCluster cluster) : IAsyncDisposabl
         }
     }
 
-    /// <summary>Stops the heartbeats of a worker until the node marks it as down.</summary>
+    /// <summary>Stops sending a worker's heartbeats, and waits until the node marks the worker as down.</summary>
     public async Task KillWorkerAsync(ulong workerId)
     {
         deadWorkerIds.Add(workerId);

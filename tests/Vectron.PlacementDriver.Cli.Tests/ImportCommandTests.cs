@@ -35,7 +35,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
         GoldenOutput.ShouldEqual("import", MaskAddress(run, oldDriver), sharedCluster);
         GoldenOutput.ShouldEqual("import-again", MaskAddress(secondRun, oldDriver), sharedCluster);
         GoldenOutput.ShouldEqual("scheduling-resume-all", resumed, sharedCluster);
-        await ShouldServeImportedStateAsync(node);
+        await AssertServesImportedStateAsync(node);
     }
 
     [Fact]
@@ -183,7 +183,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
         run with { Output = run.Output.Replace(oldDriver.Address, "<old>", StringComparison.Ordinal) };
 
     // Asserts that the recorded workers keep their ids and shards, and that gateways get routes.
-    private static async Task ShouldServeImportedStateAsync(DriverProcess node)
+    private static async Task AssertServesImportedStateAsync(DriverProcess node)
     {
         var status = await node.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "products" });
         status.Shards.Select(shard => shard.ShardId).Should().Equal(Enumerable.Range(1, 16).Select(id => (uint)id));

@@ -68,7 +68,7 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         GoldenOutput.ShouldEqual(name, run with { Output = output }, cluster: null);
     }
 
-    /// <summary>The ids of the workers in the route of any shard.</summary>
+    /// <summary>The ids of the workers that appear in at least one shard's route.</summary>
     public async Task<ulong[]> GetRoutedWorkerIdsAsync()
     {
         var status = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });

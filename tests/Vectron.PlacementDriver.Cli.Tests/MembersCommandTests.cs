@@ -54,7 +54,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         ownCluster.Nodes[0].Start();
         await ownCluster.WaitUntilReadyAsync();
         await using var secondNode = ownCluster.CreateSecondAndThirdNodes()[0];
-        await secondNode.StartAndWaitForStateAsync();
+        await secondNode.StartAndWaitUntilRespondingAsync();
 
         var run = await RunUntilSuccessAsync("members", "add", "2", secondNode.Addresses.Raft, "--address", ownCluster.Nodes[0].Addresses.Grpc);
 
@@ -69,7 +69,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     {
         await using var ownCluster = await ProcessCluster.StartAsync(1);
         await using var secondNode = ownCluster.CreateSecondAndThirdNodes()[0];
-        await secondNode.StartAndWaitForStateAsync();
+        await secondNode.StartAndWaitUntilRespondingAsync();
         string[] replaceCommand = ["members", "replace", "1", "2", secondNode.Addresses.Raft, "--address", ownCluster.Nodes[0].Addresses.Grpc];
 
         var dryRun = await RunUntilSuccessAsync([.. replaceCommand, "--dry-run"]);
@@ -90,7 +90,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     {
         await using var ownCluster = await ProcessCluster.StartAsync(1);
         await using var secondNode = ownCluster.CreateSecondAndThirdNodes()[0];
-        await secondNode.StartAndWaitForStateAsync();
+        await secondNode.StartAndWaitUntilRespondingAsync();
         var address = ownCluster.Nodes[0].Addresses.Grpc;
         _ = await RunUntilSuccessAsync("members", "add", "2", secondNode.Addresses.Raft, "--address", address);
 

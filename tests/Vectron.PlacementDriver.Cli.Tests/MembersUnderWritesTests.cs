@@ -25,7 +25,7 @@ public sealed class MembersUnderWritesTests
         await using var writers = new RateLimitedWriters("writer", addresses);
         await writers.WaitForMoreWritesAsync(WritesBetweenSteps);
 
-        await fourthNode.StartAndWaitForStateAsync();
+        await fourthNode.StartAndWaitUntilRespondingAsync();
 
         // The replaced leader keeps running, and must not answer from its stale state.
         await ChangeMembersAsync("members", "replace", $"{leader.NodeId}", "4", fourthNode.Addresses.Raft, "--yes");
@@ -33,7 +33,7 @@ public sealed class MembersUnderWritesTests
 
         var deadNode = followers[0];
         await deadNode.KillAsync();
-        await fifthNode.StartAndWaitForStateAsync();
+        await fifthNode.StartAndWaitUntilRespondingAsync();
         await ChangeMembersAsync("members", "add", "5", fifthNode.Addresses.Raft);
         await fifthNode.WaitUntilReadyAsync();
         await ChangeMembersAsync("members", "remove", $"{deadNode.NodeId}", "--yes");
@@ -52,7 +52,7 @@ public sealed class MembersUnderWritesTests
         writers.Failures.Should().BeEmpty();
         foreach (var node in members)
         {
-            (await node.CollectionsAsync()).Order(StringComparer.Ordinal).Should().Equal(
+            (await node.GetCollectionNamesAsync()).Order(StringComparer.Ordinal).Should().Equal(
                 writers.AcknowledgedCollections.Order(StringComparer.Ordinal), "node {0} must have every acknowledged write", node.NodeId);
         }
 

@@ -38,7 +38,7 @@ public sealed class NodeEnvironmentTests
 
         async Task<int> GetStatusExitCodeAsync(string? tokenFile)
         {
-            using var cli = Process.Start(new ProcessStartInfo(CliProcess.HostPath, [CliProcess.ProgramPath, "status", "--address", addresses.Grpc, "--timeout", "1m"])
+            using var cli = Process.Start(new ProcessStartInfo(CliProcess.LauncherPath, [CliProcess.ProgramPath, "status", "--address", addresses.Grpc, "--timeout", "1m"])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,

@@ -93,7 +93,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Moves_OfAnIdleCluster_AreEmpty() =>
+    public async Task Moves_OfAnIdleCluster_ReportsNoneInProgress() =>
         (await cluster.RunAsync("moves", "-o", "json")).Output.Should().Contain("\"onTheirWay\": 0");
 
     [Theory]

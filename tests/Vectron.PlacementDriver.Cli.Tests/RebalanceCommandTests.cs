@@ -25,12 +25,12 @@ public sealed class RebalanceCommandTests
     [Fact]
     public void DescribeRound_DistinguishesNewRoundFromRoundAlreadyInProgress()
     {
-        var snapshotWithMove = ClusterPicture.Empty.WithChanges(new StateView
+        var pictureWithMove = ClusterPicture.Empty.WithChanges(new StateView
         {
             Shards = { new ShardView { ShardId = 1, Move = new MoveView { Kind = "rebalance" } } },
         });
 
-        RebalanceCommand.DescribeRound(hasStarted: false, snapshotWithMove).Should().Be("a round of balancing was already in progress");
+        RebalanceCommand.DescribeRound(hasStarted: false, pictureWithMove).Should().Be("a round of balancing was already in progress");
         RebalanceCommand.DescribeRound(hasStarted: false, ClusterPicture.Empty).Should().BeNull();
         RebalanceCommand.DescribeRound(hasStarted: true, ClusterPicture.Empty).Should().Be("a round of balancing has started");
     }

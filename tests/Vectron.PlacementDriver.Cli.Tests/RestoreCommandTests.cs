@@ -48,7 +48,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
         var restore = await RunAsync(newCluster.Nodes[0].Addresses.Grpc, "restore", BackupPath, "--yes");
 
         restore.ExitCode.Should().Be(0, restore.Errors);
-        (await newCluster.Nodes[0].CollectionsAsync()).Should().Contain("docs");
+        (await newCluster.Nodes[0].GetCollectionNamesAsync()).Should().Contain("docs");
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class RestoreWithWorkersTests : IDisposable
     {
         await using var oldCluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "4");
         await using var newCluster = ProcessCluster.Create(3, "-cluster-id", "2");
-        var scenarioFile = Path.Combine(directory.FullName, "story.json");
+        var scenarioFile = Path.Combine(directory.FullName, "scenario.json");
         await File.WriteAllTextAsync(scenarioFile, ScenarioJson);
         using var simulator = StartSimulator(scenarioFile, $"{GetAddresses(oldCluster)},{GetAddresses(newCluster)}");
         var output = simulator.StandardOutput.ReadToEndAsync();

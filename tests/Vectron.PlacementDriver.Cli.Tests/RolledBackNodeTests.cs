@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// A node is reset to an older copy of its directory, and forms a majority with another node that missed the same
-/// writes.
+/// A node is reset to an older copy of its directory, which loses a write. It then forms a majority with another
+/// node that also lacks that write.
 /// </summary>
 public sealed class RolledBackNodeTests
 {

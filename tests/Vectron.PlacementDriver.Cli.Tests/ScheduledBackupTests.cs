@@ -121,7 +121,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
             RedirectStandardError = true,
             Environment =
             {
-                ["HOST"] = CliProcess.HostPath,
+                ["HOST"] = CliProcess.LauncherPath,
                 ["CLI"] = CliProcess.ProgramPath,
                 ["VECTRON_PD_ADDRESS"] = node.Addresses.Grpc,
                 ["VECTRON_PD_TLS_CA"] = authority.CertificatePath,

@@ -10,14 +10,14 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class ScrubCommandTests
 {
     [Fact]
-    public async Task ScrubRefillAndConfirm_AfterAWorkerMissedWrites_EndWithThreeCompleteCopies()
+    public async Task ScrubThenRefillThenConfirm_AfterAWorkerMissedWrites_RestoresThreeCompleteCopies()
     {
         await using var fixture = await LiveWorkersFixture.StartAsync();
         var (donor, staleWorker) = (fixture.Workers[0], fixture.Workers[2]);
         var earlyIds = fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
 
-        // The worker also misses deletes. The deleted vectors that it still holds must not count as missing from the
-        // other replicas.
+        // While it is stopped, the stale worker misses both writes and deletes. The deleted vectors that it still holds
+        // must not count as missing from the other replicas.
         await using (fixture.Docs.StartLoad())
         {
             await fixture.RunWhileStoppedAsync(staleWorker, () =>

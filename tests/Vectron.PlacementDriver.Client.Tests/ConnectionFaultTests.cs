@@ -34,17 +34,17 @@ public sealed class ConnectionFaultTests
     [Fact]
     public async Task Call_FirstNodeIsDownAndSecondHangs_NamesTheNodeThatIsDown()
     {
-        await using var hanging = await FakeDriverNode.StartAsync(async (request, context) =>
+        await using var hangingNode = await FakeDriverNode.StartAsync(async (request, context) =>
         {
             await Task.Delay(Timeout.InfiniteTimeSpan, context.CancellationToken);
             return request;
         });
-        var connectionClosed = FakeDriverNode.GetUnusedAddress();
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [connectionClosed, hanging.Address] });
+        var downNodeAddress = FakeDriverNode.GetUnusedAddress();
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [downNodeAddress, hangingNode.Address] });
 
         var call = () => client.ListWorkersAsync(new(), new PlacementCallOptions { Timeout = TimeSpan.FromSeconds(3) });
 
-        (await call.Should().ThrowAsync<PlacementDriverException>()).Which.Detail.Should().StartWith($"{connectionClosed}: nothing listens there");
+        (await call.Should().ThrowAsync<PlacementDriverException>()).Which.Detail.Should().StartWith($"{downNodeAddress}: nothing is listening there");
     }
 
     private static RpcException CreateRpcException(Exception cause) => new(new Status(StatusCode.Unavailable, "detail", cause));

@@ -7,6 +7,6 @@ public sealed class PlacementDriverExceptionTests
     [Theory]
     [InlineData("", "the call failed: DeadlineExceeded")]
     [InlineData("no leader", "the call failed: DeadlineExceeded: no leader")]
-    public void Format_AppendsDetailOnlyIfPresent(string detail, string expected) =>
+    public void FormatMessage_AppendsDetailOnlyIfPresent(string detail, string expected) =>
         PlacementDriverException.FormatMessage("the call failed", StatusCode.DeadlineExceeded, detail).Should().Be(expected);
 }

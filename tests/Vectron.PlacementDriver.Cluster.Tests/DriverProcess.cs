@@ -76,7 +76,7 @@ internal sealed class DriverProcess : IAsyncDisposable
     public string Output => string.Join('\n', output);
 
     /// <summary>Starts the node and calls <see cref="WaitUntilRespondingAsync"/>.</summary>
-    public Task StartAndWaitForStateAsync()
+    public Task StartAndWaitUntilRespondingAsync()
     {
         Start();
         return WaitUntilRespondingAsync();
@@ -88,7 +88,7 @@ internal sealed class DriverProcess : IAsyncDisposable
 
     public void Start()
     {
-        string[] command = [TestedPrograms.HostOf(Program), Program, .. arguments];
+        string[] command = [TestedPrograms.GetLauncher(Program), Program, .. arguments];
 
         // Avoid "ip netns exec": it gives the process its own mount namespace, which keeps the test's file systems in
         // use after the test unmounts them.
@@ -152,7 +152,7 @@ internal sealed class DriverProcess : IAsyncDisposable
         await httpClient.GetFromJsonAsync<JsonElement>(new Uri($"{scheme}://{Addresses.Http}/debug/state"));
 
     /// <summary>Asks this node for the names of all collections.</summary>
-    public async Task<IReadOnlyCollection<string>> CollectionsAsync() =>
+    public async Task<IReadOnlyCollection<string>> GetCollectionNamesAsync() =>
         (await Client.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(10)))
         .Collections;
 

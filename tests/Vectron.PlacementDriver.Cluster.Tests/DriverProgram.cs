@@ -13,7 +13,7 @@ internal static class DriverProgram
     /// <summary>Runs the program with a different directory for temporary files.</summary>
     public static async Task<(int Code, string Output, string Error)> RunWithTempDirectoryAsync(string tempDirectory, params string[] args)
     {
-        using var process = Process.Start(new ProcessStartInfo(TestedPrograms.HostOf(ProgramPath), [ProgramPath, .. args])
+        using var process = Process.Start(new ProcessStartInfo(TestedPrograms.GetLauncher(ProgramPath), [ProgramPath, .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

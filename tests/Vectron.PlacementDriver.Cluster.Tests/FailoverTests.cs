@@ -150,7 +150,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
             (await Processes.GetStateHashesAsync()).Distinct().Should().ContainSingle("nodes at the same index must have the same state");
             foreach (var node in Processes.Nodes)
             {
-                (await node.CollectionsAsync()).Should().Contain(Workload.AcknowledgedCollections);
+                (await node.GetCollectionNamesAsync()).Should().Contain(Workload.AcknowledgedCollections);
             }
         }
 

@@ -43,7 +43,7 @@ public sealed class MixedClusterTests
         await WriteThroughEachNodeAsync(cluster, "after");
 
         (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
-        (await cluster.Nodes[0].CollectionsAsync()).Should().HaveCount(6);
+        (await cluster.Nodes[0].GetCollectionNamesAsync()).Should().HaveCount(6);
     }
 
     private static async Task StartAndVerifyProgramsAsync(ProcessCluster cluster)
@@ -69,7 +69,7 @@ public sealed class MixedClusterTests
 
             var request = new CreateCollectionRequest { Name = $"{namePrefix}-{node.NodeId}", Dimension = 4 };
             await Eventually.TrueAsync(
-                async () => (await node.CollectionsAsync()).Contains(request.Name) || (await node.Client.CreateCollectionAsync(request, CreateCallOptions())).Success,
+                async () => (await node.GetCollectionNamesAsync()).Contains(request.Name) || (await node.Client.CreateCollectionAsync(request, CreateCallOptions())).Success,
                 () => node.Output);
         }
     }

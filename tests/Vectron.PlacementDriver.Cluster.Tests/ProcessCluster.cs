@@ -25,8 +25,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     /// <summary>
     /// Starts a cluster and waits until every node is ready and the startup tasks are done: all nodes have announced
-    /// their addresses, and the feature level has been raised. Native nodes become ready so quickly that a test would
-    /// otherwise race with these tasks.
+    /// their addresses, and the feature level has been raised. Natively compiled nodes become ready so quickly that a
+    /// test would otherwise race with these tasks.
     /// </summary>
     public static Task<ProcessCluster> StartAsync(int size, params string[] extraArguments) => StartAsync(Create(size, extraArguments), shouldWaitForStartupTasks: true);
 

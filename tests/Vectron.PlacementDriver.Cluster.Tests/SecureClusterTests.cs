@@ -138,7 +138,7 @@ public sealed class SecureClusterTests
 
     private static async Task<(int Code, string Output)> RunServerCommandAsync(string[] arguments)
     {
-        var startInfo = new ProcessStartInfo(TestedPrograms.HostOf(TestedPrograms.Server), [TestedPrograms.Server, .. arguments])
+        var startInfo = new ProcessStartInfo(TestedPrograms.GetLauncher(TestedPrograms.Server), [TestedPrograms.Server, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

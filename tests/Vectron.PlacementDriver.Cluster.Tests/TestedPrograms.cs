@@ -25,5 +25,5 @@ internal static class TestedPrograms
     /// Returns the launcher for a program: <c>dotnet</c> for an assembly, or <c>env</c> for a native executable. Both
     /// take the program as their first argument and run it without creating a child process.
     /// </summary>
-    public static string HostOf(string program) => Path.GetExtension(program) == ".dll" ? Dotnet : "env";
+    public static string GetLauncher(string program) => Path.GetExtension(program) == ".dll" ? Dotnet : "env";
 }

@@ -5,7 +5,7 @@ using Microsoft.Playwright;
 namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>
-/// Checks every view with the accessibility checker axe, in light and dark mode, at desktop and phone sizes.
+/// Checks every view with the axe accessibility checker, in light and dark mode, at desktop and phone sizes.
 /// </summary>
 [Collection(AccessibilityCollection.Name)]
 public sealed class AccessibilityTests(SharedPageFixtures fixtures) : IClassFixture<SharedPageFixtures>

@@ -30,7 +30,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
 
         await fixture.Server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2", RunningShards = { 9_999 } });
 
-        await AssertWorkerIsFlaggedAsync(fixture, "impaired", "so it gets empty lists");
+        await AssertWorkerIsFlaggedAsync(fixture, "impaired", "so it gets empty assignment lists");
     }
 
     /// <summary>Uses a search-only worker, because its assignment list contains every shard in the cluster.</summary>

@@ -77,7 +77,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     public int CompletedReads => Volatile.Read(ref completedReads);
 
     /// <summary>Changes the Raft status that the node reports, such as its role or term.</summary>
-    public void Become(Func<RaftNodeStatus, RaftNodeStatus> change)
+    public void UpdateStatus(Func<RaftNodeStatus, RaftNodeStatus> change)
     {
         lock (sync)
         {

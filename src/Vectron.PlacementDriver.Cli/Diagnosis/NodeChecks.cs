@@ -159,7 +159,7 @@ internal static class NodeChecks
         }
     }
 
-    // A single node that was not upgraded keeps the whole cluster from using new features.
+    // Even one node that was not upgraded keeps the whole cluster from using new features.
     private static IEnumerable<DoctorFinding> CheckFeatureLevel(uint level, uint newestLevel, NodeStatus[] members)
     {
         var limitingNodeIds = members.Where(node => node.MaxFeatureLevel <= level).Select(node => node.NodeId).ToArray();

@@ -28,7 +28,7 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
         Display.WriteTable(console, table);
         if (More)
         {
-            console.WriteLine("There are older entries: raise --limit.");
+            console.WriteLine("There are older entries: increase --limit to see them.");
         }
     }
 

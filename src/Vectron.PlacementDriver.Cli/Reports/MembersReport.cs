@@ -67,7 +67,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
     /// The number of committed entries that the node has not applied yet; null if the node did not respond.
     /// </param>
     /// <param name="SnapshotIndex">The log index of the node's latest snapshot.</param>
-    /// <param name="ClockOffsetMs">How far the node's clock is ahead of the node that sent the status.</param>
+    /// <param name="ClockOffsetMs">How far the node's clock is ahead of the reporting node's clock.</param>
     /// <param name="DiskFreeBytes">The free space on the node's disk.</param>
     /// <param name="DiskTotalBytes">The size of the node's disk.</param>
     /// <param name="CertificateEnd">When the node's certificate expires; null if it has none.</param>

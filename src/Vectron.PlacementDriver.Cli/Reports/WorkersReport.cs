@@ -14,6 +14,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 {
     private const int MaxShardsShown = 5;
 
+    // A trailing '#' in a name marks a right-aligned column of numbers.
     private static readonly (string Name, bool IsOptional, Func<WorkerRow, string> FormatCell)[] Columns =
     [
         ("worker#", false, worker => Display.Format(worker.WorkerId)),
@@ -36,13 +37,13 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     public bool ShowAllColumns { get; init; }
 
     /// <summary>Creates the report from a cluster state.</summary>
-    /// <param name="snapshot">A snapshot of the cluster.</param>
+    /// <param name="picture">A snapshot of the cluster.</param>
     /// <param name="scheduling">Lists the workers whose assignment lists are too large to deliver.</param>
-    public static WorkersReport Of(ClusterPicture snapshot, GetSchedulingResponse scheduling)
+    public static WorkersReport Of(ClusterPicture picture, GetSchedulingResponse scheduling)
     {
-        var leaderCounts = snapshot.Shards.Values.Where(shard => !shard.Retiring)
+        var leaderCounts = picture.Shards.Values.Where(shard => !shard.Retiring)
             .GroupBy(shard => shard.LeaderId).ToDictionary(group => group.Key, group => group.Count());
-        return new WorkersReport(snapshot.Revision, [.. snapshot.Workers.Values.Select(worker => new WorkerRow(
+        return new WorkersReport(picture.Revision, [.. picture.Workers.Values.Select(worker => new WorkerRow(
             worker.WorkerId,
             worker.GrpcAddress,
             worker.RaftAddress,
@@ -53,7 +54,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             worker.State,
             worker.Healthy,
             worker.LastHeartbeatUnixMs,
-            Math.Max(0, snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs),
+            Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs),
             worker.Replicas,
             leaderCounts.GetValueOrDefault(worker.WorkerId),
             worker.Load.VectorCount,

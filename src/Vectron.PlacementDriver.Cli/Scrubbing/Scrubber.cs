@@ -56,9 +56,9 @@ internal static class Scrubber
         }
         finally
         {
-            foreach (var worker in connections.Values)
+            foreach (var connection in connections.Values)
             {
-                worker.Dispose();
+                connection.Dispose();
             }
         }
     }

@@ -13,8 +13,8 @@ internal static class OldDriverReader
 {
     private const int MaxConcurrentCalls = 16;
 
-    // Used instead of calling the driver for a collection without a live replica, because that call would only return
-    // UNAVAILABLE.
+    // The substitute response for a collection without a live replica. The driver is not called for such a collection,
+    // because it would only return UNAVAILABLE.
     private static readonly PlacementAnswer<ListWorkersForCollectionResponse> EmptyWorkerList = new(new ListWorkersForCollectionResponse(), "", 0);
 
     /// <summary>Reads the cluster from one node.</summary>

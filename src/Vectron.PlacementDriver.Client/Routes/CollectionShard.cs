@@ -17,8 +17,8 @@ public sealed record CollectionShard(
 {
     /// <summary>
     /// The address to send requests to; empty if there is none. This is the leader's address if the leader is serving.
-    /// Otherwise, routes from a watch fall back to the first serving replica, because only those routes include worker
-    /// health.
+    /// Otherwise it is the address of the first serving replica, but only in routes that come from a watch. Other
+    /// routes do not include worker health.
     /// </summary>
     public string ServingAddress { get; init; } = "";
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Client.Watching;
 /// up to date.</param>
 /// <param name="Picture">The cluster now.</param>
 /// <param name="Changes">
-/// The changes. They contain the whole state for a new snapshot, and are empty for a confirmation.
+/// The changes since the previous update: the whole state for a full snapshot, and nothing for a confirmation.
 /// </param>
 public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, StateView Changes)
 {

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Watching;
 
-/// <summary>Tracks the position of a watch, so that another node can continue from there, and detects gaps between messages.</summary>
+/// <summary>Tracks the position of a watch, so that it can resume on another node, and detects gaps between messages.</summary>
 internal sealed class WatchPosition(WatchRequest initialRequest)
 {
     private bool isInPartialSnapshot;
@@ -16,6 +16,7 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
     /// </summary>
     public bool TryAdvance(WatchResponse response)
     {
+        // A Picture message is one part of a full snapshot.
         var isContiguous = response.Step switch
         {
             WatchStep.Picture => response.First || (isInPartialSnapshot && response.Revision == Request.AfterRevision),

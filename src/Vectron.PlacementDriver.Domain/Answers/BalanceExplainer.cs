@@ -8,10 +8,10 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Explains why balancing moves nothing, using the same rules as <see cref="RebalancePlanner"/>.</summary>
+/// <summary>Explains why no balancing move is planned, using the rules of <see cref="RebalancePlanner"/>.</summary>
 public static class BalanceExplainer
 {
-    /// <summary>Explains why no balancing move is planned for the given state.</summary>
+    /// <summary>Returns the explanation for the given state.</summary>
     public static string Explain(PlacementSnapshot snapshot)
     {
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: true);
@@ -59,9 +59,9 @@ public static class BalanceExplainer
 
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)
     {
-        var question = new PlacementRequest(planning.Context, target.Worker, shard, MoveKind.Rebalance, source.Id);
+        var request = new PlacementRequest(planning.Context, target.Worker, shard, MoveKind.Rebalance, source.Id);
         return MoveStartRule.FindObstacle(planning.Snapshot, shard)
             ?? MoveStartRule.ExplainIfNotIntact(planning.Snapshot, shard)
-            ?? DeciderChain.FindObjectingDecider(question)?.Explain(question);
+            ?? DeciderChain.FindObjectingDecider(request)?.Explain(request);
     }
 }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>The progress of the cluster's replica moves.</summary>
 /// <param name="Revision">The revision of the state.</param>
 /// <param name="MovingShards">Shards with a move in progress, sorted by id.</param>
-/// <param name="PlannedCount">Number of moves that the state requires and that have not started.</param>
+/// <param name="PlannedCount">Number of moves that are needed but have not started yet.</param>
 /// <param name="RecentlyCompletedCount">Number of moves completed in the last <see cref="RecentPeriodMs"/>, as far as the history goes back.</param>
 /// <param name="RemainingBytes">Bytes still to be copied, estimated from the memory that members use per replica; 0 when unknown.</param>
 /// <param name="RemainingMs">Estimated milliseconds left at the recent rate; 0 when nothing is left, -1 when unknown.</param>

@@ -72,7 +72,7 @@ public static class ShardExplainer
     private static string DescribeReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
         var replicaHealth = HealthOf.Replica(snapshot, shard, worker);
-        var stoppedText = $"stopped running it {Wording.FormatDuration(snapshot.ClockUnixMs - worker.StoppedSince(shard.Id))} ago";
+        var stoppedText = $"stopped running it {Wording.FormatDuration(snapshot.ClockUnixMs - worker.GetStoppedSinceUnixMs(shard.Id))} ago";
         return (HealthOf.Worker(worker), replicaHealth) switch
         {
             (WorkerHealth.Retired, _) => "is retired: its disk is lost",
@@ -108,13 +108,13 @@ public static class ShardExplainer
         }
 
         var context = new PlacementContext(snapshot);
-        var question = new PlacementRequest(context, candidate, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
+        var request = new PlacementRequest(context, candidate, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
         if (FindMostUrgentMove(snapshot, shard) is { } urgentMove)
         {
-            question = question with { Kind = urgentMove.Kind, SourceId = urgentMove.SourceId };
+            request = request with { Kind = urgentMove.Kind, SourceId = urgentMove.SourceId };
         }
 
-        var decisions = DeciderChain.Explain(question);
+        var decisions = DeciderChain.Explain(request);
         return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
             ? ($"Not on worker {InvariantText.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Reason}.", decisions)
             : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard and currently holds {context.InFlight.GetProjectedReplicaCount(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);

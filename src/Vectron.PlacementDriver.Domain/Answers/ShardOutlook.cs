@@ -39,7 +39,7 @@ internal static class ShardOutlook
             [
                 $"A {ReshapeName.Of(reshape)} started {FormatTimeAgo(reshape.StartedUnixMs)}, because {reshape.Reason}.",
                 $"The {ReshapeName.Of(reshape.Phase)} phase started {FormatTimeAgo(reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}.",
-                shard.IsForming ? "It gets no requests until then." : shard.Sealed ? "It takes no writes until then." : "The shard keeps serving in the meantime.",
+                shard.IsForming ? "It gets no requests in the meantime." : shard.Sealed ? "It accepts no writes in the meantime." : "The shard keeps serving in the meantime.",
             ];
         }
 

@@ -10,12 +10,12 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 public static class SpareWorkerWarnings
 {
     /// <summary>Describes a shard without a spare worker; null if it has one.</summary>
-    public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard) => new HealthContext(snapshot).GetMatchingWorkers(shard).HasSpare(shard)
+    public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard) => new HealthContext(snapshot).GetMatchingWorkers(shard).HasSpareWorker(shard)
         ? null
         : InvariantText.Of($"shard {shard.Id} has no spare worker: {SpareChecker.ConsequenceMessage}");
 
     /// <summary>
-    /// Describes the shards that would lose their last spare worker to the given balancing moves; null if there are
+    /// Describes the shards that would have no spare worker left after the given balancing moves; null if there are
     /// none.
     /// </summary>
     public static string? DescribeAfterMoves(PlacementSnapshot snapshot, IEnumerable<MoveStart> moves)
@@ -25,7 +25,7 @@ public static class SpareWorkerWarnings
         [
             .. moves.Where(move => move.Kind == MoveKind.Rebalance
                     && snapshot.Shards[move.ShardId] is var shard
-                    && !context.GetMatchingWorkers(shard).HasSpare(shard, excludedWorkerId: move.TargetId))
+                    && !context.GetMatchingWorkers(shard).HasSpareWorker(shard, excludedWorkerId: move.TargetId))
                 .Select(move => move.ShardId).Order(),
         ];
         return shardIds.Length == 0 ? null : $"{Wording.FormatShards(shardIds)} will have no spare worker: {SpareChecker.ConsequenceMessage}";

@@ -24,7 +24,7 @@ public sealed record StopForecast
     public required ImmutableArray<ulong> UnrepairableShards { get; init; }
 
     /// <summary>
-    /// Shards whose replicas would stay on these workers because new replicas might be empty. Sorted by id.
+    /// Shards whose replicas on these workers would not be replaced, because new replicas might be empty. Sorted by id.
     /// </summary>
     public required ImmutableArray<ulong> ShardsKeepingReplicas { get; init; }
 

@@ -96,8 +96,8 @@ public static class StopForecaster
         var source = shard.Replicas.First(stoppingIds.Contains);
         foreach (var other in otherWorkers)
         {
-            var question = new PlacementRequest(context, other, shard, MoveKind.Repair, source);
-            if (DeciderChain.EvaluateShard(question) != Verdict.No && --needed == 0)
+            var request = new PlacementRequest(context, other, shard, MoveKind.Repair, source);
+            if (DeciderChain.EvaluateShard(request) != Verdict.No && --needed == 0)
             {
                 return true;
             }

@@ -22,7 +22,7 @@ public static class AssignmentListSize
     /// </summary>
     internal const long MaxBytes = ClientLimitBytes - (128 << 10);
 
-    /// <summary>The number of shards that always fit in a list, however long the names and addresses are.</summary>
+    /// <summary>A list of up to this many shards always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
 
     // The JSON size of a shard without its collection name, numbers and members, plus the maximum size of the fields

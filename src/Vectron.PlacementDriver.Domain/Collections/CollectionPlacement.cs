@@ -47,6 +47,7 @@ public sealed record CollectionPlacement(
             }
         }
 
+        // LacksOtherZone: the worker is in a forbidden zone. LacksZones: the worker is in none of the allowed zones.
         return UseZones.IsEmpty || UseZones.Contains(zone)
             ? AvoidZones.Contains(zone) ? MessageCode.LacksOtherZone.With(zone) : null
             : MessageCode.LacksZones.With(UseZones);

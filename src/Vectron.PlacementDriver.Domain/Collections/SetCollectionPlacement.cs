@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
 /// Sets a collection's replication factor and placement rules. Replicas that violate the new rules will be moved.
-/// Rejected with <see cref="RejectionReason.NotFound"/>.
+/// Rejected with <see cref="RejectionReason.NotFound"/> if the collection does not exist.
 /// </summary>
 /// <param name="Name">The collection.</param>
 /// <param name="ReplicationFactor">Replicas per shard: 1 to 7, and odd unless forced.</param>

@@ -5,7 +5,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
-/// Turns a collection's delete protection on or off. Rejected with <see cref="RejectionReason.NotFound"/>.
+/// Turns a collection's delete protection on or off. Rejected with <see cref="RejectionReason.NotFound"/> if the
+/// collection does not exist.
 /// </summary>
 public sealed record SetDeleteProtection(string Name, bool IsProtected) : Command
 {

@@ -61,8 +61,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             }
         }
 
-        // The applied indexes from before a restart no longer matter. A later outage is compared with the shards'
-        // current indexes.
+        // The applied indexes from before a restart no longer matter. After a later outage, the shards' current indexes
+        // are the baseline for detecting missed writes.
         draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : GetHighestAppliedIndexes(draft, worker) });
         draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);
@@ -106,7 +106,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             MessageCode? change = !epochs.TryGetValue(shard.Id, out var epoch) ? MessageCode.ConfirmedShardUnchecked
                 : epoch != shard.Epoch || shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing }
                     ? MessageCode.ConfirmedShardChanged
-                : worker.StoppedSince(shard.Id) != 0 || worker.IsHungOn(shard.Id) ? MessageCode.ConfirmedShardStopped
+                : worker.GetStoppedSinceUnixMs(shard.Id) != 0 || worker.IsHungOn(shard.Id) ? MessageCode.ConfirmedShardStopped
                 : null;
             if (change is { } code)
             {

@@ -15,9 +15,9 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <remarks>
 /// The initial members of a shard are complete, unless they start after the shard has begun to serve
 /// (<see cref="CopyEvidence"/>). Any other member is complete once it holds as many vectors as the initial members, has
-/// received the whole log, has received a snapshot between workers that announce
-/// <see cref="WorkerCapability.FullSnapshots"/>, or is confirmed by an operator. The result is
-/// <see cref="CopyHealth"/>.
+/// received the whole log, has received a snapshot while both it and the sender announce
+/// <see cref="WorkerCapability.FullSnapshots"/>, or is confirmed by an operator. <see cref="CopyHealth"/> represents
+/// the result.
 /// </remarks>
 public static class CopyProof
 {
@@ -153,8 +153,8 @@ public static class CopyProof
                 && (appliedIndex is > 0 and < CompactionStartIndex || HasHighestVectorCount(state, shard, worker)));
     }
 
-    // The vector count of an offline or hung replica is stale. A replica that started empty could reach that count
-    // through new writes alone.
+    // The vector count of an offline or hung replica is stale, so it proves nothing: a replica that started empty could
+    // reach that count through new writes alone.
     private static bool IsLiveAndResponsive(IPlacementState state, Shard shard, ulong workerId) =>
         state.IsLive(shard, workerId) && !state.FindWorker(workerId)!.IsHungOn(shard.Id);
 

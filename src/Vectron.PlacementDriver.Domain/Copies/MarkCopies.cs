@@ -13,7 +13,9 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="ShardIds">The shards.</param>
-/// <param name="VectorIds">For each shard, a vector that the copy lacks; null for none. Empty and overlong ids are not stored.</param>
+/// <param name="VectorIds">
+/// An optional list with the id of one missing vector for each shard. Empty and overlong ids are not stored.
+/// </param>
 public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, ImmutableArray<string>? VectorIds = null) : Command
 {
     /// <inheritdoc/>
@@ -27,7 +29,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
-        // JSON may escape every character.
+        // Assume the worst case, in which JSON escapes every character.
         const int BytesPerShardId = 21, BytesPerCharacter = 6;
         return base.EstimateBytes() + (BytesPerShardId * ShardIds.Length) + (VectorIds?.Sum(id => BytesPerCharacter * (id.Length + 1)) ?? 0);
     }

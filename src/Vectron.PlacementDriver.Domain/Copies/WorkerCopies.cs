@@ -35,7 +35,7 @@ public static class WorkerCopies
         { IsRetired: true } => "its disk is lost",
         { Healthy: false } => "it sends no heartbeats",
         { IsServing: false } => "it is starting",
-        _ when worker.StoppedSince(shard.Id) != 0 => "it does not run the shard",
+        _ when worker.GetStoppedSinceUnixMs(shard.Id) != 0 => "it does not run the shard",
         _ when shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id => "it is still catching up",
         _ => null,
     };

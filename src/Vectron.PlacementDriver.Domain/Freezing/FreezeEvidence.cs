@@ -22,9 +22,9 @@ internal static class FreezeEvidence
 
     /// <summary>Checks a heartbeat, and freezes the cluster if it shows a newer state.</summary>
     /// <remarks>
-    /// A single worker may be wrong, or belong to another cluster. So from <see cref="FeatureLevels.ConfirmedFreezes"/>
-    /// on, a second worker must also show a newer state, unless there is only one worker. Heartbeats from unregistered
-    /// ids are ignored.
+    /// A single worker may be wrong, or belong to another cluster. So at <see cref="FeatureLevels.ConfirmedFreezes"/>
+    /// and above, a second worker must also show a newer state, unless there is only one worker. At those levels,
+    /// heartbeats from unregistered ids do not count as evidence, except while a backup is being restored.
     /// </remarks>
     /// <returns>
     /// Whether the sender must get an empty assignment list because it shows a newer state; always false below

@@ -98,8 +98,8 @@ public sealed record FreezeReview
     private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
         shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.GetLeaderView(id) != 0);
 
-    // Whether every replica has had time to report since the freeze began. If so, and if the shard had elected its
-    // first leader, a replica would have reported that leader by now.
+    // Whether every replica has had time to report since the freeze began. After that time, a shard without a reported
+    // leader is known never to have elected one.
     private static bool HaveAllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         foreach (var replica in shard.Replicas)

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not frozen, a backup is being
-/// restored, or ids or epochs are used up. Unless forced, also rejected if data may be lost: see
+/// restored, or an id or epoch would overflow. Unless forced, also rejected if data may be lost: see
 /// <see cref="FreezeReview.Obstacles"/>.
 /// </remarks>
 /// <param name="Force">Ends the freeze even if data may be lost.</param>

@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <summary>Records the members that leaders report for their shards while the cluster is frozen.</summary>
 /// <remarks>
 /// A worker may claim to lead a shard although this state does not list it as a replica. Either the shard moved there
-/// after the backup, or the worker belongs to another cluster that uses the same shard ids. So from
-/// <see cref="FeatureLevels.ConfirmedFreezes"/> on, the claim is accepted only once a known replica reports that worker
-/// as leader. Until then, the claim blocks the end of the freeze.
+/// after the backup, or the worker belongs to another cluster that uses the same shard ids. So at feature level
+/// <see cref="FeatureLevels.ConfirmedFreezes"/> and above, the claim is accepted only after a known replica has
+/// reported that worker as leader. Until then, the claim blocks the end of the freeze.
 /// </remarks>
 internal static class ReportedMembers
 {

@@ -64,7 +64,7 @@ public static class ChangeWarnings
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
             shards.Where(shard => hasMultipleZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZoneFailure(snapshot, shard)),
             crowded: [],
-            shards.Where(shard => shard.ReplicationFactor > 1 && !context.GetMatchingWorkers(shard).HasSpare(shard))));
+            shards.Where(shard => shard.ReplicationFactor > 1 && !context.GetMatchingWorkers(shard).HasSpareWorker(shard))));
     }
 
     private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)
@@ -78,7 +78,7 @@ public static class ChangeWarnings
 
         yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
             + InvariantText.Of($"To make the worker eligible for all shards again, give it a new id: drain it, empty its data directory and run worker disk-lost {workerId}.");
-        if (formerShards.Where(shard => !context.GetMatchingWorkers(shard).HasSpare(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
+        if (formerShards.Where(shard => !context.GetMatchingWorkers(shard).HasSpareWorker(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
             yield return Wording.ToSentence($"{Wording.FormatShards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.ConsequenceMessage}");
         }
@@ -102,7 +102,7 @@ public static class ChangeWarnings
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
                 shardsBySpread[SpreadChange.Exposed],
                 shardsBySpread[SpreadChange.Crowded],
-                shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.GetMatchingWorkers(pair.New).HasSpare(pair.New) && oldContext.GetMatchingWorkers(pair.Old).HasSpare(pair.Old))
+                shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.GetMatchingWorkers(pair.New).HasSpareWorker(pair.New) && oldContext.GetMatchingWorkers(pair.Old).HasSpareWorker(pair.Old))
                     .Select(pair => pair.New))
             .Concat(remainingViolations.Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
             .Concat(freezeOrPause is null ? [] : [freezeOrPause]);

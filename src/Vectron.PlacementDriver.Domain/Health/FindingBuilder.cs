@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Turns violations into findings. A finding's outlook says what the driver will do about the problem. It is computed
-/// by the checker's own planning code, so it always matches the real plan.
+/// Turns violations into findings. A finding's outlook says what the driver will do about the problem. The outlook
+/// is computed by the checker's own planning code, so it always matches the real plan.
 /// </summary>
 /// <param name="planning">A scratch plan that ignores the move limits and is never executed.</param>
 internal sealed class FindingBuilder(MovePlanning planning)

@@ -29,7 +29,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <summary>The number of workers that send heartbeats and are not search-only.</summary>
     public int HealthyStorageWorkerCount => healthyStorageWorkerCount ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
 
-    /// <summary>Whether to check a shard's health. Only shards that receive requests are checked.</summary>
+    /// <summary>Whether to check a shard's health. Retiring and forming shards are skipped.</summary>
     public static bool ShouldCheck(Shard shard) => shard is { Retiring: false, IsForming: false };
 
     /// <summary>The workers that satisfy the rules of a shard's collection.</summary>

@@ -53,7 +53,7 @@ public static class HealthOf
     {
         null or { IsDown: true } => ReplicaHealth.Dead,
         { IsServing: false } => ReplicaHealth.Silent,
-        _ when worker.StoppedSince(shard.Id) == 0 => RunningReplica(shard, worker),
+        _ when worker.GetStoppedSinceUnixMs(shard.Id) == 0 => RunningReplica(shard, worker),
         _ => HasStoppedTooLong(state, shard, worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped,
     };
 
@@ -71,7 +71,7 @@ public static class HealthOf
         : CopyHealth.Restarted;
 
     /// <summary>
-    /// The time at which a silent or stopped replica will count as dead if nothing changes, by the cluster's clock.
+    /// The cluster clock time at which a silent or stopped replica will count as dead if nothing changes.
     /// </summary>
     internal static long GetDeathDeadlineUnixMs(IPlacementState state, Shard shard, Worker worker) => Math.Max(
         worker.MaintenanceUntilUnixMs,
@@ -85,7 +85,7 @@ public static class HealthOf
     // wait is at most twice the timeout.
     private static long GetStoppedDeadlineUnixMs(IPlacementState state, Shard shard, Worker worker)
     {
-        var (stoppedSinceUnixMs, downAfterMs) = (worker.StoppedSince(shard.Id), state.Settings.DownAfterMs);
+        var (stoppedSinceUnixMs, downAfterMs) = (worker.GetStoppedSinceUnixMs(shard.Id), state.Settings.DownAfterMs);
         return Math.Clamp(worker.RegisteredUnixMs, stoppedSinceUnixMs, stoppedSinceUnixMs + downAfterMs) + downAfterMs;
     }
 }

@@ -35,7 +35,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// </summary>
     /// <param name="shard">The shard.</param>
     /// <param name="excludedWorkerId">A worker that does not count, because a planned move uses it; 0 for none.</param>
-    public bool HasSpare(Shard shard, ulong excludedWorkerId = 0) =>
+    public bool HasSpareWorker(Shard shard, ulong excludedWorkerId = 0) =>
         Eligible.Count > shard.Replicas.Length + shard.FormerHosts.Length + 2
         || Eligible.Workers.Any(worker => worker.Id != excludedWorkerId && !shard.IsHost(worker.Id) && shard.Move?.TargetId != worker.Id && !shard.WasMember(worker.Id));
 

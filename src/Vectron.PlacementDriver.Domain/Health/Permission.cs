@@ -17,7 +17,7 @@ public enum Permission
     Lead = 4,
 
     /// <summary>
-    /// The replica appears in routes. Replicas without this permission are used only if no replica of the shard has it.
+    /// The replica appears in routes. Other replicas appear only if none of the shard's replicas has this permission.
     /// </summary>
     Route = 8,
 

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>The replicas of one shard, counted by their permissions in <see cref="ReplicaPermissionTable"/>.</summary>
+/// <summary>
+/// Replica counts for one shard. <see cref="ReplicaPermissionTable"/> decides which replicas each count includes.
+/// </summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="LiveCount">Replicas that count towards the majority.</param>
 /// <param name="UsableCount">Replicas that count towards the replication factor.</param>
@@ -19,7 +21,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
         : UsableCount < Shard.ReplicationFactor ? ShardHealth.Reduced
         : ShardHealth.Full;
 
-    /// <summary>The number of live replicas that the group needs to commit.</summary>
+    /// <summary>The number of live replicas that the Raft group needs in order to commit an entry.</summary>
     public int Majority => ((Shard.Replicas.Length - (FindPendingMember(Shard) == 0 ? 0 : 1)) / 2) + 1;
 
     /// <summary>Counts the replicas of a shard.</summary>

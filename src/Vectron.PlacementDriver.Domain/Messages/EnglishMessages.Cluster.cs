@@ -7,6 +7,7 @@ internal static partial class EnglishMessages
     [
         (MessageCode.FeatureLevelRaised, "the feature level is {0}: every node supports it"),
         (MessageCode.FeatureLevelTooLow, "this operation needs feature level {0}, but the cluster is at level {1}: finish the upgrade of all nodes first"),
+        // {0} says what is refused, for example "nothing can be rebalanced".
         (MessageCode.Frozen, "{0} while the cluster is frozen: {1}"),
         (MessageCode.ClusterFrozen, "the cluster is frozen: {0}"),
         (MessageCode.ClusterThawed,
@@ -36,10 +37,12 @@ internal static partial class EnglishMessages
             "leaders of {0} shards report members that cannot be adopted, starting with shard {1}: {2}"),
         (MessageCode.UnknownShardsRun,
             "workers run shards that this cluster does not know, up to shard {0}, and would delete them"),
+        // The next three messages fill in {2} of MembersForeign. They begin with the members that the leader reported.
         (MessageCode.MemberNotKnown, "workers {0}, but worker {1} is unknown"),
         (MessageCode.MemberCannotBeOne, "workers {0}, but worker {1} cannot be a member"),
         (MessageCode.TooFewMembers, "only workers {0} instead of workers {1}"),
         (MessageCode.GroupAdopted, "shard {0} is on workers {1}, as its leader reported, instead of {2}"),
+        // This is a reason for BackupCannotBeRestored. {0} is one of the counter names below, and {1} is its value.
         (MessageCode.CounterUsedUp, "its {0}, {1}, cannot be raised by {2}: the maximum is {3}"),
         (MessageCode.NextWorkerIdName, "next worker id"),
         (MessageCode.NextShardIdName, "next shard id"),

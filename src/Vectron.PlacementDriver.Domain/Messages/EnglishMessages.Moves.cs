@@ -59,7 +59,7 @@ internal static partial class EnglishMessages
         (MessageCode.TooManyMovesOfWorker, "worker {0} has reached the limit of {1} concurrent moves"),
         (MessageCode.NoMoveUnderWay, "no move is in progress"),
         (MessageCode.WaitsForMember, "the leader, worker {0}, has yet to report worker {1} as a member at epoch {2}"),
-        (MessageCode.WaitsForRemoval, "a leader other than worker {0} has yet to report its removal at epoch {1}"),
+        (MessageCode.WaitsForRemoval, "worker {0} has yet to be reported as removed at epoch {1}, by a leader other than itself"),
         (MessageCode.TargetSilent, "the target, worker {0}, is silent"),
         (MessageCode.TargetNotRunning, "worker {0} has yet to report the shard as running"),
         (MessageCode.ReplicaSilent,

@@ -1,6 +1,10 @@
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>Texts that appear inside other messages, and reasons for the placement of replicas.</summary>
+/// <remarks>
+/// The code names are persisted, so some use older terms. A <c>Workers...</c> text follows a count of ineligible
+/// workers, and a <c>Decider...</c> text explains one decider's verdict.
+/// </remarks>
 internal static partial class EnglishMessages
 {
     private static (MessageCode Code, string Template)[] Placement =>

@@ -3,6 +3,7 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <summary>Messages that give the planners' reasons for moves, splits and merges.</summary>
 internal static partial class EnglishMessages
 {
+    // A template that starts with "{0};" adds to another reason, which is passed as its first argument.
     private static (MessageCode Code, string Template)[] Plans =>
     [
         (MessageCode.PlanManyReplicas, "worker {0} has {1} replicas"),

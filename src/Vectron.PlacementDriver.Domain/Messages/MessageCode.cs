@@ -5,9 +5,15 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <see cref="EnglishMessages"/>. Codes are persisted by name since <see cref="Upgrades.FeatureLevels.CodedMessages"/>,
 /// so never rename a member or change the meaning of its arguments.
 /// </summary>
+/// <remarks>
+/// Some names therefore use older terms: Born means initialized, Thawed means no longer frozen, GivenUp means
+/// abandoned, Unled means leaderless, Unheard means not yet reported, Staying means draining or in maintenance, and
+/// Unsteady means restarting too often. Strange and OfAnotherHistory refer to shards that a worker runs but was never
+/// assigned. Later, as in LaterShardSeen, means newer than the driver's state.
+/// </remarks>
 internal enum MessageCode
 {
-    // Texts that appear in other messages.
+    // Fragments that are embedded in other messages.
     ListItemWithCount, MoveKindRepair, MoveKindFillUp, MoveKindDrain, MoveKindRule, MoveKindTrim, MoveKindRebalance,
     MoveOfShard, MoveFrom, MoveTo, MoveFromTo, SplitOfShard, MergeOfShards, ReshapeCopying, ReshapeSealing, OneShard,
     TwoShards,

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="WorkerId">The worker.</param>
 /// <param name="RaftAddress">The worker's address in the shard's group.</param>
 /// <param name="WasMember">
-/// Whether the shard's leader was ever told to add the worker as a member. If so, the worker may have joined, and a
-/// group never accepts a former member's id again (dragonboat 3.3).
+/// Whether the shard's leader was ever told to add the worker as a member. If so, the worker may have joined, and the
+/// workers' Raft library (dragonboat 3.3) never lets a former member's id rejoin a group.
 /// </param>
 /// <param name="UnixMs">When the shard left the worker's list, by the cluster clock.</param>
 [method: JsonConstructor]

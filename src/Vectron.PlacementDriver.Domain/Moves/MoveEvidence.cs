@@ -135,6 +135,7 @@ internal static class MoveEvidence
     private static Shard PublishEpoch(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
+        // ServedLeaderId is the leader to which the newest epoch was already sent.
         if (move.ServedLeaderId != leaderId)
         {
             return shard with { Published = null, Move = move with { ServedLeaderId = leaderId } };

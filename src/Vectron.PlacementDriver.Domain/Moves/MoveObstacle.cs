@@ -181,6 +181,8 @@ public static class MoveObstacle
             return basicWorkerObstacle;
         }
 
+        // A worker gets no assignments while it runs a shard that was never assigned to it (StrangeShardId), or while
+        // it reports a state newer than the driver's (ShowsLaterState).
         if (leader.StrangeShardId != 0)
         {
             return MessageCode.LeaderWithoutList.With(leader.Id, leader.StrangeShardId);

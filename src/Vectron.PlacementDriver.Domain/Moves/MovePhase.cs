@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// The phases of a move. Persisted by name. A live replica is replaced in the order below. For a dead replica, the last
-/// two phases come first.
+/// The phases of a move. Persisted by name. A live replica is replaced in the order below. When a dead replica is
+/// replaced, the two removal phases come first.
 /// </summary>
 public enum MovePhase
 {

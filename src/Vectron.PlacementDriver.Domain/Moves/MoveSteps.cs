@@ -159,8 +159,8 @@ internal static class MoveSteps
             {
                 Kind = MoveKind.Repair,
                 SourceId = deadWorkerId,
-                // A rollback skips the checks that protect complete copies. The dead replica's copy may be complete,
-                // so the move no longer counts as a rollback.
+                // The move no longer counts as a rollback, because a rollback skips the checks that protect complete
+                // copies, and the dead replica's copy may be complete.
                 IsRollBack = shard.Move.IsRollBack && draft.FeatureLevel < FeatureLevels.CompleteCopies,
                 Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(shard.Move.Reason, cause)),
             },

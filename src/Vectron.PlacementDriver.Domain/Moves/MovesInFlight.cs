@@ -45,7 +45,7 @@ public sealed class MovesInFlight
     /// <summary>The number of replicas that will move to a worker but are not in its assignment list yet.</summary>
     public int CountArrivingReplicas(ulong workerId) => countsByWorker.GetValueOrDefault(workerId).Arriving;
 
-    /// <summary>The number of moves of shards that a worker leads.</summary>
+    /// <summary>The number of moving shards whose leader is the given worker.</summary>
     public int CountForLeader(ulong workerId) => movesByLeader.GetValueOrDefault(workerId);
 
     /// <summary>The number of moves into a zone.</summary>

@@ -104,7 +104,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return MessageCode.WorkerGone.With(start.TargetId);
         }
 
-        var question = new PlacementRequest(context, target, shard, start.Kind, start.SourceId);
-        return DeciderChain.FindObjectingDecider(question)?.Explain(question);
+        var request = new PlacementRequest(context, target, shard, start.Kind, start.SourceId);
+        return DeciderChain.FindObjectingDecider(request)?.Explain(request);
     }
 }

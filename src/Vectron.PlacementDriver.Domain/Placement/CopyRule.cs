@@ -25,8 +25,8 @@ internal static class CopyRule
     public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
         MayGetEmptySnapshot(state, shard, target, CopyProof.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
 
-    // Whether a new replica might get a snapshot without vectors. Vector counts cannot help here: the replica does not
-    // exist yet.
+    // Whether a new replica might get a snapshot without vectors. Reported vector counts are ignored, because they can
+    // only be compared after the new replica exists.
     private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactionIndex) =>
         CopyProof.IsRequired(state)
         && !(CopyProof.GetHighestAppliedIndex(state, shard) is var highestIndex && highestIndex > 0 && highestIndex < compactionIndex)
@@ -85,9 +85,9 @@ internal static class CopyRule
         || (!(kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
             && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex)));
 
-    // A replica can be removed if its disk is lost, if it is incomplete and another replica is complete, or if enough
-    // complete replicas remain. An incomplete initial member that is offline is kept: even if it started late, it may
-    // have received the whole log.
+    // A replica can be removed in three cases: (1) its disk is lost; (2) it was never proven complete, and another
+    // replica is complete; (3) enough complete replicas remain. Case 2 does not apply to an initial member that is
+    // offline, because that member may have received the whole log even if it started late.
     private static bool IsSafeToRemove(IPlacementState state, Shard shard, ulong workerId)
     {
         var otherCompleteCount = 0;

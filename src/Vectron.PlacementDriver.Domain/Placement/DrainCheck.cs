@@ -47,7 +47,8 @@ internal static class DrainCheck
                 ExplainRejections(context, firstStuckShard, worker, otherWorkers));
     }
 
-    // Counts all replicas that leave the shard, not just this one: two concurrent drains must not rely on the same worker.
+    // Requires a target for every replica that is leaving the shard, not only for the drained worker's replica, because
+    // two concurrent drains must not rely on the same target.
     private static bool HasEnoughTargets(PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
     {
         var neededTargets = shard.ReplicationFactor - CountRemainingReplicas(context, shard, drainedWorker);

@@ -16,7 +16,7 @@ public sealed class LoadMap
     /// <summary>The size of one vector component.</summary>
     private const int BytesPerComponent = 4;
 
-    // A shard below ten queries per second is never hot, however idle the others are.
+    // A shard below ten queries per second is never hot, even if all other shards are idle.
     private const long MinHotMilliQueriesPerSecond = 10_000;
 
     /// <summary>

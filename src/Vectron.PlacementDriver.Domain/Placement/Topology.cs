@@ -82,7 +82,7 @@ internal sealed class Topology
     /// The exclusive upper bound on neighbours; null for no limit. The counts in the zone are compared first, then the
     /// counts in the rack.
     /// </param>
-    public bool HasLocationWithinLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
+    public bool HasLocationBelowNeighbourLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {
         foreach (var racks in racksByZone)
         {

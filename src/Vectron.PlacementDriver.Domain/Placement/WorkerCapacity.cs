@@ -14,7 +14,7 @@ internal static class WorkerCapacity
     private const long MinPlausibleMemoryBytes = 256L << 20;
 
     /// <summary>
-    /// Measures capacity by memory, which limits the size of a vector index. If some worker has not reported its
+    /// Measures capacity by memory, which limits the size of a vector index. If any worker has not reported its
     /// memory, disk size is used instead. If that is missing too, all workers count as equal.
     /// </summary>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain.Rerankers;
 
 /// <summary>
-/// Marks silent rerankers as unhealthy, and removes those that have been silent for the configured time. A reranker
-/// that has sent a heartbeat in the meantime is skipped.
+/// Marks silent rerankers as unhealthy, and removes those that have been silent long enough to be forgotten. A
+/// reranker that has sent a heartbeat since the command was created is skipped.
 /// </summary>
 public sealed record MarkRerankersSilent(ImmutableArray<SilentReranker> Rerankers) : Command
 {

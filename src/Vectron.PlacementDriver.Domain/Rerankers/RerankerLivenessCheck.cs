@@ -12,7 +12,7 @@ public static class RerankerLivenessCheck
     /// <param name="snapshot">The state.</param>
     /// <param name="nowUnixMs">The leader's wall clock, Unix milliseconds.</param>
     /// <param name="listeningSinceUnixMs">
-    /// The time, on the same clock, since which this leader has been able to apply heartbeats.
+    /// The time, on the same clock, since which this leader has been able to receive and apply heartbeats.
     /// </param>
     /// <returns>The silent rerankers, in order of their ids.</returns>
     public static ImmutableArray<SilentReranker> FindSilent(

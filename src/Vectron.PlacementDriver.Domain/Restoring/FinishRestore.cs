@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// backup came from.
 /// </summary>
 /// <remarks>
-/// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress, parts are
+/// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the given restore is not in progress, parts are
 /// missing, the cluster is not new, or the bytes are not a valid backup.
 /// </remarks>
 /// <param name="RestoreId">The id that <see cref="BeginRestore"/> returned.</param>

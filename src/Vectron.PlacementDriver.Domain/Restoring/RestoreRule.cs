@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 public static class RestoreRule
 {
     /// <summary>
-    /// The maximum size of one part. Even in base64, a part stays far below the limit for messages between nodes.
+    /// The maximum size of one part of a backup. Even in base64, a part stays far below the size limit for messages
+    /// between nodes.
     /// </summary>
     public const int MaxPartBytes = 256 * 1024;
 

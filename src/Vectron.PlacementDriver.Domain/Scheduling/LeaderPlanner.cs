@@ -11,10 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// that announce <see cref="WorkerCapability.LeaderTransfer"/> can transfer leadership. A pure function of one state.
 /// </summary>
 /// <remarks>
-/// <para>A shard's weight is a base weight plus its query rate relative to the mean, so a hot shard weighs as much as
-/// many others. Leadership is transferred only if the old leader is more loaded than the new leader would be after the
-/// transfer. If query rates are known, the difference must exceed a margin. That prevents oscillation, even if reports
-/// fluctuate.</para>
+/// <para>A shard's weight is a base weight plus its query rate relative to the mean, so one hot shard can outweigh
+/// several ordinary shards. Leadership is transferred only if the old leader is more loaded than the new leader would
+/// be after the transfer. If query rates are known, the difference must exceed a margin. That prevents oscillation,
+/// even if reports fluctuate.</para>
 /// <para>A replica that may be empty is not chosen as leader. If it already leads, its leadership is transferred
 /// regardless of load (see <see cref="ReplicaPermissionTable"/>).</para>
 /// </remarks>

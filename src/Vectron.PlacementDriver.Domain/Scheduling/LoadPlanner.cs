@@ -17,12 +17,13 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <para>A worker gives load away only while it exceeds its share by more than
 /// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and receives load only until it exceeds its share by
 /// half of that tolerance. The gap prevents oscillation, and small fluctuations in the reports move nothing. A replica
-/// that is too heavy to fit anywhere moves only if that lowers the higher of the two loads by the same margin.</para>
+/// that is too heavy to fit anywhere moves only if the move lowers the higher of the donor's and the target's loads by
+/// the same margin.</para>
 /// <para>Balanced replica counts have priority. Two workers with the same count swap a heavy replica for a light one,
 /// so this planner and <see cref="RebalancePlanner"/> never undo each other's work.</para>
-/// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. On
-/// other workers, leadership moves only when the replica leaves, and the next leader is unknown. So every worker that
-/// might become the leader must have room for the queries.</para>
+/// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. Any
+/// other worker loses leadership only when its replica is moved away, and the next leader cannot be predicted. So every
+/// worker that might become the leader must have room for the queries.</para>
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
@@ -33,7 +34,7 @@ internal sealed partial class LoadPlanner
     private const int MinMoveDivisor = 20;
 
     // No load is moved off a worker that is nearly idle or nearly empty, regardless of the other workers' loads.
-    private const long IdleMilliQueriesPerSecond = 100_000;
+    private const long MinMilliQueriesPerSecond = 100_000;
     private const long MinBytes = 64 << 20;
 
     private readonly MovePlanning planning;
@@ -59,7 +60,7 @@ internal sealed partial class LoadPlanner
         {
             var planner = new LoadPlanner(planning, loadMap);
             planner.Balance(planner.byteLoads, MinBytes, planner.TryMoveBytesAway);
-            planner.Balance(planner.queryLoads, IdleMilliQueriesPerSecond, planner.TryMoveQueriesAway);
+            planner.Balance(planner.queryLoads, MinMilliQueriesPerSecond, planner.TryMoveQueriesAway);
         }
     }
 
@@ -167,7 +168,7 @@ internal sealed partial class LoadPlanner
                 && shard.Replicas.Length == shard.ReplicationFactor
                 && shard.Replicas.Contains(worker.Id)
                 && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length
-                && !planning.IsLimitReached(shard, worker.Id)
+                && !planning.IsMoveThrottled(shard, worker.Id)
                 && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {
                 yield return shard;

@@ -82,10 +82,10 @@ internal sealed class MovePlanning
             return new Wait(WaitReason.Busy, shard);
         }
 
-        var offlineId = shard.Replicas.FirstOrDefault(id => !Snapshot.IsLive(shard, id));
-        return offlineId == 0 ? null
+        var nonLiveReplicaId = shard.Replicas.FirstOrDefault(id => !Snapshot.IsLive(shard, id));
+        return nonLiveReplicaId == 0 ? null
             : Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
-            : new Wait(Snapshot.IsDead(shard, offlineId) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, offlineId);
+            : new Wait(Snapshot.IsDead(shard, nonLiveReplicaId) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, nonLiveReplicaId);
     }
 
     /// <summary>Returns why a move that only improves an intact shard's placement must wait; null if it may start.</summary>
@@ -114,7 +114,8 @@ internal sealed class MovePlanning
     /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
     /// <param name="reason">The first part of the reason; the choice of the target is appended.</param>
     /// <param name="neighbourLimit">
-    /// An exclusive limit on the shard's other replicas in the target's zone and rack; null for no limit.
+    /// An exclusive upper limit on how many of the shard's other replicas are in the target's zone and rack; null for
+    /// no limit.
     /// </param>
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason, (int InZone, int InRack)? neighbourLimit = null)
@@ -188,7 +189,7 @@ internal sealed class MovePlanning
         DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
 
     /// <summary>Whether a concurrency limit forbids a move, regardless of its target.</summary>
-    public bool IsLimitReached(Shard shard, ulong sourceId) => Context.EnforcesMoveLimits
+    public bool IsMoveThrottled(Shard shard, ulong sourceId) => Context.EnforcesMoveLimits
         && Context.InFlight.FindReachedLimit(Snapshot.Settings, shard.LeaderId, sourceId) is not null;
 
     /// <summary>
@@ -227,7 +228,7 @@ internal sealed class MovePlanning
 
     private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
         !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)
-        : IsLimitReached(shard, sourceId) ? RecordThrottledMove(shard)
+        : IsMoveThrottled(shard, sourceId) ? RecordThrottledMove(shard)
         : null;
 
     private Wait RecordThrottledMove(Shard shard)

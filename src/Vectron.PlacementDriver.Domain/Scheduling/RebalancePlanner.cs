@@ -103,7 +103,7 @@ internal static class RebalancePlanner
                 continue;
             }
 
-            if (planning.HasPendingMove(shard) || planning.IsLimitReached(shard, donor.Id))
+            if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, donor.Id))
             {
                 isThrottled = true;
             }

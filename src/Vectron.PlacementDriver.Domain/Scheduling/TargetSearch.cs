@@ -37,7 +37,7 @@ internal sealed class TargetSearch(MovePlanning planning)
         Func<Func<Candidate, bool>, Candidate?> search)
     {
         var eligibleWorkers = planning.Health.GetMatchingWorkers(shard).GetMoveTargets(kind);
-        return !eligibleWorkers.HasLocationWithinLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejectionCount >= RejectionsBeforeSampling && !AcceptsAnySampledWorker(shard, eligibleWorkers, isAcceptable))
+        return !eligibleWorkers.HasLocationBelowNeighbourLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejectionCount >= RejectionsBeforeSampling && !AcceptsAnySampledWorker(shard, eligibleWorkers, isAcceptable))
             ? null
             : search(candidate =>
             {

@@ -6,8 +6,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads JSON that is laid out exactly as this program writes it, and is several times as fast as the serializer. It
-/// fails on any other layout, and the caller then falls back to the serializer.
+/// Reads JSON that is laid out exactly as this program writes it. The scanner is several times as fast as the
+/// serializer. It fails on any other layout, and the caller then falls back to the serializer.
 /// </summary>
 /// <remarks>Where a method takes a prefix, that text must come before the value.</remarks>
 internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)

@@ -29,16 +29,16 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
         typeof(KeyRangeConverter),
         typeof(LeaderReportConverter),
         typeof(ProgressReportConverter),
-        typeof(EnumNameConverter<Distance>),
-        typeof(EnumNameConverter<WorkerState>),
-        typeof(EnumNameConverter<WorkerProtocol>),
-        typeof(EnumNameConverter<RejectionReason>),
-        typeof(EnumNameConverter<SchedulingKind>),
-        typeof(EnumNameConverter<HistorySubject>),
-        typeof(EnumNameConverter<MoveKind>),
-        typeof(EnumNameConverter<MovePhase>),
-        typeof(EnumNameConverter<ReshapeKind>),
-        typeof(EnumNameConverter<ReshapePhase>)])]
+        typeof(PersistedEnumConverter<Distance>),
+        typeof(PersistedEnumConverter<WorkerState>),
+        typeof(PersistedEnumConverter<WorkerProtocol>),
+        typeof(PersistedEnumConverter<RejectionReason>),
+        typeof(PersistedEnumConverter<SchedulingKind>),
+        typeof(PersistedEnumConverter<HistorySubject>),
+        typeof(PersistedEnumConverter<MoveKind>),
+        typeof(PersistedEnumConverter<MovePhase>),
+        typeof(PersistedEnumConverter<ReshapeKind>),
+        typeof(PersistedEnumConverter<ReshapePhase>)])]
 [JsonSerializable(typeof(BatchDocument))]
 [JsonSerializable(typeof(ProposalsDocument))]
 [JsonSerializable(typeof(OutcomesDocument))]

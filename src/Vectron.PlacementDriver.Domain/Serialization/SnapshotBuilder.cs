@@ -31,7 +31,7 @@ internal sealed class SnapshotBuilder
     private readonly List<HistoryEntry> history = [];
     private readonly List<ulong> movingShardIds = [];
     private readonly List<ulong> misreplicatedShardIds = [];
-    private readonly List<ulong> leaderlessShardIds = [];
+    private readonly List<ulong> neverLedShardIds = [];
     private ImmutableSortedSet<ulong> searchOnlyWorkerIds = [];
     private SnapshotGlobals? globals;
     private IncomingBackup? incomingBackup;
@@ -58,6 +58,7 @@ internal sealed class SnapshotBuilder
     {
         switch (line)
         {
+            // The "totals" line holds the cluster-wide values.
             case { Totals: { } globalValues } when globals is null:
                 (globals, incomingBackup) = (globalValues, globalValues.Incoming);
                 break;
@@ -125,7 +126,7 @@ internal sealed class SnapshotBuilder
             Pauses = globalValues.Pauses,
             Freeze = globalValues.Freeze,
             SkippedShardIds = globalValues.SkippedShardIds,
-            ReservedWorkerIds = globalValues.StrangerIds,
+            ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),
             Workers = workers.ToImmutable(),
@@ -138,7 +139,7 @@ internal sealed class SnapshotBuilder
             Shards = shards.ToImmutable(),
             MovingShards = ImmutableSortedSet.CreateRange(movingShardIds),
             MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicatedShardIds),
-            NeverLedShards = ImmutableSortedSet.CreateRange(leaderlessShardIds),
+            NeverLedShards = ImmutableSortedSet.CreateRange(neverLedShardIds),
             Reshapes = reshapes.ToImmutable(),
             Collections = collections.ToImmutable(),
             Idempotency = new IdempotencyLedger
@@ -172,7 +173,7 @@ internal sealed class SnapshotBuilder
 
         if (HostIndex.HasNeverHadLeader(shard))
         {
-            leaderlessShardIds.Add(shard.Id);
+            neverLedShardIds.Add(shard.Id);
         }
     }
 

@@ -14,7 +14,7 @@ public static class SnapshotCodec
     /// <param name="snapshot">The state.</param>
     /// <param name="output">Receives the bytes.</param>
     /// <param name="maxFeatureLevel">
-    /// The highest feature level that the reader supports. Members from higher levels are left out, and message
+    /// The highest feature level that the reader supports. Properties added at higher levels are left out, and message
     /// codes from higher levels are written as plain text.
     /// </param>
     public static void Write(PlacementSnapshot snapshot, Stream output, int maxFeatureLevel = FeatureLevels.Newest)

@@ -42,8 +42,8 @@ internal static class SnapshotFormat
 
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool includeMessages)
     {
-        // If several modifiers apply to a member, the last modifier wins. Members from higher levels must be left out
-        // regardless of their values.
+        // If several modifiers apply to a property, the last modifier wins. Properties from higher feature levels must
+        // be left out regardless of their values.
         IJsonTypeInfoResolver defaultResolver = DomainJson.Default;
         var resolver = (level < FeatureLevels.CompactSnapshots ? defaultResolver : defaultResolver.WithAddedModifier(OmitInitialValues))
             .WithAddedModifier(type => OmitNewerMembers(type, level));
@@ -71,7 +71,7 @@ internal static class SnapshotFormat
         }
     }
 
-    // Most members of most shards and workers never change. Omitting these members makes a large snapshot much smaller.
+    // Most properties of shards and workers keep their initial values. Omitting them makes a snapshot much smaller.
     private static void OmitInitialValues(JsonTypeInfo type)
     {
         object? template = type.Type == typeof(Shard) ? DefaultShard : type.Type == typeof(Worker) ? DefaultWorker : null;

@@ -14,6 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// </summary>
 internal sealed record SnapshotLine
 {
+    /// <summary>The cluster-wide values, such as counters, identity and settings.</summary>
     public SnapshotGlobals? Totals { get; init; }
 
     public SettingsRevision? SettingsRevision { get; init; }

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// <summary>Splits a stream into lines and tracks the position.</summary>
 internal sealed class SnapshotLineReader(Stream input, long maxBytes)
 {
-    // The longest line belongs to a worker that holds every shard of the largest cluster, at 8 bytes per shard.
+    // The longest possible line describes a worker that holds every shard of the largest cluster, at 8 bytes per shard.
     private const int MaxLineBytes = 64 * 1024 * 1024;
 
     private byte[] buffer = new byte[128 * 1024];

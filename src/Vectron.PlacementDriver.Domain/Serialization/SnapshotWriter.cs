@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// <param name="output">Receives the lines.</param>
 /// <param name="level">The feature level whose format is used.</param>
 /// <param name="includeMessages">
-/// False leaves out all human-readable text, for <see cref="StateHash"/>. The result cannot be read back.
+/// If false, all human-readable text is omitted, and the result cannot be read back. Used by <see cref="StateHash"/>.
 /// </param>
 internal sealed class SnapshotWriter(Stream output, int level, bool includeMessages) : IDisposable
 {

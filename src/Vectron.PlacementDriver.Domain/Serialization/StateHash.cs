@@ -16,7 +16,7 @@ public readonly record struct StateHash(int Version, string Hash)
     public const int WholeSnapshotVersion = 1;
 
     /// <summary>
-    /// The hash version used from feature level 2 on. It leaves out the history, earlier settings and all messages,
+    /// The hash version for feature level 2 and above. It leaves out the history, earlier settings and all messages,
     /// because no decision and no response to a worker or gateway depends on them.
     /// </summary>
     public const int WithoutMessagesVersion = 2;

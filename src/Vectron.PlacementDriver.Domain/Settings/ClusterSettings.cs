@@ -97,9 +97,9 @@ public sealed record ClusterSettings
     public long CatchUpWaitMs { get; init; } = 30_000;
 
     /// <summary>
-    /// Replaces <see cref="CatchUpWaitMs"/> for an idle shard where a member reports progress, but not the new replica;
-    /// 1,000 to 86,400,000. This happens because a replica that received all its data in a snapshot reports no log
-    /// index until the next write.
+    /// Used instead of <see cref="CatchUpWaitMs"/> for an idle shard if another member reports progress but the new
+    /// replica does not. In milliseconds, 1,000 to 86,400,000. A replica that received all its data in a snapshot
+    /// reports no log index until the next write.
     /// </summary>
     public long CatchUpIdleMs { get; init; } = 300_000;
 

@@ -11,9 +11,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Replaces shards that hold no data and can never elect a leader. Each shard is checked again, and replaced by a new
-/// shard for the same keys on other workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if no
-/// worker is eligible or the cluster is frozen.
+/// Replaces shards that hold no data and can never elect a leader. If a shard still qualifies when the command is
+/// applied, a new shard on other workers takes over its key range. Rejected with
+/// <see cref="RejectionReason.FailedPrecondition"/> if no worker is eligible or the cluster is frozen.
 /// </summary>
 /// <param name="ShardIds">The shards.</param>
 public sealed record ReplaceLeaderlessShards(ImmutableArray<ulong> ShardIds) : Command

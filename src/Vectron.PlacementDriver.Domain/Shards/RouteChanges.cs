@@ -62,7 +62,7 @@ public static class RouteChanges
         }
 
         // During a move, a route also changes when a member learns the newest epoch from a heartbeat response. This is
-        // not listed as a change of the worker or the shard, so such moving shards are always checked.
+        // not listed as a change of the worker or the shard, so shards in the Adding or Removing phase are always checked.
         foreach (var id in after.MovingShards)
         {
             if (after.Shards[id].Move is { Phase: MovePhase.Adding or MovePhase.Removing })

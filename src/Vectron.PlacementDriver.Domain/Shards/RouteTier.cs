@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Ranks replicas for routing, best first. Replicas that may be complete rank highest even if they are unreachable,
-/// because a failed search is better than a wrong result from an empty replica.
+/// Ranks replicas for routing, best first. A possibly complete replica ranks above an incomplete one even if it is
+/// unreachable, because a failed search is better than a wrong result from an empty replica.
 /// </summary>
 internal enum RouteTier
 {

@@ -15,7 +15,7 @@ public sealed record Shard
     public required ulong Id { get; init; }
 
     /// <summary>
-    /// The name of the shard's collection. The name is still set while the shard of a deleted collection is retiring.
+    /// The name of the shard's collection. The shard keeps this name while it is retiring after a deletion.
     /// </summary>
     public required string Collection { get; init; }
 

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <remarks>
 /// A shard's initial members must not change before a leader is reported, because two different member sets could form
 /// two Raft groups. Also, a worker that started with one set never accepts another. So if most initial members are dead
-/// or never start the shard, the shard cannot elect a leader. A shard that never ran on a majority holds no data, and
-/// is replaced by a shard with a new id. A shard that did run on a majority may hold data, so an operator must decide.
+/// or never start the shard, it cannot elect a leader. A shard that never ran on a majority of its members holds no
+/// data, and is replaced by a shard with a new id. Any other shard may hold data, so an operator must decide.
 /// </remarks>
 public static class ShardBootstrap
 {
@@ -68,7 +68,7 @@ public static class ShardBootstrap
     /// <summary>Whether a worker has run out of time to start a shard.</summary>
     internal static bool HasMissedStartDeadline(IPlacementState state, ulong shardId, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.InitialMemberStartDeadline
-        && worker.StoppedSince(shardId) is var stoppedSinceUnixMs and not 0
+        && worker.GetStoppedSinceUnixMs(shardId) is var stoppedSinceUnixMs and not 0
         && worker.LastHeartbeatUnixMs - stoppedSinceUnixMs >= StartTimeoutFactor * state.Settings.DownAfterMs;
 
     /// <summary>Records which leaderless shards a worker is running.</summary>

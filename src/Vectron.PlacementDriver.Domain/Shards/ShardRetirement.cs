@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <para>A replica releases the shard by reporting the new epoch. A replica that is not running releases the shard
 /// after a timeout. The timeout begins again when the worker restarts, because a worker's first heartbeat never lists
 /// running shards. Once every healthy replica has released the shard, the shard is removed from all lists at once. No
-/// tombstone is needed: an id that was allocated earlier but has no shard is known to be deleted.</para>
+/// tombstone is needed: if an id was allocated earlier but its shard no longer exists, that shard was deleted.</para>
 /// <para>A worker ignores an empty assignment list, so it would keep running its shards if all of them were removed at
 /// once. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the worker gets
 /// another shard (see <see cref="Worker.LastShard"/>).</para>

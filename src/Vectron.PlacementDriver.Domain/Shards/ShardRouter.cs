@@ -42,7 +42,7 @@ public static class ShardRouter
     /// accepts reads and writes.
     /// </summary>
     /// <remarks>
-    /// Gateways cache routes for half a minute. They refresh earlier only when a worker rejects a route as stale.
+    /// Gateways cache routes for half a minute. They refresh a route sooner only if a worker rejects it as stale.
     /// </remarks>
     public static ShardStatus GetRoute(PlacementSnapshot snapshot, Shard shard)
     {
@@ -122,7 +122,7 @@ public static class ShardRouter
     // Assume that all initial members run a new shard, because they are about to start it. A leader always runs its
     // shard.
     private static bool IsRunning(Shard shard, Worker worker) =>
-        !shard.Bootstrapped || worker.StoppedSince(shard.Id) == 0 || shard.GetLeaderView(worker.Id) == worker.Id;
+        !shard.Bootstrapped || worker.GetStoppedSinceUnixMs(shard.Id) == 0 || shard.GetLeaderView(worker.Id) == worker.Id;
 
     // Returns the previous membership if the worker has not learned of the latest change yet. The worker learns of the
     // change with its next heartbeat.

@@ -29,6 +29,7 @@ internal static class CompletedReshapes
         && shard.IsForming
         && shard.Origins.All(id => state.FindShard(id) is { Reported: not null });
 
+    // Shard.Reported is set if the shard's leader has reported its members since the cluster was frozen.
     private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
         reshape.Successors.All(id => state.FindShard(id) is { Reported: not null })
         && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin
@@ -37,6 +38,6 @@ internal static class CompletedReshapes
     private static bool HasDropped(Worker worker, Shard origin, ClusterFreeze freeze) =>
         worker.IsServing
         && worker.LastHeartbeatUnixMs > freeze.SinceUnixMs
-        && worker.StoppedSince(origin.Id) != 0
+        && worker.GetStoppedSinceUnixMs(origin.Id) != 0
         && worker.StoppedShards.Length < worker.Shards.Count;
 }

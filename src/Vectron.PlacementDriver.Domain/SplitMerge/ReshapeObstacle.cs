@@ -17,7 +17,7 @@ public static class ReshapeObstacle
 
             if (state.FindShard(id) is not { LeaderId: not 0 } successor)
             {
-                return MessageCode.SuccessorUnled.With(id);
+                return MessageCode.SuccessorUnled.With(id); // The successor has no leader yet.
             }
 
             var obstacle = reshape.Phase == ReshapePhase.Copying ? MessageCode.SuccessorNotFollowing : MessageCode.SuccessorIncomplete;

@@ -111,12 +111,13 @@ public static class ReshapeRule
 
         return first.Range.Start == first.Range.End ? MessageCode.ShardHasOneKey.With(first.Id)
             : collection.Routes.ShardIds.Length >= MaxShardsPerCollection
-                ? MessageCode.CollectionHasMostShards.With(collection.Name, collection.Routes.ShardIds.Length)
+                ? MessageCode.CollectionHasMostShards.With(collection.Name, collection.Routes.ShardIds.Length) // The shard limit is reached.
             : null;
     }
 
     private static CodedMessage? FindHostObstacle(PlacementContext context, ReshapeStart start)
     {
+        // HostsOfId is the id of the origin whose workers will host the new shards.
         if (!start.Origins.Contains(start.HostsOfId))
         {
             return MessageCode.ShardNoOrigin.With(start.HostsOfId);
@@ -131,9 +132,9 @@ public static class ReshapeRule
                 return MessageCode.DeciderListFull.With(id, request.Worker.Shards.Count);
             }
 
-            if (DeciderChain.FindObjectingDecider(request) is { } refusal)
+            if (DeciderChain.FindObjectingDecider(request) is { } objectingDecider)
             {
-                return refusal.Explain(request);
+                return objectingDecider.Explain(request);
             }
         }
 

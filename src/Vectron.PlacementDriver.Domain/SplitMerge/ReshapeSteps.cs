@@ -14,6 +14,7 @@ internal static class ReshapeSteps
     public static void Begin(PlacementDraft draft, ReshapeStart start)
     {
         ImmutableArray<Shard> origins = [.. start.Origins.Select(id => draft.FindShard(id)!)];
+        // HostsOfId is the id of the origin whose workers will host the successors.
         var hosts = draft.FindShard(start.HostsOfId)!.Replicas;
         var successors = GetSuccessorRanges(start.Kind, origins)
             .Select((range, i) => CreateSuccessor(draft, origins[0], range, start.Origins, Rotate(hosts, i), start.Reason)).ToImmutableArray();

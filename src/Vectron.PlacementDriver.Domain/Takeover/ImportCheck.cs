@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// <summary>Checks whether the state can accept a part of an import.</summary>
 internal static class ImportCheck
 {
-    /// <summary>Returns a rejection; null if the part can be imported.</summary>
+    /// <summary>Returns why the part is rejected, or null if it can be imported.</summary>
     public static CommandOutcome? FindRejection(PlacementDraft draft, ImportCluster part) =>
         ToRejection(FindOrderError(draft, part) ?? FindConflict(draft, part), RejectionReason.FailedPrecondition)
         ?? ToRejection(FindExceededLimit(draft, part), RejectionReason.LimitReached);

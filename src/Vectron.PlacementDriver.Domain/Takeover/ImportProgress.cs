@@ -3,8 +3,8 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// <summary>
 /// The progress of a multi-part import. The cluster is frozen until the last part has arrived.
 /// </summary>
-/// <param name="ImportId">The import that these parts belong to.</param>
+/// <param name="ImportId">The id shared by all parts of the import.</param>
 /// <param name="Source">The name of the other driver, for messages.</param>
-/// <param name="NextPart">The number of the next expected part.</param>
+/// <param name="NextPart">The zero-based index of the next expected part.</param>
 /// <param name="Parts">The total number of parts.</param>
 public sealed record ImportProgress(string ImportId, string Source, int NextPart, int Parts);

@@ -38,12 +38,15 @@ public static class FeatureLevels
     public const int FormerMembersById = 2;
 
     /// <summary>
-    /// A single caller cannot freeze the cluster, and a shard's members are adopted only from a leader that its
-    /// replicas confirm.
+    /// A single caller cannot freeze the cluster. The driver adopts the members that a shard's leader reports only if
+    /// the shard's replicas confirm that leader.
     /// </summary>
     public const int ConfirmedFreezes = 2;
 
-    /// <summary>When all of a worker's shards are deleted at once, one stays in its assignment list, because workers ignore an empty list.</summary>
+    /// <summary>
+    /// When all of a worker's shards are deleted at once, one of them stays in the worker's assignment list, because
+    /// workers ignore an empty list.
+    /// </summary>
     public const int NonEmptyAssignmentLists = 2;
 
     /// <summary>Routes and placement avoid replicas that are unresponsive although their workers send heartbeats.</summary>

@@ -123,7 +123,7 @@ public sealed record Worker
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
 
     /// <summary>
-    /// The id of an unexpected shard, which the worker runs although it was never assigned; 0 for none. Such a shard
+    /// The id of a shard that the worker runs although the shard was never assigned to it; 0 for none. Such a shard
     /// means that the disk holds data from another cluster, or data newer than the restored backup. The worker gets no
     /// new replicas, and gets an empty assignment list so that it deletes nothing.
     /// </summary>
@@ -239,7 +239,7 @@ public sealed record Worker
     /// The time of the first heartbeat that did not report an assigned shard as running; 0 if the last heartbeat
     /// reported the shard.
     /// </summary>
-    public long StoppedSince(ulong shardId) => IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
+    public long GetStoppedSinceUnixMs(ulong shardId) => IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
 
     /// <summary>
     /// Whether another version of this worker differs only in routine heartbeat data: the heartbeat time, the worker's

@@ -21,8 +21,8 @@ public static class WorkerCapability
     public const string Split = "split";
 
     /// <summary>
-    /// The worker's shard groups send and accept snapshots with all vectors, so a replica that joins after the log was
-    /// compacted is complete.
+    /// The worker's replicas send and accept Raft snapshots that contain all vectors. So a new replica is complete even
+    /// if it joins after the log was compacted.
     /// </summary>
     public const string FullSnapshots = "full_snapshots";
 

@@ -20,9 +20,9 @@ internal sealed class ReplicationGauges : IDisposable
         this.node = node;
         this.directory = directory;
         meter.CreateObservableGauge(
-            "vectron.pd.proposal.queue.length", () => queue.Count, "{proposal}", "Writes that wait for a place in the log.");
+            "vectron.pd.proposal.queue.length", () => queue.Count, "{proposal}", "Writes waiting in the queue.");
         meter.CreateObservableGauge(
-            "vectron.pd.proposal.queue.capacity", () => queue.Capacity, "{proposal}", "Most writes that may wait.");
+            "vectron.pd.proposal.queue.capacity", () => queue.Capacity, "{proposal}", "Maximum number of writes that the queue can hold.");
         meter.CreateObservableGauge(
             "vectron.pd.peer.reachable", MeasureReachability, description: "1 for each other member that answered its last call, else 0, by peer; on the leader only.");
         meter.CreateObservableGauge(

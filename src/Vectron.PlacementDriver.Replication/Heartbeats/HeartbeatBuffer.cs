@@ -49,8 +49,9 @@ public sealed class HeartbeatBuffer
         heartbeats.WorkerIds.Length >= MaxWorkersPerCommand || heartbeats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
 
     /// <summary>
-    /// Checks whether a proposal is a steady heartbeat; see <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an
-    /// idempotency key always goes through the log, because the key must be stored.
+    /// Checks whether a proposal is a steady heartbeat, which needs no log entry of its own; see
+    /// <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an idempotency key always goes through the log, because
+    /// the key must be stored.
     /// </summary>
     /// <returns>The worker after its heartbeat; null when the proposal has to go through the log.</returns>
     public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs) =>

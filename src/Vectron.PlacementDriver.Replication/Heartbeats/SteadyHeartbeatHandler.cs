@@ -112,8 +112,8 @@ internal sealed class SteadyHeartbeatHandler
     }
 
     /// <summary>
-    /// Appends proposals. If a proposal registers a known worker again, that worker's latest heartbeat is written
-    /// first.
+    /// Appends proposals. If a proposal re-registers a known worker, that worker's latest buffered heartbeat is
+    /// appended first.
     /// </summary>
     public async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AppendAsync(
         ImmutableArray<Proposal> proposals, AppendProposals append, CancellationToken cancellationToken)

@@ -16,7 +16,7 @@ internal static class DigestFields
     public static void Add(CompareStateResponse response, long index, StateHash hash) =>
         (hash.Version == StateHash.WholeSnapshotVersion ? response.Digests : response.VersionedDigests).Add(CreateDigest(index, hash));
 
-    /// <summary>Builds the request that makes a node check its state against the majority's hash.</summary>
+    /// <summary>Builds the request that makes a node check its state against the majority's hash (the verdict).</summary>
     public static CompareStateRequest CreateVerdictRequest(long index, StateHash hash) => hash.Version == StateHash.WholeSnapshotVersion
         ? new CompareStateRequest { Verdict = CreateDigest(index, hash) }
         : new CompareStateRequest { VersionedVerdict = CreateDigest(index, hash) };

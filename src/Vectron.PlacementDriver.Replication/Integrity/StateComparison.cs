@@ -56,10 +56,10 @@ internal sealed class StateComparison(
         var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();
         var responses = await Task.WhenAll(peers.Select(peer => RequestHashesAsync(peer, request, cancellationToken)));
-        var hashes = responses.SelectMany(response => response)
+        var hashesByIndexAndVersion = responses.SelectMany(response => response)
             .Concat(digests.RecentHashes.Select(own => (NodeId: nodeId, Index: own.Key, Hash: own.Value)))
             .ToLookup(digest => (digest.Index, digest.Hash.Version));
-        foreach (var digest in hashes.Where(group => group.Count() > 1).OrderBy(group => group.Key))
+        foreach (var digest in hashesByIndexAndVersion.Where(group => group.Count() > 1).OrderBy(group => group.Key))
         {
             await CompareHashesAsync(digest.Key.Index, [.. digest.Select(each => (each.NodeId, each.Hash))], peers, cancellationToken);
         }

@@ -20,7 +20,7 @@ internal sealed class StateDigests
     private ImmutableSortedDictionary<long, StateHash> recentHashes = ImmutableSortedDictionary<long, StateHash>.Empty;
     private Task hashingTask = Task.CompletedTask;
 
-    /// <summary>The newest hashes by log index.</summary>
+    /// <summary>The most recent hashes, keyed by log index.</summary>
     public ImmutableSortedDictionary<long, StateHash> RecentHashes
     {
         get

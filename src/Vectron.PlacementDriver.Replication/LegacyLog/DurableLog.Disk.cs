@@ -23,7 +23,7 @@ internal sealed partial class DurableLog
 
     private async ValueTask WaitForDiskAsync(CancellationToken cancellationToken)
     {
-        await waitingForDisk.WaitAsync(cancellationToken);
+        await diskWaitLock.WaitAsync(cancellationToken);
         try
         {
             Disk.BeginWrite();
@@ -32,7 +32,7 @@ internal sealed partial class DurableLog
         finally
         {
             Disk.EndWrite();
-            _ = waitingForDisk.Release();
+            _ = diskWaitLock.Release();
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly DotNextStateMachineAdapter stateMachine;
     private readonly Func<CancellationToken, Task> flush;
     private readonly SemaphoreSlim appendLock = new(1);
-    private readonly SemaphoreSlim waitingForDisk = new(1);
+    private readonly SemaphoreSlim diskWaitLock = new(1);
     private readonly EntryGate copyGate = new();
     private readonly FreeSpaceGuard freeSpace;
     private readonly LogSeal seal;
@@ -99,8 +99,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         Location = path,
         ChunkSize = pageSize,
 
-        // Write new data with O_SYNC, to the log and its index in parallel. Memory-mapped pages would be synced whole
-        // and one at a time, which takes several times as long.
+        // With private memory, DotNext writes new data with O_SYNC, to the log and its index in parallel. Memory-mapped
+        // pages would be synced in full, one page at a time, which takes several times as long.
         MemoryManagement = MemoryManagementStrategy.PrivateMemory,
         HashAlgorithm = IntegrityHashAlgorithm.XxHash3,
     };
@@ -260,14 +260,14 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
 
     async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken cancellationToken)
     {
-        await waitingForDisk.WaitAsync(cancellationToken);
+        await diskWaitLock.WaitAsync(cancellationToken);
         try
         {
             return await CommitAsync(endIndex, cancellationToken);
         }
         finally
         {
-            _ = waitingForDisk.Release();
+            _ = diskWaitLock.Release();
         }
     }
 }

@@ -12,10 +12,10 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 internal static class LogCheck
 {
     /// <summary>
-    /// Repairs the checkpoint if it is behind the seal, and throws if a file cannot be repaired. A last index that is
-    /// too high is detected later, when the entries are verified. If entries were being replaced, the seal determines
-    /// where the log ends. A commit index above the seal's is lowered. That is harmless, because the leader sends the
-    /// commit index again.
+    /// Repairs the checkpoint if it is behind the seal, and throws if a file cannot be repaired. If the checkpoint's last
+    /// index is too high, that is detected later, when the entries are verified. If entries were being replaced, the
+    /// seal determines where the log ends. The checkpoint's commit index is capped at the seal's commit index. That is
+    /// harmless, because the leader sends the commit index again.
     /// </summary>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static void Run(string logPath, LogSealRecord seal, ILogger logger)

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>
-/// The seal is a file with a checksummed copy of the log's last index, commit index and vote. DotNext's checkpoint and
-/// state file have neither a checksum nor a copy. A flipped bit in those files could make a healthy-looking node forget
-/// acknowledged entries, apply uncommitted ones or vote twice.
+/// The seal is a file with a checksummed copy of the log's last index, commit index and vote. DotNext keeps these
+/// values in its checkpoint and state files, without a checksum or a second copy. A flipped bit in those files could
+/// make a healthy-looking node forget acknowledged entries, apply uncommitted ones or vote twice.
 /// </summary>
 /// <remarks>
 /// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
@@ -61,7 +61,7 @@ internal sealed class LogSeal : IDisposable
     }
 
     /// <summary>
-    /// Opens the file, or creates it if it does not exist. Detecting a lost file is the job of the data directory.
+    /// Opens the file, or creates it if it does not exist. <see cref="DataDirectory"/> detects a lost file.
     /// </summary>
     /// <exception cref="DataDirectoryException">Neither record is intact.</exception>
     public static LogSeal Open(string path)

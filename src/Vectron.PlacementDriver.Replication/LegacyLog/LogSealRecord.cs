@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>A record in the seal file. It stores the log's indexes and term, and this node's vote.</summary>
 /// <param name="Sequence">Grows with each record.</param>
-/// <param name="LastIndex">Entries up to here are on disk.</param>
-/// <param name="CommitIndex">Entries up to here are committed.</param>
+/// <param name="LastIndex">Entries up to this index are on disk.</param>
+/// <param name="CommitIndex">Entries up to this index are committed.</param>
 /// <param name="Term">The newest term that the log has seen.</param>
 /// <param name="Vote">The candidate that got this node's vote in <paramref name="Term"/>; empty while none is known.</param>
 /// <param name="IsReplacing">

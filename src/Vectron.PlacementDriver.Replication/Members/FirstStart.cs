@@ -75,31 +75,31 @@ internal sealed class FirstStart(
         var other = response.Receiver;
 
         // Each problem is shown after the words "waiting for".
-        var name = $"node {member.NodeId} at {member.Address}, which";
+        var messagePrefix = $"node {member.NodeId} at {member.Address}, which";
         if (other is null || !Guid.TryParseExact(other.Incarnation, "N", out _))
         {
-            return $"{name} does not identify itself";
+            return $"{messagePrefix} does not identify itself";
         }
 
         if (other.ClusterNumber != local.ClusterNumber || other.NodeId != member.NodeId)
         {
-            return $"{name} says that it is node {other.NodeId} of cluster {other.ClusterNumber}: correct -initial-members";
+            return $"{messagePrefix} says that it is node {other.NodeId} of cluster {other.ClusterNumber}: correct -initial-members";
         }
 
         if (other.MinProtocol > LocalPeer.ProtocolVersion || other.MaxProtocol < LocalPeer.ProtocolVersion)
         {
-            return $"{name} speaks protocol {other.MinProtocol} to {other.MaxProtocol}, but this node speaks {LocalPeer.ProtocolVersion}";
+            return $"{messagePrefix} speaks protocol {other.MinProtocol} to {other.MaxProtocol}, but this node speaks {LocalPeer.ProtocolVersion}";
         }
 
-        return response.KnownIncarnations.Count > 0 ? FindMembershipProblem(name, response, local) : FindInitialStateProblem(name, other, local);
+        return response.KnownIncarnations.Count > 0 ? FindMembershipProblem(messagePrefix, response, local) : FindInitialStateProblem(messagePrefix, other, local);
     }
 
-    private static string? FindMembershipProblem(string name, HelloResponse response, LocalPeer local)
+    private static string? FindMembershipProblem(string messagePrefix, HelloResponse response, LocalPeer local)
     {
         var self = local.Identity;
         if (!response.KnownIncarnations.TryGetValue(self.NodeId, out var knownIncarnation))
         {
-            return $"{name} belongs to a cluster that does not include this node (members: {FormatMemberIds(response)})";
+            return $"{messagePrefix} belongs to a cluster that does not include this node (members: {FormatMemberIds(response)})";
         }
 
         if (knownIncarnation == self.Incarnation.ToString("N"))
@@ -107,25 +107,25 @@ internal sealed class FirstStart(
             // A member that knows this node must also agree on the other members. Otherwise two different initial lists
             // could each form a majority.
             return local.InitialMemberIds.SetEquals(response.KnownIncarnations.Keys) ? null
-                : $"{name} belongs to a cluster with the members {FormatMemberIds(response)}, but this node's -initial-members lists {string.Join(", ", local.InitialMemberIds)}";
+                : $"{messagePrefix} belongs to a cluster with the members {FormatMemberIds(response)}, but this node's -initial-members lists {string.Join(", ", local.InitialMemberIds)}";
         }
 
-        return $"{name} knows this node as {knownIncarnation}, but this data directory is new and has incarnation {self.Incarnation:N}" +
-              $"{(local.Neighbours.Length > 0 ? $". Its parent folder also contains {local.Neighbours}: check whether volumes were swapped" : "")}. Restore the " +
+        return $"{messagePrefix} knows this node as {knownIncarnation}, but this data directory is new and has incarnation {self.Incarnation:N}" +
+              $"{(local.UnusedSiblingDirectories.Length > 0 ? $". Its parent folder also contains {local.UnusedSiblingDirectories}: check whether volumes were swapped" : "")}. Restore the " +
               $"old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
     }
 
     private static string FormatMemberIds(HelloResponse response) => string.Join(", ", response.KnownIncarnations.Keys.Order());
 
-    private static string? FindInitialStateProblem(string name, NodeIdentity other, LocalPeer local)
+    private static string? FindInitialStateProblem(string messagePrefix, NodeIdentity other, LocalPeer local)
     {
         if (!other.Empty)
         {
-            return $"{name} holds log entries of a cluster that it is not a member of";
+            return $"{messagePrefix} holds log entries of a cluster that it is not a member of";
         }
 
         return other.InitialMembers == local.InitialMembers ? null
-            : $"{name} was started with -initial-members {other.InitialMembers}, but this node was started with {local.InitialMembers}";
+            : $"{messagePrefix} was started with -initial-members {other.InitialMembers}, but this node was started with {local.InitialMembers}";
     }
 
     private async Task<InitialMemberResult> QueryMemberAsync(InitialMember member, CancellationToken cancellationToken)

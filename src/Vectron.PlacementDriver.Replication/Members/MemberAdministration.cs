@@ -34,7 +34,7 @@ public sealed class MemberAdministration
 
     private MemberConfiguration CurrentMembers => node.Local.Members;
 
-    /// <summary>Adds a node. It must be running with an empty data directory, and catches up before it votes.</summary>
+    /// <summary>Adds a node, which must be running with an empty data directory. It catches up before it votes.</summary>
     /// <param name="nodeId">The node.</param>
     /// <param name="raftAddress">The host:port at which other nodes reach the new node.</param>
     /// <param name="dryRun">Runs only the checks and changes nothing.</param>
@@ -158,7 +158,8 @@ public sealed class MemberAdministration
 
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
 
-    // Nodes at feature level 1 refuse to start with five initial members.
+    // Growing to five members needs a higher feature level, because level-1 nodes refuse to start with five initial
+    // members.
     private string? FindSizeProblem(int memberCount) => memberCount switch
     {
         >= MembershipChanges.MaxClusterSize => $"there are {memberCount} members: a cluster may have at most five, plus one while a node is being replaced",

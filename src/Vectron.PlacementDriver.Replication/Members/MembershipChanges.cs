@@ -28,8 +28,8 @@ internal sealed class MembershipChanges(
     public bool NeedsPublishing => members.Current.Version == 0 || local.FormerAddress is not null;
 
     /// <summary>
-    /// Writes the member list to the log if no entry contains the current list yet. This happens with the initial list,
-    /// which some members may not have, and after this leader's address has changed.
+    /// Writes the member list to the log if no entry contains the current list yet. This happens in two cases: for
+    /// the initial list, which some members may not have, and after this leader's address has changed.
     /// </summary>
     public async Task PublishListAsync(CancellationToken cancellationToken)
     {

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
 /// The context object that a proposer attaches to a log entry. The local state machine stores the entry's outcomes in
-/// it. After a leader change, the log may pass this object along with another leader's entry at the same index. So the
-/// outcomes are recorded only if the term and the first proposal's id also match.
+/// it. After a leader change, the log may hand this object to the state machine together with another leader's entry at
+/// the same index. So the outcomes are recorded only if the term and the first proposal's id also match.
 /// </summary>
 /// <param name="term">The leadership term that the entry was proposed in.</param>
 /// <param name="firstProposalId">The id of the entry's first proposal.</param>

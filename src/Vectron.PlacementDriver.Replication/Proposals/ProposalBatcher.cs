@@ -42,7 +42,7 @@ internal sealed partial class ProposalBatcher(
     private Task sendLoop = Task.CompletedTask;
     private Task heartbeatSendTask = Task.CompletedTask;
 
-    /// <summary>Whether a caller has waited long enough for a leader.</summary>
+    /// <summary>Whether a caller must give up waiting for a leader.</summary>
     /// <param name="startTimestamp">When the wait began, as a timestamp of <paramref name="time"/>.</param>
     /// <param name="deadline">When the caller stops waiting, UTC.</param>
     /// <param name="time">The clock.</param>

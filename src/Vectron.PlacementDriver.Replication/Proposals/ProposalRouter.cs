@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// Sends a batch to this node's log if this node is the leader, and otherwise to the known leader. A batch is forwarded
-/// only once.
+/// Sends a batch to this node's log if this node is the leader, and otherwise to the known leader. A node that receives
+/// a forwarded batch does not forward it again.
 /// </summary>
 internal sealed class ProposalRouter(
     IConsensus node, BatchCommitter committer, ProposalForwarder forwarder, Func<string> getUnavailableReason)

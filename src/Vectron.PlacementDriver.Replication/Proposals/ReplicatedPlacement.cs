@@ -91,13 +91,13 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         }
     }
 
-    // Parses the pieces on the thread pool and returns them in order, while the calling thread assembles the state.
-    private static IEnumerable<SnapshotChunk> ParseInParallel(IEnumerable<SnapshotChunk> pieces)
+    // Parses the chunks on the thread pool and returns them in order, while the calling thread assembles the state.
+    private static IEnumerable<SnapshotChunk> ParseInParallel(IEnumerable<SnapshotChunk> chunks)
     {
         var parseTasks = new Queue<Task<SnapshotChunk>>();
-        foreach (var piece in pieces)
+        foreach (var chunk in chunks)
         {
-            parseTasks.Enqueue(Task.Run(piece.Parse));
+            parseTasks.Enqueue(Task.Run(chunk.Parse));
             if (parseTasks.Count > 4 * Environment.ProcessorCount)
             {
                 yield return parseTasks.Dequeue().GetAwaiter().GetResult();

@@ -21,7 +21,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2204, LogLevel.Critical, "The log or the state machine of node {NodeId} is broken; the node must stop")]
     public static partial void Broken(ILogger logger, Exception exception, ulong nodeId);
 
-    /// <summary>Warns that the cluster has an even number of members.</summary>
+    /// <summary>Warns that the cluster has an even number of members. "Odd" in the name means unusual.</summary>
     [LoggerMessage(2205, LogLevel.Warning, "The cluster has {Count} members. An even number should be temporary, because it tolerates no more failures than one member fewer")]
     public static partial void OddSize(ILogger logger, int count);
 

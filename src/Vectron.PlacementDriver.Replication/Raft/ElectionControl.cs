@@ -146,7 +146,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
             previousTimeoutMs = Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), milliseconds);
         }
 
-        // Two scopes may overlap and end in any order, so restore only DotNext's original timeout.
+        // Two scopes may overlap and end in any order. So restore the saved timeout only if it is DotNext's original
+        // value, not a value that the other scope shortened.
         public void Dispose()
         {
             if (previousTimeoutMs > ImmediateTimeoutMs)

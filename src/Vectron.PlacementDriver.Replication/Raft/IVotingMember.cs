@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>A voting member, as seen by the leadership proof and the replication pipeline.</summary>
+/// <summary>A voting member, as seen by the replication pipeline and by the code that confirms leadership.</summary>
 internal interface IVotingMember
 {
     /// <summary>The member's node id.</summary>

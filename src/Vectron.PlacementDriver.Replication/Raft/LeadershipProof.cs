@@ -21,7 +21,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
     /// linearizable. Returns null if this node is not the leader or loses leadership.
     /// </summary>
     /// <param name="witness">
-    /// A member that has reported its term since the reads arrived, and so need not be asked; default for none.
+    /// A member that reported its term after the pending reads arrived, and so need not be asked again. Pass
+    /// <c>default</c> if there is none.
     /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<long?> GetReadIndexAsync(TermWitness witness, CancellationToken cancellationToken)

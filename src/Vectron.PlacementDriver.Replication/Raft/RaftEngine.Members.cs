@@ -134,6 +134,7 @@ internal sealed partial class RaftEngine
 
         if (list.Count > 0 && list.Count % 2 == 0)
         {
+            // Despite its name, this log event warns about an even number of members.
             ConsensusLog.OddSize(Logger, list.Count);
         }
 

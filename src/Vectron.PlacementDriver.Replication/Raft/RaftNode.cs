@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// A Raft node. It owns the log, the connections to peers and the consensus engine. Proposals and reads are built on
-/// it.
+/// top of this class.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -19,8 +19,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </para>
 /// <para>
 /// To write, read <see cref="LeadershipTerm"/> once, put the proposal ids into the payload, and call
-/// <see cref="ReplicateAsync"/> with that term. Trust an outcome only if its id and term match. Keep one to four
-/// entries in flight.
+/// <see cref="ReplicateAsync"/> with that term. Trust an outcome only if its proposal id and term are the ones that
+/// were sent. Keep one to four entries in flight.
 /// </para>
 /// <para>
 /// To read, get a read index from <see cref="ProveLeadershipAsync"/> or, on a follower, from the leader. Then call
@@ -183,7 +183,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// the entry may still be committed.
     /// </summary>
     /// <param name="payload">The entry's content; must not be empty.</param>
-    /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read before.</param>
+    /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read before this call.</param>
     /// <param name="context">
     /// Passed back in <see cref="AppliedEntry.Context"/> when this node applies the entry's index.
     /// </param>

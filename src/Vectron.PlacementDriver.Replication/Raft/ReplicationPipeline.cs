@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// As in DotNext, the leader counts itself towards the majority as soon as an entry is in its log, before the flush.
 /// The entry is applied and acknowledged only after that flush. The leader counts itself only if the log's term is
 /// unchanged after the append. This is safe because a node enters a newer term before it compares logs for a vote. So a
-/// newer leader either has the entry or did not get this node's vote. An entry that a majority has therefore stays
-/// committed, even if leadership ends before the commit index is updated.
+/// newer leader either has the entry or did not get this node's vote. Therefore, an entry stored on a majority
+/// stays committed, even if leadership ends before the commit index is updated.
 /// </remarks>
 internal sealed class ReplicationPipeline(IRaftEngine engine)
 {
@@ -51,7 +51,7 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         }
     }
 
-    /// <summary>Commits the entries that a majority has. Called whenever a member answers.</summary>
+    /// <summary>Commits the entries that a majority has stored. Called whenever a member answers.</summary>
     public void AdvanceCommitIndex()
     {
         var term = engine.LeadershipTerm;

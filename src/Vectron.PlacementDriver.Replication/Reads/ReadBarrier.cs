@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 
 /// <summary>
 /// Delays a read until this node's state contains every write that was acknowledged before the read arrived. Concurrent
-/// reads share one request for the read index (a round), so a single read needs no timer or index of its own.
+/// reads share one request for the read index, called a round, so no read needs its own timer or request.
 /// </summary>
 internal sealed class ReadBarrier
 {
@@ -70,7 +70,8 @@ internal sealed class ReadBarrier
         }
     }
 
-    // Waiting for the index is a separate task, so that the next round can start while entries are being applied.
+    // Returns an inner task that waits until the read index is applied, or null if no read index was obtained. The
+    // round does not await that task, so the next round can start while entries are being applied.
     private async Task<Task<PlacementSnapshot>?> RunRoundAsync()
     {
         var index = node.IsLeader

@@ -20,8 +20,8 @@ internal sealed class ReadIndexHandler
     }
 
     /// <summary>
-    /// Returns the read index for a follower. With three members, the leader and the asking follower are already a
-    /// majority, so no other member is asked.
+    /// Returns the read index for a follower. The witness holds that follower's id and term. With three members, the
+    /// leader and the follower are already a majority if their terms match, so no other member is asked.
     /// </summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION: this node is not the leader.</exception>
     public async Task<long> GetForFollowerAsync(TermWitness witness, CancellationToken cancellationToken)

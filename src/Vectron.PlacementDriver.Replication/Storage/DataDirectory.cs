@@ -45,7 +45,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The log's folder.</summary>
     public string LogPath => System.IO.Path.Combine(Path, "log");
 
-    /// <summary>The temporary folder into which the first release's log is converted.</summary>
+    /// <summary>The temporary folder that holds the new log while a legacy log is being converted.</summary>
     public string UnfinishedLogPath => LogPath + DurableFile.TempSuffix;
 
     /// <summary>The folder of a log that is still in the format of the first release.</summary>
@@ -57,7 +57,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The file that stores the member list.</summary>
     public string MembersPath => System.IO.Path.Combine(Path, "members.json");
 
-    /// <summary>The file that redundantly records the node's vote and where the legacy log ends.</summary>
+    /// <summary>The file that holds a second copy of the node's vote and of the legacy log's end position.</summary>
     public string SealPath => System.IO.Path.Combine(Path, "log.seal");
 
     /// <summary>The file that records a conflict with the leader's history.</summary>
@@ -226,7 +226,7 @@ internal sealed class DataDirectory : IDisposable
     }
 
     // A node writes the marker before it votes or acknowledges anything. The files below are created only after the
-    // marker, so if any of them exists, the marker was lost.
+    // marker, so if any of them exists without a marker, the marker was lost.
     private void ThrowIfMarkerLost()
     {
         if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(LegacyLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))

@@ -64,7 +64,7 @@ internal static class SnapshotFile
         return header;
     }
 
-    /// <summary>Restores the state from a file. The file is verified on another thread while the state reads it.</summary>
+    /// <summary>Restores the state from a file. Another thread verifies the file at the same time.</summary>
     /// <exception cref="DataDirectoryException">
     /// The file is damaged, or its content cannot be restored. The message names the file.
     /// </exception>

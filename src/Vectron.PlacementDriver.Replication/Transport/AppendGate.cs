@@ -42,6 +42,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     {
         if (conflict is { } knownConflict)
         {
+            // The message is read on the calling node, so "it" refers to this node.
             throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving and reports: {knownConflict.Describe()}"));
         }
     }

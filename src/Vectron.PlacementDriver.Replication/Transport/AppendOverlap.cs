@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Describes the part of an append that this node already has, so that it is not written again. DotNext writes the
+/// Describes the entries of an append that this node already has, so that they are skipped. DotNext writes the
 /// entries that it is given and truncates the rest of the log without checking for a conflict, so a repeated or late
 /// append would remove acknowledged entries. Entries with a matching index and term are skipped (Raft's Log Matching
 /// property). Entries up to the commit index are skipped too, because every newer leader has them (Raft's Leader

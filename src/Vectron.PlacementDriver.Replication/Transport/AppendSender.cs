@@ -36,8 +36,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public event Action? RequestCompleted;
 
     /// <summary>
-    /// The send timestamp of the latest append that the member answered without reporting a newer term. It shows that
-    /// the member still accepted this leader at that time.
+    /// When this leader sent the latest append request that the member answered without reporting a newer term. The
+    /// member still accepted this leader at that time.
     /// </summary>
     public long LastConfirmedSendTimestamp => progress.LastConfirmedSendTimestamp;
 
@@ -118,7 +118,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
     /// <summary>
     /// Sends about one chunk of unsent entries, or just the commit index if there are none. It does not wait for the
-    /// response. It does nothing if the member's log is not known to match, or if this node is no longer the leader.
+    /// response. It does nothing if the member's log is not known to match the leader's, or if this node is no longer
+    /// the leader.
     /// </summary>
     public async Task SendNextBatchAsync(IRaftEngine engine, long term, CancellationToken cancellationToken)
     {

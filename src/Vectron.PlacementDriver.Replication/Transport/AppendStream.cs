@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends appends to a peer in call order, without waiting for the responses, which arrive in the same order. If the
-/// connection fails, the peer refuses an append or a response times out, the stream fails together with all unanswered
-/// appends. Nothing is resent. The owner opens a new stream.
+/// Sends appends to a peer in call order, without waiting for the responses, which arrive in the same order. The
+/// stream and all its unanswered appends fail if the connection fails, if the peer refuses an append, or if a response
+/// times out. Nothing is resent. The owner opens a new stream.
 /// </summary>
 internal sealed class AppendStream : IDisposable
 {

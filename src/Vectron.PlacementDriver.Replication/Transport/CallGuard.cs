@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Accepts a peer's call only if both nodes know each other by their current incarnations. A node that lost its data
-/// directory has a new incarnation, so it can neither receive nor make calls as the old incarnation.
+/// Accepts a peer's call only if each node knows the other's current incarnation (the random id of its data directory).
+/// A node that lost its directory has a new incarnation, so it can neither receive nor make calls as the old one.
 /// </summary>
 internal sealed class CallGuard(LocalPeer local, ILogger logger)
 {

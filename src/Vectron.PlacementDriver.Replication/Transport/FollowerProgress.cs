@@ -69,7 +69,10 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that the member answered the append sent at this time without reporting a newer term.</summary>
+    /// <summary>
+    /// Records that the member answered an append without reporting a newer term. The timestamp is the time at which
+    /// the append was sent.
+    /// </summary>
     public void RecordConfirmed(long sendTimestamp)
     {
         lock (sync)

@@ -25,7 +25,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// The names of sibling directories that belong to other nodes and are not in use. Empty unless this node's data
     /// directory is new.
     /// </summary>
-    public string Neighbours => directory.UnusedSiblingNames;
+    public string UnusedSiblingDirectories => directory.UnusedSiblingNames;
 
     /// <summary>The members as this node knows them.</summary>
     public MemberConfiguration Members => members.Current;

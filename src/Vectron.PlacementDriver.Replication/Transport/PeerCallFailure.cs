@@ -40,7 +40,7 @@ internal static class PeerCallFailure
         EnumerateCauses(failure).Any(cause => cause is AuthenticationException { InnerException: null }
             && cause.Message.Contains("frame", StringComparison.Ordinal));
 
-    // A TLS listener answers plain text with this error. Nodes running the first release just close the connection.
+    // A TLS listener answers plain text with this error. In the first release, nodes just close the connection.
     private static bool IsTlsRequiredByPeer(RpcException failure) =>
         EnumerateCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity })
         || failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };

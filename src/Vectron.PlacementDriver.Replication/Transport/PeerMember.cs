@@ -20,9 +20,9 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVotingMember
 {
-    // In each replication round, DotNext commits the median index of the first responses that form a majority. With
-    // more members than this limit, that is safe only if each response acknowledges all entries of the round. A
-    // response to a snapshot, or to part of a long list of entries, is partial: it acknowledges only some of them.
+    // In each replication round, DotNext waits until a majority has responded, and commits the median index of those
+    // responses. With more members than this limit, that is safe only if each response acknowledges all entries of the
+    // round. A response to a snapshot, or to part of a long list of entries, is partial: it acknowledges only some.
     private const int MaxMembersForPartialResponses = 3;
 
     private readonly RaftEngine engine;

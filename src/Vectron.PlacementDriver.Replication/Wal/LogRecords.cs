@@ -62,7 +62,7 @@ internal static class LogRecords
         output.Advance(EntryHeaderSize + entry.Length);
     }
 
-    /// <summary>Reads the records of a frame into the log.</summary>
+    /// <summary>Decodes the records of one frame and adds them to <paramref name="log"/>.</summary>
     /// <param name="records">The records.</param>
     /// <param name="position">The byte position of the records in the log.</param>
     /// <param name="log">Receives the decoded entries and votes.</param>

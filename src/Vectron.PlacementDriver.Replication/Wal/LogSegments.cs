@@ -62,7 +62,7 @@ internal sealed class LogSegments : IDisposable
     /// <param name="knownEndPosition">
     /// A position that the log is known to have reached; null if the log exists but its end marker file is lost.
     /// </param>
-    /// <param name="log">Receives the content.</param>
+    /// <param name="log">Receives the records that are read from the files.</param>
     /// <param name="logger">Where to report an incomplete write.</param>
     /// <exception cref="DataDirectoryException">A file is missing or damaged. The message names the file.</exception>
     public static LogSegments Open(string folder, long? knownEndPosition, LogContent log, ILogger logger)

@@ -57,8 +57,8 @@ internal sealed partial class SegmentLog
             {
                 BeginWriting();
 
-                // Clear the flag inside the lock. If the disk stalls, only one more background write is then queued and
-                // blocked, instead of one per entry.
+                // Clear the flag inside the lock. If the disk stalls, at most one more background write then waits for
+                // the lock, instead of one write per entry.
                 Volatile.Write(ref isWriteScheduled, 0);
                 WritePending();
                 CompactLog();

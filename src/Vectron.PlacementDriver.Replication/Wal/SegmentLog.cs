@@ -15,8 +15,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// after writing it to disk.
 /// </summary>
 /// <remarks>
-/// DotNext accepts only logs that derive from its own log class. The base class therefore gets an empty log in a
-/// separate folder, which is never used.
+/// DotNext accepts only logs that derive from its own log class. The base class therefore gets its own empty log,
+/// in a separate folder. That log is never used.
 /// </remarks>
 internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 {

@@ -2,7 +2,9 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>A no-op state machine. DotNext's base log class requires one, although that log stays empty.</summary>
+/// <summary>
+/// A no-op state machine. DotNext's base log class requires one, even though no entry is ever stored in the base class.
+/// </summary>
 internal sealed class UnusedStateMachine : IStateMachine
 {
     /// <inheritdoc/>

@@ -61,9 +61,9 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     }
 
     /// <summary>
-    /// Deletes this node's oldest backups of a cluster. Backups with a higher log index than the new backup are kept
-    /// and not counted. They show that the cluster was reset to older data, and may be the only record of the lost
-    /// changes.
+    /// Deletes this node's oldest backups of a cluster. Backups with a higher log index than the new backup are kept,
+    /// and do not count towards the limit. They show that the cluster was reset to older data, and may be the only
+    /// record of the lost changes.
     /// </summary>
     /// <param name="state">The state that was just saved.</param>
     /// <param name="savedPath">The backup that was just saved. It is never deleted.</param>

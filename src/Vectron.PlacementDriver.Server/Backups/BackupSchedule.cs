@@ -39,11 +39,11 @@ internal sealed partial class BackupSchedule : BackgroundService
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_age_seconds",
             () => NewestBackupAge.TotalSeconds,
-            description: "Age of this node's newest scheduled backup; without one, the time since the cluster was first used.");
+            description: "Age of this node's newest scheduled backup. If there is no backup, the time since the node started or the cluster was last empty.");
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_interval_seconds",
             () => folder is null ? 0 : options.BackupInterval.TotalSeconds,
-            description: "Time between two scheduled backups; 0 when this node takes none.");
+            description: "Time between two scheduled backups; 0 if this node takes no scheduled backups.");
     }
 
     /// <summary>The age of the newest backup, for the metric.</summary>
@@ -57,7 +57,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // Skip an empty cluster, which is the only kind that has no obstacle to a restore. It may be waiting for a
+        // Skip an empty cluster; FindObstacle returns null only for such a cluster. The cluster may be waiting for a
         // restore, and its empty backup would become the newest file in the folder.
         if (RestoreRule.FindObstacle(replication.Current) is null)
         {

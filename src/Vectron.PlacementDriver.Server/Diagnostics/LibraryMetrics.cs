@@ -30,13 +30,13 @@ internal static class LibraryMetrics
         : instrument.Name switch
         {
             "entries-flush-duration" => CreateHistogramView(
-                "vectron.pd.wal.flush.duration", "One flush of the log to disk, in milliseconds.", MillisecondBuckets),
+                "vectron.pd.wal.flush.duration", "Duration of one flush of the log to disk, in milliseconds.", MillisecondBuckets),
             "entries-append-bytes" => CreateHistogramView(
-                "vectron.pd.wal.append.size", "Bytes of one write into the log.", [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576]),
+                "vectron.pd.wal.append.size", "Size of one write to the log, in bytes.", [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576]),
             "broadcast-time" => CreateHistogramView(
-                "vectron.pd.raft.broadcast.duration", "From sending a round of appends to a majority's answers, on the leader, in milliseconds.", MillisecondBuckets),
+                "vectron.pd.raft.broadcast.duration", "Time the leader waits for a majority to answer a round of appends, in milliseconds.", MillisecondBuckets),
             "transitions-to-candidate-count" => CreateRenamedView(
-                "vectron.pd.raft.elections.started", "Times this node stood for election."),
+                "vectron.pd.raft.elections.started", "Elections that this node started."),
             _ => MetricStreamConfiguration.Drop,
         };
 

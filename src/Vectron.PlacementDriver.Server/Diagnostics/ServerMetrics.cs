@@ -23,22 +23,22 @@ internal sealed class ServerMetrics
         callDuration = meter.CreateHistogram(
             "vectron.pd.rpc.duration",
             "s",
-            "Time of calls to the placement service, by method and status.",
+            "Duration of calls to the placement service, by method and status.",
             advice: new InstrumentAdvice<double>
             {
                 HistogramBucketBoundaries = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
             });
         meter.CreateObservableGauge("vectron.pd.rpc.in_flight", () => gate.InFlightCount, "{call}", "Calls being served.");
         meter.CreateObservableGauge(
-            "vectron.pd.build.info", ObserveBuildInfo, description: "1, with the version of the program and the id of the node.");
-        meter.CreateObservableGauge("vectron.pd.role", ObserveRoles, description: "1 for the role that this node has, by role.");
+            "vectron.pd.build.info", ObserveBuildInfo, description: "Always 1. The labels give the program version and the node id.");
+        meter.CreateObservableGauge("vectron.pd.role", ObserveRoles, description: "1 for the current role of this node, 0 for the other roles.");
         CreateStatusGauge(meter, "vectron.pd.serving", "1 when this node knows a leader and is serving, else 0.", status => status.WaitingFor.Length == 0 ? 1 : 0);
         CreateStatusGauge(meter, "vectron.pd.raft.term", "Raft term.", status => status.Term);
-        CreateStatusGauge(meter, "vectron.pd.raft.last_index", "Last entry in the log.", status => status.LastIndex);
-        CreateStatusGauge(meter, "vectron.pd.raft.commit_index", "Last entry known to be committed.", status => status.CommitIndex);
-        CreateStatusGauge(meter, "vectron.pd.raft.applied_index", "Last entry that the state reflects.", status => status.AppliedIndex);
-        CreateStatusGauge(meter, "vectron.pd.raft.apply_lag", "Committed entries that the state does not reflect yet.", status => Math.Max(0, status.CommitIndex - status.AppliedIndex));
-        CreateStatusGauge(meter, "vectron.pd.leader_node_id", "The leader that this node knows, 0 for none.", status => (long)status.LeaderNodeId);
+        CreateStatusGauge(meter, "vectron.pd.raft.last_index", "Index of the last entry in the log.", status => status.LastIndex);
+        CreateStatusGauge(meter, "vectron.pd.raft.commit_index", "Index of the last entry known to be committed.", status => status.CommitIndex);
+        CreateStatusGauge(meter, "vectron.pd.raft.applied_index", "Index of the last entry applied to the state.", status => status.AppliedIndex);
+        CreateStatusGauge(meter, "vectron.pd.raft.apply_lag", "Committed entries that have not been applied yet.", status => Math.Max(0, status.CommitIndex - status.AppliedIndex));
+        CreateStatusGauge(meter, "vectron.pd.leader_node_id", "Node id of the leader known to this node, 0 for none.", status => (long)status.LeaderNodeId);
     }
 
     /// <summary>Records the duration and status of a completed call.</summary>

@@ -39,13 +39,13 @@ internal sealed class StateMetrics
         meter.CreateObservableGauge(
             "vectron.pd.shards.retiring", () => Summary.RetiringShardCount, "{shard}", "Shards of deleted collections that workers have not dropped yet.");
         meter.CreateObservableGauge("vectron.pd.replicas", () => Summary.ReplicaCount, "{replica}", "Replicas of existing collections' shards.");
-        meter.CreateObservableGauge("vectron.pd.worker.replicas.max", () => Summary.MaxReplicasPerWorker, "{replica}", "The most replicas on one worker.");
-        meter.CreateObservableGauge("vectron.pd.worker.replicas.min", () => Summary.MinReplicasPerWorker, "{replica}", "The fewest replicas on a serving worker.");
-        meter.CreateObservableGauge("vectron.pd.vectors", () => Summary.VectorCount, "{vector}", "Vectors, as the workers last reported; each replica counts.");
+        meter.CreateObservableGauge("vectron.pd.worker.replicas.max", () => Summary.MaxReplicasPerWorker, "{replica}", "The highest replica count of any worker.");
+        meter.CreateObservableGauge("vectron.pd.worker.replicas.min", () => Summary.MinReplicasPerWorker, "{replica}", "The lowest replica count of any serving worker.");
+        meter.CreateObservableGauge("vectron.pd.vectors", () => Summary.VectorCount, "{vector}", "Vectors that the workers last reported, counted once per replica.");
         meter.CreateObservableGauge(
             "vectron.pd.queries_per_second", () => Summary.MilliQueriesPerSecond / 1000.0, description: "Queries per second, as the workers last reported.");
         meter.CreateObservableGauge(
-            "vectron.pd.worker.silence.max", () => Summary.LongestSilenceMs / 1000.0, "s", "The oldest last heartbeat among workers that are not silent yet.");
+            "vectron.pd.worker.silence.max", () => Summary.LongestSilenceMs / 1000.0, "s", "Longest time since a worker's last heartbeat, among workers that are not marked as silent.");
     }
 
     private void CreateHealthGauges(Meter meter)
@@ -55,13 +55,13 @@ internal sealed class StateMetrics
         meter.CreateObservableGauge(
             "vectron.pd.workers.health", ObserveWorkersByHealth, "{worker}", "Workers, by status: up, joining, impaired, silent, down or retired.");
         meter.CreateObservableGauge(
-            "vectron.pd.workers.impaired", () => Report.CountOf(WorkerHealth.Impaired), "{worker}", "Workers that send heartbeats, but have hung replicas or get empty lists.");
+            "vectron.pd.workers.impaired", () => Report.CountOf(WorkerHealth.Impaired), "{worker}", "Workers that send heartbeats, but have hung replicas or get empty assignment lists.");
         meter.CreateObservableGauge(
             "vectron.pd.shards.without_leader", () => Report.LeaderlessShardCount, "{shard}", "Shards whose leader is unknown or does not serve.");
         meter.CreateObservableGauge(
             "vectron.pd.shards.under_replicated", () => Report.UnderReplicatedShardCount, "{shard}", "Shards with fewer live, complete replicas than their replication factor.");
         meter.CreateObservableGauge("vectron.pd.shards.doubtful", () => Report.SuspectShardCount, "{shard}", "Shards with a replica that might lack vectors.");
-        meter.CreateObservableGauge("vectron.pd.shards.redundancy", ObserveShardsByHealth, "{shard}", "Shards, by status: full, reduced, no_majority or none.");
+        meter.CreateObservableGauge("vectron.pd.shards.redundancy", ObserveShardsByHealth, "{shard}", "Shards, by redundancy level: full, reduced, no_majority or none.");
     }
 
     private IEnumerable<Measurement<int>> ObserveWorkersByState()

@@ -24,7 +24,7 @@ internal static class HealthProbe
             errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert: it is needed to check the node's certificate");
         }
 
-        if (errors.Any)
+        if (errors.HasErrors)
         {
             await error.WriteLineAsync($"healthcheck: {errors}");
             return ServerExitCode.WrongSettings;

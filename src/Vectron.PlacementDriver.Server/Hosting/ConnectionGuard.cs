@@ -24,7 +24,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     private const double StrikesPerFlood = 20;
     private const int MaxTrackedAddresses = 10_000;
 
-    private static readonly TimeSpan MinUsefulLifetime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ShortLivedConnectionThreshold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DelayPerStrike = TimeSpan.FromMilliseconds(50);
 
     // A connection that would have to pause longer than this is closed. No well-behaved client exceeds its frame budget
@@ -58,7 +58,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         }
         finally
         {
-            if (budget.AnsweredCallCount == 0 && time.GetElapsedTime(startTimestamp) < MinUsefulLifetime)
+            if (budget.AnsweredCallCount == 0 && time.GetElapsedTime(startTimestamp) < ShortLivedConnectionThreshold)
             {
                 GetOrAddRecord(clientAddress).AddStrikes(1, time);
             }

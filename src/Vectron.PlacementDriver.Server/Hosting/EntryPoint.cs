@@ -64,7 +64,7 @@ internal static partial class EntryPoint
         var errors = new SettingErrors();
         var options = OptionsReader.Read(values, errors);
         string[] warnings = [.. IgnoredSettings.FindInEnvironment(variables), .. IgnoredSettings.FindInFile(appSettings), .. errors.Warnings];
-        if (errors.Any)
+        if (errors.HasErrors)
         {
             await error.WriteLineAsync($"{ProgramName} cannot start, {errors}{string.Concat(warnings.Select(warning => $"\nwarning: {warning}"))}");
             return ServerExitCode.WrongSettings;

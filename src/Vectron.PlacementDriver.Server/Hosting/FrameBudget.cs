@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// </summary>
 internal sealed class FrameBudget(TimeProvider time)
 {
-    /// <summary>Frames allowed per second without any calls.</summary>
+    /// <summary>The base rate: frames allowed per second on a connection that makes no calls.</summary>
     public const int FramesPerSecond = 500;
 
     /// <summary>The largest burst of frames.</summary>
@@ -42,7 +42,7 @@ internal sealed class FrameBudget(TimeProvider time)
     private long answeredCallCount;
     private long lastRefillTimestamp = time.GetTimestamp();
     private int checkpointStreamId;
-    private int lastFreeResetStreamId;
+    private int maxFreeResetStreamId;
     private long checkpointTimestamp = time.GetTimestamp();
 
     /// <summary>The number of answered calls.</summary>
@@ -65,10 +65,10 @@ internal sealed class FrameBudget(TimeProvider time)
     {
         if (time.GetElapsedTime(checkpointTimestamp) >= MinAgeForFreeReset)
         {
-            (lastFreeResetStreamId, checkpointStreamId, checkpointTimestamp) = (checkpointStreamId, newestStreamId, time.GetTimestamp());
+            (maxFreeResetStreamId, checkpointStreamId, checkpointTimestamp) = (checkpointStreamId, newestStreamId, time.GetTimestamp());
         }
 
-        return lastFreeResetStreamId;
+        return maxFreeResetStreamId;
     }
 
     /// <summary>Counts bytes sent to the client.</summary>

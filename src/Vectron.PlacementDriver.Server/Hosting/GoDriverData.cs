@@ -50,7 +50,7 @@ internal static class GoDriverData
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The directory is new, or the error will be reported when the node opens the directory.
+            // Either the directory does not exist yet, or the node will report the error when it opens the directory.
             return [];
         }
     }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>
 /// Counts the frames that a client sends on an HTTP/2 connection (RFC 9113, section 4.1) as the server reads them.
 /// Reading pauses when the connection's <see cref="FrameBudget"/> is spent, so that a flood waits in the client's own
-/// buffers. HEADERS frames and DATA frames with a body are free, because they carry the calls.
+/// buffers. HEADERS frames and non-empty DATA frames are not counted, because they carry the calls.
 /// </summary>
 /// <param name="inner">The underlying reader.</param>
 /// <param name="budget">Limits the frames that the client may send.</param>
@@ -26,7 +26,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private readonly byte[] header = new byte[FrameHeaderBytes];
     private int headerBytesRead;
     private int newestStreamId;
-    private int lastFreeResetStreamId;
+    private int maxFreeResetStreamId;
     private long bytesToSkip = PrefaceBytes;
     private long countedBytes;
     private ReadOnlySequence<byte> buffer;
@@ -76,7 +76,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private TimeSpan ChargeBudget(ReadResult result)
     {
         buffer = result.Buffer;
-        lastFreeResetStreamId = budget.UpdateFreeResetThreshold(newestStreamId);
+        maxFreeResetStreamId = budget.UpdateFreeResetThreshold(newestStreamId);
         var (frames, resets) = (0, 0);
         foreach (var segment in buffer.Slice(countedBytes))
         {
@@ -116,7 +116,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
                     case DataFrameType when bytesToSkip > 0:
                         break;
                     case ResetStreamFrameType:
-                        resets += streamId > lastFreeResetStreamId ? 1 : 0;
+                        resets += streamId > maxFreeResetStreamId ? 1 : 0;
                         break;
                     default:
                         frames++;

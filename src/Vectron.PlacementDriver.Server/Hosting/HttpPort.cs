@@ -17,7 +17,7 @@ internal sealed partial class HttpPort : IDisposable
     public HttpPort(PlacementDriverOptions options, ILogger<HttpPort> logger)
     {
         Address = options.HttpListen;
-        if (options is { IsHttpOptional: true, HttpListen: { } http }
+        if (options is { HttpIsOptional: true, HttpListen: { } http }
             && (http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen) || !TryReserve(http.Port)))
         {
             Log.Taken(logger, http);

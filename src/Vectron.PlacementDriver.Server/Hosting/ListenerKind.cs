@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Identifies a listener, and so determines which endpoints can be called. Each connection stores its kind as a
-/// feature.
+/// Identifies a listener, and so determines which endpoints can be called. Each connection stores the kind of its
+/// listener in its ASP.NET Core feature collection.
 /// </summary>
 internal enum ListenerKind
 {

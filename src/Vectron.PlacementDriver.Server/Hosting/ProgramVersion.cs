@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>The version of the program. Builds of different code always have different versions.</summary>
+/// <summary>The version of the program. Any change to the code changes the version.</summary>
 internal static class ProgramVersion
 {
     private const int RevisionDigits = 12;

@@ -23,7 +23,7 @@ internal static class ReadmitCommand
     {
         var errors = new SettingErrors();
         var target = CommandTarget.Read(commandLine, errors);
-        if (errors.Any)
+        if (errors.HasErrors)
         {
             await error.WriteLineAsync($"{Name}: {errors}");
             return ServerExitCode.WrongSettings;

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Offline;
 /// <param name="StateIndex">The index of the last applied entry that had commands.</param>
 /// <param name="Revision">The state's revision: the number of changes applied to the state.</param>
 /// <param name="ClockUnixMs">The cluster's clock.</param>
-/// <param name="ClusterNumber">The cluster's number.</param>
+/// <param name="ClusterNumber">The cluster's number, as set by <c>-cluster-id</c>.</param>
 /// <param name="ClusterUid">The cluster's random id.</param>
 /// <param name="AssignmentsEpoch">The number of changes to the workers' assignments.</param>
 /// <param name="Workers">The number of registered workers.</param>

@@ -58,7 +58,7 @@ internal sealed class Journal
         lock (sync)
         {
             var leader = after.LeaderNodeId == 0 ? "no leader is known" : $"node {after.LeaderNodeId} leads";
-            Add(nowUnixMs, "node", Text(after.NodeId), $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}", after.WaitingFor);
+            Add(nowUnixMs, "node", FormatId(after.NodeId), $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}", after.WaitingFor);
         }
     }
 
@@ -94,13 +94,13 @@ internal sealed class Journal
             var previous = before.Workers.GetValueOrDefault(worker.Id);
             if (DescribeChange(previous, worker, after) is { Text: { } text } change)
             {
-                Add(after.ClockUnixMs, "worker", Text(worker.Id), text, change.Reason);
+                Add(after.ClockUnixMs, "worker", FormatId(worker.Id), text, change.Reason);
             }
         }
 
         foreach (var id in removed)
         {
-            Add(after.ClockUnixMs, "worker", Text(id), "removed", "");
+            Add(after.ClockUnixMs, "worker", FormatId(id), "removed", "");
         }
     }
 
@@ -130,7 +130,7 @@ internal sealed class Journal
 
             foreach (var (previous, current) in group)
             {
-                Add(after.ClockUnixMs, "shard", Text(current.Id), DescribeChange(previous!, current), "");
+                Add(after.ClockUnixMs, "shard", FormatId(current.Id), DescribeChange(previous!, current), "");
             }
         }
     }
@@ -141,7 +141,7 @@ internal sealed class Journal
     {
         foreach (var entry in decisions.Where(entry => entry.Subject is not (HistorySubject.Worker or HistorySubject.Collection)))
         {
-            var subject = entry.ShardId != 0 ? Text(entry.ShardId) : entry.WorkerId != 0 ? Text(entry.WorkerId) : "";
+            var subject = entry.ShardId != 0 ? FormatId(entry.ShardId) : entry.WorkerId != 0 ? FormatId(entry.WorkerId) : "";
             Add(entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(), subject, entry.Text, "");
         }
     }
@@ -159,5 +159,5 @@ internal sealed class Journal
         }
     }
 
-    private static string Text(ulong id) => id.ToString(CultureInfo.InvariantCulture);
+    private static string FormatId(ulong id) => id.ToString(CultureInfo.InvariantCulture);
 }

@@ -93,8 +93,8 @@ internal sealed class PageFeed(
     {
         lock (sync)
         {
-            var evaluated = healthReports.GetRecent(replication.Current);
-            return sharedState = sharedState is not null && sharedState.Source == evaluated ? sharedState : new PageState(evaluated);
+            var stateWithHealth = healthReports.GetRecent(replication.Current);
+            return sharedState = sharedState is not null && sharedState.Source == stateWithHealth ? sharedState : new PageState(stateWithHealth);
         }
     }
 

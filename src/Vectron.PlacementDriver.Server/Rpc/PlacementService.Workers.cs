@@ -53,6 +53,7 @@ internal sealed partial class PlacementService
         }
         else if (worker.StrangeShardId != 0 && snapshot.Freeze is null)
         {
+            // StrangeShardId is a shard that the worker runs but that was never assigned to it.
             Log.StrangeShard(logger, worker.Id, worker.RaftAddress, worker.StrangeShardId);
             return RefuseHeartbeat(
                 $"worker '{worker.Id}' runs shard {worker.StrangeShardId}, which was never assigned to it: its data directory belongs to another worker or cluster",

@@ -32,7 +32,7 @@ internal static class RpcSetup
         Grpc.Health.V1.Health.Descriptor,
     ];
 
-    /// <summary>Registers the placement service and reflection.</summary>
+    /// <summary>Registers the placement and admin services, and gRPC reflection.</summary>
     public static IServiceCollection AddPlacementRpc(this IServiceCollection services)
     {
         services.AddGrpc().AddServiceOptions<PlacementService>(service =>
@@ -73,7 +73,7 @@ internal static class RpcSetup
             .AddSingleton(new ReflectionV1ServiceImpl(ServiceDescriptors));
     }
 
-    /// <summary>Maps the placement service, health and reflection.</summary>
+    /// <summary>Maps the placement and admin services, health checks and gRPC reflection.</summary>
     public static void MapPlacementRpc(this IEndpointRouteBuilder endpoints)
     {
         endpoints.MapGrpcService<PlacementService>();

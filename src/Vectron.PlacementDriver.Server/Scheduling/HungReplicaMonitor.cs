@@ -16,8 +16,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// <remarks>Observations are kept in memory. A command is proposed only when a worker's hung replicas change.</remarks>
 internal sealed class HungReplicaMonitor : IScheduledTask
 {
-    // Allows for two missed reports. The first report may be late if the leader is new or is changing its group's
-    // members.
+    // Allows for two missed reports, because a report may be late if the shard's leader is new or is changing its
+    // group's members.
     private const long ReportOverdueMs = 30_000;
     private const long LeaderStallMs = 60_000;
 

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Publishes this node's addresses through the Raft log whenever the cluster state holds different ones. Runs on
+/// Publishes this node's addresses through the Raft log whenever they differ from those in the cluster state. Runs on
 /// leaders and followers.
 /// </summary>
 internal sealed class PeerAnnouncement(IReplicationHost replication, PlacementDriverOptions options, NodeIncarnation incarnation)

@@ -14,7 +14,8 @@ internal sealed partial class SchedulerLoop(
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    // A longer backoff would restart the task's ObservationPeriod, as if the node had missed heartbeats.
+    // Keep this short. After a longer pause, the task's ObservationPeriod would assume that this node had missed
+    // heartbeats, and would start again.
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 

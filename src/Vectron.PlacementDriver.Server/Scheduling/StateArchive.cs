@@ -20,7 +20,10 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
     private PlacementSnapshot? lastArchived;
     private long lastCheckTimestamp;
 
-    /// <summary>Archives the current state if placement has changed since the last archived state.</summary>
+    /// <summary>
+    /// Archives the current state if placement has changed since the last archived state. Always returns null, because
+    /// this task proposes no commands.
+    /// </summary>
     public Command? GetNextCommand()
     {
         if (lastArchived is not null && time.GetElapsedTime(lastCheckTimestamp) < CheckInterval)

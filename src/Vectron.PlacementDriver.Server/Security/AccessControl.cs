@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// the endpoints of each listener.
 /// </summary>
 internal sealed class AccessControl(
-    CallerAuthenticator callers, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog, SecurityMetrics metrics)
+    CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog, SecurityMetrics metrics)
 {
     // Nothing runs after the next handler, so this method is not async. That avoids the cost of an async state machine.
     /// <summary>Calls the next handler, or refuses the call.</summary>
@@ -21,7 +21,7 @@ internal sealed class AccessControl(
             return next(context);
         }
 
-        var result = callers.Authenticate(context);
+        var result = authenticator.Authenticate(context);
         if (result.Identity is { } identity)
         {
             context.Features.Set(identity);

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>
 /// Validates a certificate and reads its identity. The certificate must be signed by a trusted authority, be currently
 /// valid, allow the requested key usage, and name exactly one identity of this cluster. Revocation lists are not
-/// checked. Instead, use short-lived certificates, or remove the authority from the trusted ones.
+/// checked. Instead, use short-lived certificates, or stop trusting the authority.
 /// </summary>
 internal static class CertificateValidator
 {

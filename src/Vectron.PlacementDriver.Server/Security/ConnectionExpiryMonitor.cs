@@ -19,8 +19,8 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
     /// <param name="connection">The connection, after its handshake.</param>
     /// <param name="notAfter">When the client's certificate expires.</param>
     /// <param name="shouldAbortStreams">
-    /// Whether to abort open streams too. False between nodes, so that the cluster keeps its majority over existing
-    /// connections even after the certificates expire.
+    /// Whether to abort open streams too. False for connections between nodes, so that those connections stay open
+    /// and the cluster keeps its majority even after the certificates expire.
     /// </param>
     public async Task MonitorAsync(ConnectionContext connection, DateTimeOffset notAfter, bool shouldAbortStreams)
     {

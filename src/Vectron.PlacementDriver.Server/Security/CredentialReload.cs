@@ -18,7 +18,7 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
         var hasExpired = false;
         do
         {
-            TryRefresh();
+            RefreshCredentials();
             var timeLeft = credentials.Current.Tls.CertificateExpiry - time.GetUtcNow();
             if (timeLeft < ExpiryWarningThreshold && (hasExpired != timeLeft < TimeSpan.Zero || lastWarningTimestamp is not { } last || time.GetElapsedTime(last) >= WarningInterval))
             {
@@ -41,7 +41,7 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
         }
     }
 
-    private void TryRefresh()
+    private void RefreshCredentials()
     {
         try
         {

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Holds the current certificate, trusted certificate authorities and tokens. When the files change and are valid,
-/// <see cref="Current"/> is replaced as a whole. If the files are invalid, the old credentials stay in use.
+/// Holds the current certificate, trusted certificate authorities and tokens. When their files change,
+/// <see cref="Current"/> is replaced as a whole. If the new files are invalid, the old credentials stay in use.
 /// </summary>
 internal sealed class Credentials
 {

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal sealed class PeerTls(Credentials credentials, RefusalLog refusalLog)
 {
-    /// <summary>When the current certificate or one of its issuers expires, whichever is first.</summary>
+    /// <summary>The earliest expiry time among the current certificate and its issuers.</summary>
     public DateTimeOffset CertificateExpiry => credentials.Current.Tls.CertificateExpiry;
 
     /// <summary>Configures a handler to accept only the certificate of one node.</summary>

@@ -8,7 +8,7 @@ internal static class RefusalResponse
 {
     /// <summary>Writes the complete response.</summary>
     public static Task WriteAsync(HttpContext context, Status status) =>
-        context.Features.Get<ListenerFeature>()?.ListenerKind == ListenerKind.Http ? WriteHttpAsync(context.Response, status) : WriteGrpc(context.Response, status);
+        context.Features.Get<ListenerFeature>()?.ListenerKind == ListenerKind.Http ? WriteHttpAsync(context.Response, status) : WriteGrpcAsync(context.Response, status);
 
     /// <summary>Writes a gRPC Trailers-Only response, which has a status and no body.</summary>
     public static void Write(HttpResponse response, EncodedStatus status)
@@ -19,7 +19,7 @@ internal static class RefusalResponse
         response.Headers["grpc-message"] = status.Message;
     }
 
-    private static Task WriteGrpc(HttpResponse response, Status status)
+    private static Task WriteGrpcAsync(HttpResponse response, Status status)
     {
         Write(response, EncodedStatus.Of(status));
         return Task.CompletedTask;

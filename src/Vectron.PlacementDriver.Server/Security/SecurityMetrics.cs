@@ -16,7 +16,7 @@ internal sealed class SecurityMetrics
         meter.CreateObservableGauge(
             "vectron_pd_certificate_not_after_seconds",
             () => credentials.Current.Tls.CertificateExpiry.ToUnixTimeSeconds(),
-            description: "When this node's certificate expires, or an authority above it if that is sooner, as Unix time.");
+            description: "The earliest expiry in this node's certificate chain, in Unix seconds.");
     }
 
     /// <summary>Counts a refused call.</summary>

@@ -30,7 +30,7 @@ internal static class HelpText
         foreach (var setting in NodeSettings.All)
         {
             var defaultSuffix = setting.Default.Length == 0 || setting.IsSwitch ? "" : $" (default {setting.Default})";
-            var goVariableLine = setting.GoVariableName is null ? "" : $"      If none of these is given: {setting.GoVariableName}\n";
+            var goVariableLine = setting.GoVariableName is null ? "" : $"      Fallback variable, from the Go driver: {setting.GoVariableName}\n";
             text.Append($"  -{setting.Flag}\n      {setting.Description}{defaultSuffix}\n      {setting.Variable}, {setting.Key}\n{goVariableLine}");
         }
 

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// </summary>
 internal static partial class IgnoredSettings
 {
-    // Read by vectron-pd and by Vectron's gateway.
+    // These variables belong to the command-line tool (vectron-pd) and to Vectron's gateway.
     private static readonly string[] OtherProgramsVariables = ["VECTRON_PD_ADDRESS", "VECTRON_PD_WORKER_CACHE_MS"];
 
     // Prefixes that suggest a variable was meant for this program. The second prefix follows the .NET convention.

@@ -9,10 +9,10 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>The validated settings of one node.</summary>
 internal sealed record PlacementDriverOptions
 {
-    /// <summary>The address to serve clients on.</summary>
+    /// <summary>The address to listen on for calls from clients.</summary>
     public required HostPort GrpcListen { get; init; }
 
-    /// <summary>The address to serve the other nodes on.</summary>
+    /// <summary>The address to listen on for calls from the other nodes.</summary>
     public required HostPort RaftListen { get; init; }
 
     /// <summary>The address to serve health and metrics on; null for none.</summary>
@@ -22,7 +22,7 @@ internal sealed record PlacementDriverOptions
     /// Whether <see cref="HttpListen"/> is the default, on localhost. If the default address is in use, the node runs
     /// without HTTP.
     /// </summary>
-    public bool IsHttpOptional { get; init; }
+    public bool HttpIsOptional { get; init; }
 
     /// <summary>The address that is advertised to clients.</summary>
     public required HostPort GrpcAdvertised { get; init; }
@@ -36,7 +36,7 @@ internal sealed record PlacementDriverOptions
     /// <summary>The cluster's id, at least 1.</summary>
     public required ulong ClusterId { get; init; }
 
-    /// <summary>The one, three or five initial members, including this node, in order of id.</summary>
+    /// <summary>The initial members (one, three or five), including this node, in order of id.</summary>
     public required ImmutableArray<Member> InitialMembers { get; init; }
 
     /// <summary>The value of <c>-data-dir</c>; see also <see cref="NodeDirectory"/>.</summary>
@@ -105,7 +105,7 @@ internal sealed record PlacementDriverOptions
     public int BackupKeep { get; init; } = 24;
 
     /// <summary>The initial replicated settings of a new cluster.</summary>
-    public ClusterSettings InitialClusterSettings { get; init; } = ClusterSettings.Default;
+    public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
 
     /// <summary>The directory that only this node uses.</summary>
     public string NodeDirectory =>

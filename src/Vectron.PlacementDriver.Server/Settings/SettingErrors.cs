@@ -12,7 +12,7 @@ internal sealed class SettingErrors
     public List<string> Warnings { get; } = [];
 
     /// <summary>Whether there are any errors.</summary>
-    public bool Any => lines.Count > 0;
+    public bool HasErrors => lines.Count > 0;
 
     /// <summary>The number of errors.</summary>
     public int Count => lines.Count;

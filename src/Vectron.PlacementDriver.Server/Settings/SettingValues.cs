@@ -22,7 +22,8 @@ internal sealed class SettingValues
     public RawSettingValue this[Setting setting] => values[setting];
 
     /// <summary>
-    /// The value of the Go driver's variable for a setting that was not given; null if the variable is unset.
+    /// Returns the value of the environment variable that the original Go driver uses for this setting. Returns null
+    /// if that variable is not set, or if the setting was given explicitly.
     /// </summary>
     public string? FindGoValue(Setting setting) =>
         !values[setting].IsExplicit && setting.GoVariableName is { } name && getVariable(name)?.Trim() is { Length: > 0 } text ? text : null;

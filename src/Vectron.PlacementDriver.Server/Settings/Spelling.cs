@@ -3,11 +3,14 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>Suggests the correct name for a misspelt setting. Ignores case and separators.</summary>
 internal static class Spelling
 {
-    // A name also matches if one name is a prefix of the other (such as DataDir and DataDirectory) and the prefix has
+    // Two names also match if one name is a prefix of the other (such as DataDir and DataDirectory) and the prefix has
     // at least this many letters.
     private const int MinPrefixLength = 6;
 
-    /// <summary>Finds the setting whose flag is closest to a name; null if none is close. The name must not include the variable prefix.</summary>
+    /// <summary>
+    /// Finds the setting whose flag is closest to a name; null if none is close. The name must not include the prefix
+    /// of the environment variables.
+    /// </summary>
     public static Setting? FindSetting(string name)
     {
         var given = Normalized(name);

@@ -21,7 +21,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     public static readonly TimeSpan TargetWait = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long the overload must last before shedding starts, and how long it must be over before shedding stops.
+    /// Shedding starts after this much time under overload, and stops after this much time without a refusal.
     /// </summary>
     public static readonly TimeSpan ReactionTime = TimeSpan.FromMilliseconds(500);
 

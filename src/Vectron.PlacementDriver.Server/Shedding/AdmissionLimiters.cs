@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
 /// Assigns each call of the placement service to a limiter. Reads and writes have separate limiters, because they
-/// share only the CPU. Admin calls are not limited, because they are rare and are needed most during overload.
+/// compete for no resource except the CPU. Admin calls are not limited, because they are rare and are needed most
+/// during overload.
 /// </summary>
 internal sealed class AdmissionLimiters
 {

@@ -52,8 +52,10 @@ internal sealed class WatchFeed
         }
     }
 
-    /// <summary>Finds the next steps after a revision, a bounded number at a time.</summary>
-    /// <param name="revision">The revision that the watcher has.</param>
+    /// <summary>
+    /// Returns a limited number of the steps that follow a revision. A step holds the changes made by one log entry.
+    /// </summary>
+    /// <param name="revision">The last revision that the watcher has received.</param>
     public WatchLookup FindStepsAfter(long revision)
     {
         lock (sync)

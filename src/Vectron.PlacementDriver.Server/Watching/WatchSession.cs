@@ -26,7 +26,8 @@ internal sealed class WatchSession(
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
-            // Check this before reading the feed, so that the feed already contains everything that was confirmed.
+            // The confirmation proves that this node's state is up to date. Check it before reading the feed, so that
+            // the feed already contains everything that was confirmed.
             var isConfirmed = confirmation.IsCompleted;
             var lookup = feed.FindStepsAfter(revision);
             if (lookup.NeedsSnapshot)

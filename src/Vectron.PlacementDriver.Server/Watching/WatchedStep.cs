@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// The changes of one log entry. All watchers without a filter share this step's messages, which are created once.
+/// The changes made by one log entry. Their protobuf messages are created once and shared by all unfiltered watchers.
 /// </summary>
 internal sealed class WatchedStep
 {

@@ -14,6 +14,7 @@ namespace Vectron.PlacementDriver.Simulator.CommandLine;
 /// </summary>
 internal sealed class ServeCommand
 {
+    // "today" is the current Vectron worker. "specification" is a basic worker, as in the original specification.
     private static readonly Dictionary<string, WorkerKind> WorkerKindsByName = new(StringComparer.Ordinal)
     {
         ["today"] = WorkerKind.Today,

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <summary>
-/// The driver is not empty. Its existing state would be confused with the state that this run creates.
+/// Thrown when the driver under test already has state, which would be confused with the state that this run creates.
 /// </summary>
 internal sealed class DriverNotEmptyException(string message) : Exception(message);

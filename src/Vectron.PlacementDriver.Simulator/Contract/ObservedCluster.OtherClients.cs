@@ -48,8 +48,8 @@ internal sealed partial class ObservedCluster
         return [.. unknownCollections, .. droppedCollections];
     }
 
-    /// <summary>Records the driver's response that a collection exists.</summary>
-    /// <returns>The shards of an earlier collection with the same name, which must have been deleted.</returns>
+    /// <summary>Records that a collection exists, according to the driver.</summary>
+    /// <returns>The shards of an earlier collection with the same name, which has evidently been deleted.</returns>
     public ImmutableArray<ulong> RecordExists(GetCollectionStatusResponse status)
     {
         versions[status.Name] = GetCollectionVersion(status.Name) + 1;
@@ -69,9 +69,9 @@ internal sealed partial class ObservedCluster
         return replacedShardIds;
     }
 
-    /// <summary>Records the driver's response that a collection does not exist.</summary>
+    /// <summary>Records that a collection does not exist, according to the driver.</summary>
     /// <param name="name">The collection's name.</param>
-    /// <param name="listedShardIds">The collection's shards, taken from an assignment list that arrived before this call was sent.</param>
+    /// <param name="listedShardIds">The collection's shards, taken from an assignment list that arrived before the driver was asked.</param>
     /// <returns>The collection's shards that were not yet known to be deleted.</returns>
     public ImmutableArray<ulong> RecordDeleted(string name, IEnumerable<ulong> listedShardIds)
     {

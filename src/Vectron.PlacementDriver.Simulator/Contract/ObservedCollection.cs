@@ -21,6 +21,6 @@ internal sealed class ObservedCollection(string name, int dimension, string dist
     /// <summary>Whether its deletion was acknowledged.</summary>
     public bool IsDeleted { get; set; }
 
-    /// <summary>Whether the collection's existence is unknown, because a creation or deletion has no response.</summary>
+    /// <summary>Whether the collection's existence is unknown, because a create or delete call got no response.</summary>
     public bool IsUncertain { get; set; }
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>How long elections and catching up take in shard groups.</summary>
+/// <summary>The durations of elections and catch-ups in shard groups.</summary>
 /// <param name="ElectionTime">
 /// The minimum time that a group needs to elect a new leader. The actual time is up to twice as long, depending on the
 /// seed.

@@ -24,7 +24,7 @@ internal sealed class RedundancyFloor
     public void RecordReplicaLoss(int completeReplicas) => MinCompleteReplicas = Math.Min(MinCompleteReplicas, completeReplicas);
 
     /// <summary>Raises the minimum if the members have not changed for long enough.</summary>
-    /// <returns>When to call this again.</returns>
+    /// <returns>The time at which to call this method again; <see cref="DateTimeOffset.MaxValue"/> if not needed.</returns>
     public DateTimeOffset RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
     {
         var oddMemberCount = memberCount - (1 - (memberCount % 2));

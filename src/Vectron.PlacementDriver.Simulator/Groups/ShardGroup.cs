@@ -231,7 +231,8 @@ internal sealed partial class ShardGroup(
 
     private bool IsLive(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsRunning: true, IsComplete: true };
 
-    // Whether a replica is live and has no gaps from snapshots without vectors.
+    // Whether a replica is live and has no gaps in its data. A gap arises when the replica installs a snapshot that
+    // contains no vectors.
     private bool IsLiveWithoutGaps(ulong workerId) => IsLive(workerId) && replicas[workerId].Gaps.IsEmpty;
 
     // Whether the driver could assume at the time of its request that a replica was complete. This includes a replica

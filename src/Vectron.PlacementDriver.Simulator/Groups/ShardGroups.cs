@@ -179,7 +179,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public GroupChangeResult TryTransferLeadership(ulong shardId, ulong leader, ulong targetId) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryTransferLeadership(targetId, now));
 
-    /// <summary>Makes a worker's leader replicas hang, or resumes all its replicas.</summary>
+    /// <summary>Makes a worker's replicas hang in the groups that it leads, or resumes all its replicas.</summary>
     public void SetHanging(ulong workerId, bool isHanging)
     {
         ulong[] shardIds;
@@ -197,7 +197,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// <summary>Whether a replica hangs.</summary>
     public bool IsHanging(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.IsHanging(workerId));
 
-    /// <summary>Sets the groups whose keys a new group takes over.</summary>
+    /// <summary>Sets a new group's origins: the groups from which it takes over its key range.</summary>
     public void SetOrigins(ulong shardId, ImmutableArray<ulong> origins, KeyRange range)
     {
         lock (gate)

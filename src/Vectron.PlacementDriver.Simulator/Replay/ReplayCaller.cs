@@ -17,7 +17,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     public ImmutableArray<DriverEndpoint> Endpoints { get; } =
         [.. options.Addresses.Select(address => new DriverEndpoint(address, time))];
 
-    /// <summary>Every status received, by method, including retries.</summary>
+    /// <summary>The number of attempts, including retries, by method and status.</summary>
     public CallCounts Counts { get; } = new();
 
     /// <summary>Time since the run began.</summary>

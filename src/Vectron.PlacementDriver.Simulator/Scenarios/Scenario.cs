@@ -32,16 +32,16 @@ internal sealed record Scenario
     /// <summary>The number of collections created at the beginning, 0 to 1,000.</summary>
     public int Collections { get; init; } = 1;
 
-    /// <summary>Whether workers report the ids of their data disks, which today's workers do not do.</summary>
+    /// <summary>Whether workers report the ids of their data disks, which current Vectron workers do not do.</summary>
     [JsonPropertyName("names_disks")]
     public bool ReportsDiskIds { get; init; }
 
-    /// <summary>Whether workers can split and merge shards and report shard sizes. Today's workers cannot.</summary>
+    /// <summary>Whether workers can split and merge shards and report shard sizes. Current Vectron workers cannot.</summary>
     public bool CanSplit { get; init; }
 
     /// <summary>
-    /// Whether the workers' snapshots contain vectors. If so, the workers report this capability. Snapshots of today's
-    /// workers contain no vectors, so a replica that joins after the log was compacted is empty.
+    /// Whether the workers' snapshots contain vectors. If so, the workers report this capability. Snapshots of current
+    /// Vectron workers contain no vectors, so a replica that joins after the log was compacted is empty.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool FullSnapshots { get; init; } = true;

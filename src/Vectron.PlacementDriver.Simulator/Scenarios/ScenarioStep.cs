@@ -31,7 +31,7 @@ internal sealed record ScenarioStep
     public long Value { get; init; }
 
     /// <summary>
-    /// How long the step lasts. Zero makes a restart or outage as short as possible, and any other step permanent.
+    /// How long the step lasts. If zero, a restart or outage is as short as possible, and any other step is permanent.
     /// </summary>
     public TimeSpan For { get; init; }
 

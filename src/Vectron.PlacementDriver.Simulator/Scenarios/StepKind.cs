@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>The action of a step. Scenario files use these names in snake_case.</summary>
+/// <summary>
+/// The action of a step. Scenario files use these names in snake_case. Below, <c>for</c> refers to the step's "for"
+/// field, which holds a duration.
+/// </summary>
 internal enum StepKind
 {
     /// <summary>Kills workers. They stay down.</summary>
@@ -30,7 +33,7 @@ internal enum StepKind
     Stall,
 
     /// <summary>
-    /// Hangs the replicas that the workers lead, forever or for the duration <c>for</c>. Heartbeats continue, but
+    /// Makes the workers' leader replicas hang, forever or for the duration <c>for</c>. Heartbeats continue, but
     /// writes time out.
     /// </summary>
     Hang,

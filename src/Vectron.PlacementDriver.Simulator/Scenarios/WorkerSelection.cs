@@ -35,6 +35,6 @@ internal static class WorkerSelection
             && int.TryParse(bounds[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last)
             && first <= last
                 ? Enumerable.Range(first, last - first + 1)
-                : throw new FormatException($"workers has '{part}', must be a number or a range like 3-5");
+                : throw new FormatException($"'{part}' in workers must be a number or a range like 3-5");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromMilliseconds(200);
 
     private readonly Dictionary<SearchRequest, SearchResponse> cache = [];
-    private readonly Queue<(SearchRequest Request, long At)> expiryQueue = [];
+    private readonly Queue<(SearchRequest Request, long CachedTimestamp)> expiryQueue = [];
 
     /// <summary>The number of calls received.</summary>
     public int CallCount { get; private set; }
@@ -74,7 +74,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
 
     private SearchResponse RunCachedSearch(SearchRequest request)
     {
-        while (expiryQueue.TryPeek(out var oldest) && time.GetElapsedTime(oldest.At) >= CacheLifetime)
+        while (expiryQueue.TryPeek(out var oldest) && time.GetElapsedTime(oldest.CachedTimestamp) >= CacheLifetime)
         {
             cache.Remove(expiryQueue.Dequeue().Request);
         }

@@ -145,7 +145,7 @@ internal sealed class GatewayLoop(
     {
         if (await FetchRoutesAsync(collection, cancellationToken) is { } currentRoutes
             && cachedRoutes is not null
-            && currentRoutes.Shards.Any(shard => cachedRoutes.Shards.Any(known => known.Id == shard.Id)))
+            && currentRoutes.Shards.Any(shard => cachedRoutes.Shards.Any(cachedShard => cachedShard.Id == shard.Id)))
         {
             inspector.Report(new ContractBreach(
                 "lookup", "GetWorker finds every collection that exists.", "NOT_FOUND for a collection that existed throughout the call", collection));

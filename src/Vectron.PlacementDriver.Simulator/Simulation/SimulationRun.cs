@@ -76,12 +76,12 @@ internal sealed class SimulationRun : IAsyncDisposable
     {
         await EnsureDriverIsUnusedAsync(cancellationToken);
         using var timeout = new CancellationTokenSource(options.Duration, time);
-        using var stopToken = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await Task.WhenAll(
         [
-            .. workers.Select((worker, i) => RunWorkerAsync(worker, i, stopToken.Token)),
-            RunUntilStoppedAsync(RunGatewaysAsync, stopToken.Token),
-            RunUntilStoppedAsync(RestartAtScheduledTimeAsync, stopToken.Token),
+            .. workers.Select((worker, i) => RunWorkerAsync(worker, i, stopSource.Token)),
+            RunUntilStoppedAsync(RunGatewaysAsync, stopSource.Token),
+            RunUntilStoppedAsync(RestartAtScheduledTimeAsync, stopSource.Token),
         ]);
         return new SimulationReport
         {

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal static class HeartbeatFalsifier
 {
     // The worker falsely claims to run the shards with ids from 1 to this number. These shards exist in every test
-    // cluster. The driver would mistake an unknown shard id for state from another driver.
+    // cluster. The driver would treat an unknown shard id as a sign that its own state is outdated.
     private const ulong ForeignShardCount = 6;
     private const ulong NonMemberLeaderId = 1_000_000;
 

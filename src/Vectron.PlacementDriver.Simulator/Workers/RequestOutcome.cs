@@ -24,8 +24,8 @@ internal enum RequestOutcome
     Incomplete,
 
     /// <summary>
-    /// A search was served by an initial group member that is still catching up. The driver cannot detect this state
-    /// from the member's heartbeats.
+    /// A search was served by an initial member of the shard's Raft group that is still catching up. The driver
+    /// cannot detect this state from the member's heartbeats.
     /// </summary>
     Behind,
 }

@@ -40,7 +40,7 @@ internal sealed partial class SimulatedWorker(
     public IEnumerable<ulong> RunningShards => runningReplicas.Keys;
 
     /// <summary>Creates the registration request, which is the worker's first call after a start.</summary>
-    public RegisterWorkerRequest CreateRegistrationRequest(DateTimeOffset now) => StripUnknownFields(new RegisterWorkerRequest
+    public RegisterWorkerRequest CreateRegistrationRequest(DateTimeOffset now) => StripUnsupportedFields(new RegisterWorkerRequest
     {
         GrpcAddress = Profile.GrpcAddress,
         RaftAddress = Profile.RaftAddress,
@@ -159,7 +159,7 @@ internal sealed partial class SimulatedWorker(
         return result;
     }
 
-    private RegisterWorkerRequest StripUnknownFields(RegisterWorkerRequest request) => Profile.SupportsNewerFields ? request : BasicWorkerRequests.From(request);
+    private RegisterWorkerRequest StripUnsupportedFields(RegisterWorkerRequest request) => Profile.SupportsNewerFields ? request : BasicWorkerRequests.From(request);
 
     private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
     {

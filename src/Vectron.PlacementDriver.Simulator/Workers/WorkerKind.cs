@@ -7,8 +7,8 @@ public enum WorkerKind
     FullSnapshots,
 
     /// <summary>
-    /// The current Vectron worker. Its snapshots carry no vectors, so a new replica never gets the vectors of compacted
-    /// log entries.
+    /// The Vectron worker as it exists today. Its snapshots carry no vectors, so a new replica never gets the vectors
+    /// of compacted log entries.
     /// </summary>
     Today,
 

@@ -9,7 +9,7 @@ internal enum WorkerLie
     /// <summary>The worker claims to run other workers' shards.</summary>
     RunsForeignShards,
 
-    /// <summary>The worker reports an unknown leader, which is not a member of the shard's group.</summary>
+    /// <summary>The worker reports a leader that is not a member of the shard's group.</summary>
     NamesStrangeLeader,
 
     /// <summary>The worker reports outdated epochs.</summary>

@@ -24,7 +24,10 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>Whether the worker supports splits and merges, and reports shard sizes.</summary>
     public bool SupportsSplits { get; init; }
 
-    /// <summary>Whether the worker's snapshots contain vectors. Those of current Vectron workers do not.</summary>
+    /// <summary>
+    /// Whether the worker's snapshots contain vectors. False for <see cref="WorkerKind.Today"/>, the current Vectron
+    /// worker.
+    /// </summary>
     public bool HasVectorsInSnapshots => Kind != WorkerKind.Today;
 
     /// <summary>Whether the worker sends and reads the fields that were added after the original specification.</summary>

@@ -12,22 +12,22 @@ internal static class ChartFile
     private const int Height = 420;
 
     /// <summary>Writes one file per chart into a folder.</summary>
-    public static void WriteAll(string folder, IEnumerable<Chart> curves)
+    public static void WriteAll(string folder, IEnumerable<Chart> charts)
     {
-        foreach (var curve in curves)
+        foreach (var chart in charts)
         {
-            using var file = File.Create(Path.Combine(folder, curve.Name + ".svg"));
-            new SvgExporter { Width = Width, Height = Height }.Export(CreatePlot(curve), file);
+            using var file = File.Create(Path.Combine(folder, chart.Name + ".svg"));
+            new SvgExporter { Width = Width, Height = Height }.Export(CreatePlot(chart), file);
         }
     }
 
-    private static PlotModel CreatePlot(Chart curve)
+    private static PlotModel CreatePlot(Chart chart)
     {
-        var model = new PlotModel { Title = curve.Title, Background = OxyColors.White };
+        var model = new PlotModel { Title = chart.Title, Background = OxyColors.White };
         model.Legends.Add(new Legend { LegendPosition = LegendPosition.LeftTop });
-        model.Axes.Add(CreateAxis(AxisPosition.Bottom, curve.XTitle, curve.IsLogarithmic));
-        model.Axes.Add(CreateAxis(AxisPosition.Left, curve.YTitle, curve.IsLogarithmic));
-        foreach (var line in curve.Lines)
+        model.Axes.Add(CreateAxis(AxisPosition.Bottom, chart.XTitle, chart.IsLogarithmic));
+        model.Axes.Add(CreateAxis(AxisPosition.Left, chart.YTitle, chart.IsLogarithmic));
+        foreach (var line in chart.Lines)
         {
             var series = new LineSeries { Title = line.Name, MarkerType = MarkerType.Circle };
             series.Points.AddRange(line.Points.Select(point => new DataPoint(point.X, point.Y)));

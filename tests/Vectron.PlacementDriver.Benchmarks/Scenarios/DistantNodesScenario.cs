@@ -22,23 +22,23 @@ internal sealed class DistantNodesScenario() : Scenario("distant-nodes", "heartb
     public override async Task RunAsync(ScenarioRun run)
     {
         run.ReportProgress("starting three nodes");
-        await using var environment = await FaultTestCluster.CreateAsync(asRoot: false);
-        await ProcessCluster.EnrollWorkerViaAsync(environment.Nodes[0].Process);
-        await environment.Nodes[0].Process.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var leaderAddress = (await environment.GetLeaderAsync()).Process.Addresses.Grpc;
+        await using var cluster = await FaultTestCluster.CreateAsync(asRoot: false);
+        await ProcessCluster.EnrollWorkerViaAsync(cluster.Nodes[0].Process);
+        await cluster.Nodes[0].Process.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        var leaderAddress = (await cluster.GetLeaderAsync()).Process.Addresses.Grpc;
         var (undelayedMs, delayedMs, lookupMs, undelayedRate, delayedRate) = (run.CreateSeries(), run.CreateSeries(), run.CreateSeries(), run.CreateSeries(), run.CreateSeries());
         await run.RunRoundsAsync(async () =>
         {
-            SetDelay(environment, TimeSpan.Zero);
+            SetDelay(cluster, TimeSpan.Zero);
             undelayedMs.Add((await run.LoadGenerator.RunAsync(leaderAddress, BenchmarkFixture.HeartbeatPayload, PacedLoad)).P50Ms);
             undelayedRate.Add((await run.LoadGenerator.RunAsync(leaderAddress, BenchmarkFixture.HeartbeatPayload, UnthrottledLoad)).CallsPerSecond);
-            SetDelay(environment, TimeSpan.FromMilliseconds(RoundTripMs / 2));
+            SetDelay(cluster, TimeSpan.FromMilliseconds(RoundTripMs / 2));
             delayedMs.Add((await run.LoadGenerator.RunAsync(leaderAddress, BenchmarkFixture.HeartbeatPayload, PacedLoad)).P50Ms);
             lookupMs.Add((await run.LoadGenerator.RunAsync(leaderAddress, BenchmarkFixture.LookupPayload, PacedLoad)).P50Ms);
             delayedRate.Add((await run.LoadGenerator.RunAsync(leaderAddress, BenchmarkFixture.HeartbeatPayload, UnthrottledLoad)).CallsPerSecond);
             return FormattableString.Invariant($"heartbeats: {delayedMs[^1]:F1} ms and {delayedRate[^1]:F0}/s with the delay, {undelayedMs[^1]:F1} ms and {undelayedRate[^1]:F0}/s without");
         });
-        if ((await environment.GetLeaderAsync()).Process.Addresses.Grpc != leaderAddress)
+        if ((await cluster.GetLeaderAsync()).Process.Addresses.Grpc != leaderAddress)
         {
             run.AddNote("leadership moved during the run");
         }
@@ -50,9 +50,9 @@ internal sealed class DistantNodesScenario() : Scenario("distant-nodes", "heartb
         run.Record(new Figure("heartbeats a second, 512 in flight", delayedRate) { Baseline = new("without the delay", undelayedRate) });
     }
 
-    private static void SetDelay(FaultTestCluster environment, TimeSpan oneWayDelay)
+    private static void SetDelay(FaultTestCluster cluster, TimeSpan oneWayDelay)
     {
-        foreach (var node in environment.Nodes)
+        foreach (var node in cluster.Nodes)
         {
             node.Proxy!.Delay = oneWayDelay;
         }

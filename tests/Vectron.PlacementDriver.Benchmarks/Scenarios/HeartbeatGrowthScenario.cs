@@ -61,7 +61,7 @@ internal sealed class HeartbeatGrowthScenario() : Scenario("heartbeat-growth", "
             entries[i] = bytes.WrittenSpan.ToArray();
         }
 
-        // Let the JIT compiler finish, or the smallest size would be measured with slower code than the largest.
+        // Let the JIT compiler finish, or the smallest cluster would be measured with slower code than the largest.
         for (var warmUp = Stopwatch.StartNew(); warmUp.Elapsed < WarmUp;)
         {
             ApplyAll(state, entries);

@@ -94,7 +94,7 @@ internal sealed class LocalRoutesScenario() : Scenario("local-routes", "lookups 
         return workers;
     }
 
-    private static async Task<(string[] VectorCount, ulong[] Owners)> LookUpShardsAsync(PlacementService.PlacementServiceClient driver)
+    private static async Task<(string[] VectorIds, ulong[] ShardIds)> LookUpShardsAsync(PlacementService.PlacementServiceClient driver)
     {
         string[] vectorIds = [.. Enumerable.Range(0, VectorCount).Select(number => $"vector-{number}")];
         var shardIds = new ulong[vectorIds.Length];

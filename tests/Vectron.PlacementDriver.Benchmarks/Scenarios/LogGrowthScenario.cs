@@ -45,7 +45,7 @@ internal sealed class LogGrowthScenario() : Scenario("log-growth", "size of the 
         run.Record(new Figure("largest data directory", sizes, "MiB"));
     }
 
-    private static (double All, double Snapshot) MeasureDirectory(string directory)
+    private static (double TotalBytes, double SnapshotBytes) MeasureDirectory(string directory)
     {
         double totalBytes = 0, snapshotBytes = 0;
         foreach (var file in new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories))

@@ -39,7 +39,7 @@ internal sealed class PlanningScenario() : Scenario("plan", "planning for 10,000
             Measure(run, "health report", states.HundredWorkersDead, HealthReport.Of),
         ];
         var slowest = figures.MaxBy(figure => figure.Value)!;
-        _ = Measure(run, "warnings for a drain (no goal)", states.HundredWorkersDraining, state => ChangeWarnings.Of(new DrainWorker(1), states.Balanced, state));
+        _ = Measure(run, "warnings for a drain (no time limit)", states.HundredWorkersDraining, state => ChangeWarnings.Of(new DrainWorker(1), states.Balanced, state));
         run.Record(slowest with { Name = $"{Description}, slowest case ({slowest.Name})" });
         return Task.CompletedTask;
     }

@@ -12,16 +12,16 @@ internal sealed class ReadOnLeaderScenario() : Scenario("read-leader", "GetWorke
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var cluster = await BenchmarkFixture.StartAsync();
+        await using var fixture = await BenchmarkFixture.StartAsync();
         await using var emptyCallServer = await EmptyCallProcess.StartAsync();
         var (emptyCallRates, lookupRates) = (run.CreateSeries(), run.CreateSeries());
         await run.RunRoundsAsync(async () =>
         {
             emptyCallRates.Add((await run.LoadGenerator.RunAsync(emptyCallServer.Address, BenchmarkFixture.LookupPayload, Shape)).CallsPerSecond);
-            lookupRates.Add((await run.LoadGenerator.RunAsync(cluster.Leader.Addresses.Grpc, BenchmarkFixture.LookupPayload, Shape)).CallsPerSecond);
+            lookupRates.Add((await run.LoadGenerator.RunAsync(fixture.Leader.Addresses.Grpc, BenchmarkFixture.LookupPayload, Shape)).CallsPerSecond);
             return FormattableString.Invariant($"GetWorker {lookupRates[^1]:F0}/s, empty call {emptyCallRates[^1]:F0}/s");
         });
-        await cluster.WarnIfLeaderChangedAsync(run);
+        await fixture.WarnIfLeaderChangedAsync(run);
         run.Record(new Figure("lookups a second on the leader", lookupRates) { Baseline = new("empty call", emptyCallRates), AtLeast = 0.8 });
     }
 }

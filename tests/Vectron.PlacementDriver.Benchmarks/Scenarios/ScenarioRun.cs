@@ -12,7 +12,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     private readonly List<Figure> figures = [];
     private readonly List<List<double>> series = [];
     private readonly List<string> notes = [];
-    private readonly List<Chart> curves = [];
+    private readonly List<Chart> charts = [];
     private Action<string> showProgress = _ => { };
     private bool isWarmingUp;
 
@@ -51,7 +51,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
             await scenario.RunAsync(this);
         }
 
-        return new ScenarioResult(scenario.Name, figures, notes, curves);
+        return new ScenarioResult(scenario.Name, figures, notes, charts);
     }
 
     /// <summary>Shows a progress message.</summary>
@@ -84,5 +84,5 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     public void AddNote(string note) => notes.Add(note);
 
     /// <summary>Records a chart.</summary>
-    public void Record(Chart curve) => curves.Add(curve);
+    public void Record(Chart chart) => charts.Add(chart);
 }

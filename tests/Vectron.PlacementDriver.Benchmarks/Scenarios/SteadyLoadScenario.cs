@@ -21,17 +21,17 @@ internal sealed class SteadyLoadScenario() : Scenario("steady", "memory, handles
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var cluster = await BenchmarkFixture.StartAsync();
-        var (writeCapacity, readCapacity) = await MeasureCapacityAsync(run, cluster);
+        await using var fixture = await BenchmarkFixture.StartAsync();
+        var (writeCapacity, readCapacity) = await MeasureCapacityAsync(run, fixture);
         var load = RunLoadAsync(
-            new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), cluster,
+            new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), fixture,
             Unthrottled with { CallsPerSecond = LoadFraction * writeCapacity }, Unthrottled with { CallsPerSecond = LoadFraction * readCapacity });
-        var samples = cluster.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
+        var samples = fixture.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
         var startTimestamp = TimeProvider.System.GetTimestamp();
         for (var sampleCount = 1; await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation)) != load; sampleCount++)
         {
             var seconds = TimeProvider.System.GetElapsedTime(startTimestamp).TotalSeconds;
-            foreach (var (node, nodeSamples) in cluster.Cluster.Nodes.Zip(samples))
+            foreach (var (node, nodeSamples) in fixture.Cluster.Nodes.Zip(samples))
             {
                 nodeSamples.Add(Sample.Measure(seconds, node.ProcessId));
             }
@@ -43,7 +43,7 @@ internal sealed class SteadyLoadScenario() : Scenario("steady", "memory, handles
         }
 
         var (writeResult, readResult) = await load;
-        await cluster.WarnIfLeaderChangedAsync(run);
+        await fixture.WarnIfLeaderChangedAsync(run);
         var afterWarmUp = samples.Select(nodeSamples => nodeSamples[(nodeSamples.Count / WarmUpDivisor)..]).ToArray();
         run.Record(new Figure("heartbeats a second", [writeResult.SuccessesPerSecond]));
         run.Record(new Figure("lookups a second", [readResult.SuccessesPerSecond]));
@@ -57,21 +57,21 @@ internal sealed class SteadyLoadScenario() : Scenario("steady", "memory, handles
             $"node {i + 1}", [.. nodeSamples.Where((_, sampleIndex) => sampleIndex % SamplesPerMinute == 0).Select(sample => new ChartPoint(sample.Seconds / 60, sample.Megabytes))]))]));
     }
 
-    private static async Task<(LoadResult Writes, LoadResult Reads)> RunLoadAsync(H2Load generator, BenchmarkFixture cluster, LoadShape writes, LoadShape reads)
+    private static async Task<(LoadResult Writes, LoadResult Reads)> RunLoadAsync(H2Load generator, BenchmarkFixture fixture, LoadShape writes, LoadShape reads)
     {
-        var leader = cluster.Leader.Addresses.Grpc;
+        var leader = fixture.Leader.Addresses.Grpc;
         var writing = generator.RunAsync(leader, BenchmarkFixture.HeartbeatPayload, writes, allowRefusals: true);
         var reading = generator.RunAsync(leader, BenchmarkFixture.LookupPayload, reads, allowRefusals: true);
         return (await writing, await reading);
     }
 
     // Uses the last round, because a node is slower until the JIT compiler has finished.
-    private static async Task<(double Writes, double Reads)> MeasureCapacityAsync(ScenarioRun run, BenchmarkFixture cluster)
+    private static async Task<(double Writes, double Reads)> MeasureCapacityAsync(ScenarioRun run, BenchmarkFixture fixture)
     {
         (double Writes, double Reads) capacity = default;
         for (var round = 0; round < CapacityRounds; round++)
         {
-            var (writes, reads) = await RunLoadAsync(new H2Load(TimeSpan.FromSeconds(1), CapacityRoundDuration, run.Cancellation), cluster, Unthrottled, Unthrottled);
+            var (writes, reads) = await RunLoadAsync(new H2Load(TimeSpan.FromSeconds(1), CapacityRoundDuration, run.Cancellation), fixture, Unthrottled, Unthrottled);
             capacity = (writes.SuccessesPerSecond, reads.SuccessesPerSecond);
             run.ReportProgress(FormattableString.Invariant($"finding the capacity: {capacity.Writes:F0} heartbeats/s and {capacity.Reads:F0} lookups/s concurrently"));
         }

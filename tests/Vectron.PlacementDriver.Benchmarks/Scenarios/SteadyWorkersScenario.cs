@@ -16,7 +16,8 @@ internal sealed class SteadyWorkersScenario() : Scenario("steady-workers", "30,0
     private const int ConcurrentCalls = 128;
     private const double BytesPerKilobyte = 1_000;
 
-    // Without a limit, a generator that has fallen behind spends all its time on calls that expire before they are sent.
+    // Without a limit, a load generator that has fallen behind spends all its time on calls that expire before they
+    // are sent.
     private const int MaxHeartbeatsInFlight = 1_500;
 
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);

@@ -24,6 +24,7 @@ internal static class AbuseScenario
         var httpAddress = new Uri($"http://{node.Addresses.Http}");
         var duration = TimeSpan.FromSeconds(seconds);
 
+        // The first measurement is only a warm-up.
         _ = await MeasureLatencyAsync(grpcAddress, Task.Delay(duration));
         var baseline = await MeasureLatencyAsync(grpcAddress, Task.Delay(duration));
         var baselineKilobytes = GetResidentKilobytes(node.ProcessId);

@@ -61,10 +61,10 @@ internal sealed class PlanningStates
     /// <summary>One worker died.</summary>
     public PlacementSnapshot OneWorkerDead { get; }
 
-    /// <summary>100 workers with 3,000 replicas have died.</summary>
+    /// <summary>100 workers with 3,000 replicas in total have died.</summary>
     public PlacementSnapshot HundredWorkersDead { get; }
 
-    /// <summary>100 workers with 3,000 replicas are draining.</summary>
+    /// <summary>100 workers with 3,000 replicas in total are draining.</summary>
     public PlacementSnapshot HundredWorkersDraining { get; }
 
     /// <summary>Every fifth disk is full, and the other disks have too little space to accept more replicas.</summary>

@@ -87,7 +87,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         victim.Process.Output.Should().Contain("is full:").And.Contain("Free some space and start again");
         output.WriteLine($"the node exited with {victim.Disk.FreeBytes} bytes left and {acknowledgedAddresses.Count} writes acknowledged");
 
-        // Until space is freed, a restart fails too and changes nothing.
+        // Until space is freed, a restart fails too, with exit code 3 (data directory refused).
         victim.Process.Start();
         (await victim.Process.WaitForExitAsync()).Should().Be(3, victim.Process.Output);
         await Eventually.TrueAsync(() => WriteAndRecordAsync(otherNode, 600), () => "the other nodes should keep serving");

@@ -35,7 +35,7 @@ internal sealed class FaultTestCluster : IAsyncDisposable
     public int MajoritySize => (Nodes.Length / 2) + 1;
 
     /// <summary>
-    /// The reason to skip faults that affect two nodes, or null if the other nodes still form a majority.
+    /// The reason to skip faults that affect two nodes; null if the cluster is large enough for them.
     /// </summary>
     public string? TwoNodeFaultSkipReason => MajoritySize > 2 ? null : "needs five nodes";
 

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// Runs clients against every node and records their requests and responses. The clients create, delete, look up and
 /// list collections, request routes, register workers and send heartbeats. To keep the linearizability check fast, they
 /// use only a few collection names with a common prefix (a family), and switch to a new family after a fixed number of
-/// calls. For the same reason, the extra clients from VECTRON_CLIENTS form groups that have their own families.
+/// calls. For the same reason, the extra clients that the VECTRON_CLIENTS environment variable adds are divided into
+/// groups, and each group has its own families.
 /// </summary>
 internal sealed class HistoryClients : IAsyncDisposable
 {

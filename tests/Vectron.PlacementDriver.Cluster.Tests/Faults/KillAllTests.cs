@@ -44,7 +44,7 @@ public sealed class KillAllTests(ITestOutputHelper output)
             await Task.WhenAll(cluster.Nodes.Where(node => node.IsRunning).Select(node => node.WaitUntilReadyAsync()));
             foreach (var node in cluster.Nodes.Where(node => node.IsRunning))
             {
-                (await node.CollectionsAsync()).Should().Contain(acknowledged, $"node {node.NodeId} must not lose an acknowledged write (cycle {completedCycles})");
+                (await node.GetCollectionNamesAsync()).Should().Contain(acknowledged, $"node {node.NodeId} must not lose an acknowledged write (cycle {completedCycles})");
             }
         }
 

@@ -23,14 +23,14 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
         var random = new Random(seed);
         await PrepareClusterAsync();
         await using var clients = new HistoryClients(cluster, runId, seed);
-        var rounds = ImmutableArray.CreateBuilder<FaultMeasurement>();
+        var measurements = ImmutableArray.CreateBuilder<FaultMeasurement>();
         foreach (var fault in faults.OrderBy(_ => random.Next()).ToArray())
         {
-            rounds.Add(await RunFaultAsync(fault, clients, random));
+            measurements.Add(await RunFaultAsync(fault, clients, random));
         }
 
         await clients.StopAsync();
-        return await CheckAsync(clients, rounds.ToImmutable(), diagramFolder);
+        return await CheckAsync(clients, measurements.ToImmutable(), diagramFolder);
     }
 
     // Registers the first worker. That worker holds every shard, and its heartbeats complete the deletion of
@@ -44,7 +44,7 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
                 var registered = await node.RegisterWorkerAsync(new() { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" });
                 return (await node.HeartbeatAsync(new() { WorkerId = registered.WorkerId })).Ok;
             },
-            () => "the first worker should be enrolled");
+            () => "the first worker should register and send a heartbeat");
 
         // Keep idempotency keys for longer than any clock jump, because the check uses them to find each write's
         // outcome.
@@ -95,7 +95,7 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
         return (clients.AnsweredCount - answeredBefore) / Stopwatch.GetElapsedTime(startedAt).TotalSeconds;
     }
 
-    private async Task<RunReport> CheckAsync(HistoryClients clients, ImmutableArray<FaultMeasurement> rounds, string diagramFolder)
+    private async Task<RunReport> CheckAsync(HistoryClients clients, ImmutableArray<FaultMeasurement> measurements, string diagramFolder)
     {
         var (areStatesEqual, log) = await StopNodesAndReadLogAsync();
         var (history, resolvedCalls, contradictions) = log.ResolveOutcomes(clients.History.Operations);
@@ -108,6 +108,8 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
         });
         var nameCheck = new HistoryChecker<string>(new NameSetModel()).Run(operationsByKind["name"]);
         var workerCheck = new HistoryChecker<string>(new RegistrationModel()).Run(operationsByKind["address"]);
+
+        // RegisterModel is a read/write register. It has nothing to do with worker registration.
         var settingCheck = new HistoryChecker<string>(new RegisterModel()).Run(operationsByKind["setting"]);
         var violations = nameCheck.Violations.Concat(workerCheck.Violations).Concat(settingCheck.Violations).ToImmutableArray();
         foreach (var (violation, i) in violations.Select((violation, i) => (violation, i)))
@@ -128,7 +130,7 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
         return new RunReport(
             seed,
             cluster.Network is null ? "proxies" : "namespaces",
-            rounds,
+            measurements,
             checkedOperations.Length,
             checkedOperations.Count(operation => operation.Outcome == Outcome.Unknown),
             resolvedCalls + resolvedHeartbeats,

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.History;
 /// </summary>
 public sealed class CommittedLogTests
 {
-    private static readonly HistoryChecker<string> NameSetCheck = new(new NameSetModel());
+    private static readonly HistoryChecker<string> NameSetChecker = new(new NameSetModel());
 
     /// <summary>Each row has a description, a history, and the log as "key outcome" lines.</summary>
     public static TheoryData<string, Operation[], string[]> ValidHistories => new()
@@ -55,7 +55,7 @@ public sealed class CommittedLogTests
     public void HistoryCheck_HistoryThatContradictsTheLog_FindsAViolation(string description, Operation[] history, string[] log, bool isFoundOnlyWithLog)
     {
         FindViolations(history, log).Should().NotBeEmpty(description);
-        (NameSetCheck.Run(history).Violations.IsEmpty).Should().Be(isFoundOnlyWithLog, description);
+        (NameSetChecker.Run(history).Violations.IsEmpty).Should().Be(isFoundOnlyWithLog, description);
     }
 
     [Fact]
@@ -78,12 +78,12 @@ public sealed class CommittedLogTests
     }
 
     [Fact]
-    public void HistoryCheck_ViolationInvolvingAWriteWithUnknownOutcome_ShowsTheWritesLogPosition()
+    public void HistoryCheck_ViolationInvolvingAWriteWithUnknownOutcome_ShowsItsLogPosition()
     {
         var (history, _, _) = ParseLog(["k1 created", "k2 created"]).ResolveOutcomes([
             Unknown(1, "create", "a").WithKey("k1"), Ok(3, 4, "create", "b", "created", 2).WithKey("k2"), Ok(5, 6, "get", "a", "absent", 2)]);
 
-        var violation = NameSetCheck.Run(history).Violations.Should().ContainSingle().Subject;
+        var violation = NameSetChecker.Run(history).Violations.Should().ContainSingle().Subject;
 
         violation.ToString().Should().Contain("create(a)").And.Contain("(write 0 of the log)").And.Contain("! #");
         violation.ViolatingOperation.Name.Should().Be("get");
@@ -127,7 +127,7 @@ public sealed class CommittedLogTests
     {
         var (resolvedHistory, _, contradictions) = ParseLog(log).ResolveOutcomes(history);
         resolvedHistory.Should().NotContain(operation => operation.Outcome == Outcome.Unknown && operation.IdempotencyKey != null);
-        return [.. contradictions, .. NameSetCheck.Run(resolvedHistory).Violations.Select(violation => violation.ToString())];
+        return [.. contradictions, .. NameSetChecker.Run(resolvedHistory).Violations.Select(violation => violation.ToString())];
     }
 
     private static CommittedLog ParseLog(string[] log) => new(log.Select((line, position) => (Line: line.Split(' '), position)).ToImmutableDictionary(

@@ -105,7 +105,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void HistoryCheck_ViolationInALongHistory_ReportsOnlyTheRelevantCalls()
+    public void HistoryChecker_ViolationInALongHistory_ReportsOnlyTheRelevantCalls()
     {
         var history = new List<Operation>();
         for (var i = 0; i < 60; i++)

@@ -47,11 +47,11 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void MonotoneCheck_LowerNumberConcurrentWithAHigherOne_IsAllowed() =>
+    public void MonotonicityCheck_LowerNumberConcurrentWithAHigherOne_IsAllowed() =>
         MonotonicityCheck.FindViolations([Ok(1, 5, "epoch", "", "7"), Ok(2, 9, "epoch", "", "6", 2)]).Should().BeEmpty();
 
     [Fact]
-    public void MonotoneCheck_LowerNumberAfterAHigherOne_IsReported()
+    public void MonotonicityCheck_LowerNumberAfterAHigherOne_IsReported()
     {
         var (higher, lower) = (Ok(1, 5, "epoch", "", "7"), Ok(6, 9, "epoch", "", "6", 2));
 

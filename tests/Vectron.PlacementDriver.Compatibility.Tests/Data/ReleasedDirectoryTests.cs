@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>A node of this build starts on the data directory that a killed node of an earlier release left.</summary>
+/// <summary>
+/// Starts a node of this build on a data directory from an earlier release, whose node had been killed.
+/// </summary>
 public sealed class ReleasedDirectoryTests
 {
     [Theory]
@@ -17,7 +19,7 @@ public sealed class ReleasedDirectoryTests
         await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit));
         var node = fixture.Process;
 
-        (await node.CollectionsAsync()).Should().BeEquivalentTo(storedState.Collections.Keys);
+        (await node.GetCollectionNamesAsync()).Should().BeEquivalentTo(storedState.Collections.Keys);
         (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.GrpcAddress)
             .Should().BeEquivalentTo(storedState.Workers.Values.Select(worker => worker.GrpcAddress));
         (await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "new:6201", RaftAddress = "new:7201" }))
@@ -41,7 +43,7 @@ public sealed class ReleasedDirectoryTests
     {
         await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit), "-snapshot-interval", "100");
         var node = fixture.Process;
-        var collections = await node.CollectionsAsync();
+        var collections = await node.GetCollectionNamesAsync();
         List<string> raftAddresses = [];
         await Eventually.TrueAsync(
             async () =>
@@ -61,7 +63,7 @@ public sealed class ReleasedDirectoryTests
         await node.WaitUntilReadyAsync();
 
         Directory.GetDirectories(fixture.NodeDirectory).Select(Path.GetFileName).Should().Contain("log").And.NotContain("wal");
-        (await node.CollectionsAsync()).Should().BeEquivalentTo(collections);
+        (await node.GetCollectionNamesAsync()).Should().BeEquivalentTo(collections);
         (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.RaftAddress).Should().Contain(raftAddresses);
         var metrics = await DescribeMetricsAsync(node);
         if (!GoldenFiles.IsRecording)
@@ -87,7 +89,7 @@ public sealed class ReleasedDirectoryTests
     // A histogram is exported only after its first measurement, so the node has to read and write first.
     private static async Task<IEnumerable<(string Name, string Description)>> DescribeMetricsAsync(DriverProcess node)
     {
-        _ = await node.CollectionsAsync();
+        _ = await node.GetCollectionNamesAsync();
         _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "last:6201", RaftAddress = "last:7201" });
         using var http = new HttpClient();
         return MetricsSurface.Describe(await http.GetStringAsync(new Uri($"http://{node.Addresses.Http}/metrics")));

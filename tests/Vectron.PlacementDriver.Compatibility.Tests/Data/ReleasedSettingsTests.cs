@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>Settings and token files that follow a release's manual still have the same meaning.</summary>
+/// <summary>Settings files and token files written for an earlier release still have the same meaning.</summary>
 public sealed class ReleasedSettingsTests
 {
     [Theory]
@@ -20,7 +20,7 @@ public sealed class ReleasedSettingsTests
 
         var options = JsonSerializer.SerializeToNode(OptionsReader.Read(values, errors));
 
-        errors.Any.Should().BeFalse(errors.ToString());
+        errors.HasErrors.Should().BeFalse(errors.ToString());
         values.UnknownKeys.Should().BeEmpty();
         var goldenPath = release.GetGoldenFilePath("data/appsettings.options.json");
         if (GoldenFiles.IsRecording)

@@ -86,7 +86,7 @@ public sealed class ReleasedStateTests
             {
                 var shard = state.Shards[route!["shardId"]!.GetValue<ulong>()];
                 var stoppedAddresses = shard.Replicas.Select(id => state.Workers[id])
-                    .Where(worker => shard.Bootstrapped && worker.StoppedSince(shard.Id) != 0).Select(worker => worker.GrpcAddress).ToArray();
+                    .Where(worker => shard.Bootstrapped && worker.GetStoppedSinceUnixMs(shard.Id) != 0).Select(worker => worker.GrpcAddress).ToArray();
                 var addresses = route["replicaGrpcAddresses"]!.AsArray();
                 addresses.RemoveAll(address => stoppedAddresses.Contains(address!.GetValue<string>()));
                 routedAddresses.UnionWith(addresses.GetValues<string>());
@@ -103,7 +103,7 @@ public sealed class ReleasedStateTests
         var time = new FixedTimeProvider(state.ClockUnixMs);
         var replication = new InMemoryReplicationHost(time);
         replication.Restore(state);
-        replication.Become(status => status with { Role = RaftRole.Follower, LastIndex = state.AppliedIndex });
+        replication.UpdateStatus(status => status with { Role = RaftRole.Follower, LastIndex = state.AppliedIndex });
         return RunningServer.StartAsync(replication, time);
     }
 

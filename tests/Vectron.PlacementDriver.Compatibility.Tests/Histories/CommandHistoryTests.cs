@@ -33,7 +33,7 @@ public sealed class CommandHistoryTests
     private static string GetEffectsPath(int level) => GoldenFiles.GetPath($"histories/level-{level}.effects.gz");
 
     // Each feature level has its own file of histories, which already contain the entry that raises the level. The
-    // histories of earlier levels are also replayed at the given level, so that entry is added to them.
+    // histories of earlier levels are also replayed at the given level, so they need such an entry added.
     private static IEnumerable<CommandHistory> ReadHistories(int level) => Enumerable.Range(1, level).SelectMany(historyLevel =>
         CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{historyLevel}.entries.gz"))
             .Select(history => historyLevel == level ? history : history.WithFeatureLevel(level)));

@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Until the feature level is raised, this build plans the same moves as the release. Otherwise a released node might
-/// not be able to read a move's reason, and an operator could not postpone the new behaviour.
+/// Until the feature level is raised, this build plans the same moves as the release. Otherwise a node that still runs
+/// the release might not be able to read a move's reason, and an operator could not postpone the new behaviour.
 /// </summary>
 public sealed class PlanHistoryTests
 {

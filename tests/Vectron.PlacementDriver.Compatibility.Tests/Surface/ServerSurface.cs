@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 /// <summary>Describes a node's interfaces other than gRPC: HTTP paths, the state document and log events.</summary>
 internal static class ServerSurface
 {
-    /// <summary>Describes the HTTP paths that browsers, supervisors and Prometheus use.</summary>
+    /// <summary>Describes the HTTP paths that browsers, health probes and Prometheus use.</summary>
     public static IEnumerable<(string Name, string Description)> DescribePaths(RunningServer server) =>
         server.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .SelectMany(endpoint => GetHttpMethods(endpoint).Select(method => (endpoint.RoutePattern.RawText ?? "", method)))

@@ -56,7 +56,7 @@ public sealed class SurfaceTests
         var time = new FixedTimeProvider(state.ClockUnixMs);
         var replication = new InMemoryReplicationHost(time);
         replication.Restore(state);
-        replication.Become(status => status with { Role = RaftRole.Follower });
+        replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
         await using var server = await RunningServer.StartAsync(replication, time);
 
         SurfaceFile.AssertBackwardCompatible("http", [.. ServerSurface.DescribePaths(server), .. await ServerSurface.DescribeStateAsync(server)]);

@@ -104,7 +104,7 @@ public sealed class CreateCollectionTests
     {
         var cluster = TestCluster.WithWorkers(1, new ClusterSettings { ReplicationFactor = 1 });
         cluster.Machine.Restore(cluster.Current with { NextShardId = uint.MaxValue - 14 });
-        cluster.CreateCollection("last").Message.Should().Contain("used up");
+        cluster.CreateCollection("last").Message.Should().Contain("no shard ids are left");
 
         cluster.Machine.Restore(cluster.Current with { NextShardId = uint.MaxValue - 15 });
         cluster.CreateCollection("last").IsAccepted.Should().BeTrue();

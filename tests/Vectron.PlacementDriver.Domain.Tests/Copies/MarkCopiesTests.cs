@@ -11,6 +11,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 
+/// <summary>Tests the marking of shard copies in which a scrub found vectors to be missing.</summary>
 public sealed class MarkCopiesTests
 {
     [Theory]

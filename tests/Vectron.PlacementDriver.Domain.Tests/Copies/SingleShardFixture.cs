@@ -57,7 +57,10 @@ internal sealed class SingleShardFixture
         }
     }
 
-    /// <summary>Restarts worker 3 and lets it miss more writes than the log keeps, until the driver notices.</summary>
+    /// <summary>
+    /// Restarts worker 3 and makes it miss more writes than the log retains. Then sends heartbeats so that the driver
+    /// detects the gap.
+    /// </summary>
     public void LetWorker3MissWrites(ulong index = 300)
     {
         Cluster.Register(3);

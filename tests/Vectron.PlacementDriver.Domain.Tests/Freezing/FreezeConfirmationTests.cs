@@ -15,13 +15,13 @@ public sealed class FreezeConfirmationTests
     [Fact]
     public void Heartbeat_FromAnUnassignedId_IsRefusedAndOnlyReservesTheId()
     {
-        var list = cluster.GetAssignmentsJson(1);
+        var assignmentsBefore = cluster.GetAssignmentsJson(1);
 
         var outcome = cluster.Apply(TestCluster.Heartbeat(4) with { RunningShards = [1, 77] });
 
         outcome.Reason.Should().Be(RejectionReason.NotFound);
         cluster.Current.Freeze.Should().BeNull();
-        cluster.GetAssignmentsJson(1).Should().Be(list);
+        cluster.GetAssignmentsJson(1).Should().Be(assignmentsBefore);
         cluster.CreateCollection("other").IsAccepted.Should().BeTrue();
         cluster.Register(9).Id.Should().Be(5, "an unknown caller already uses id 4");
     }

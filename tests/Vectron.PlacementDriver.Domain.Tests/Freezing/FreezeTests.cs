@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Freezing;
 
 /// <summary>
 /// The cluster freezes when its state is older than what the workers know, so that the stale state cannot make workers
-/// delete data.
+/// delete data. Most tests run at the first feature level, so they expect the original wording of the messages.
 /// </summary>
 public sealed class FreezeTests
 {
@@ -141,7 +141,7 @@ public sealed class FreezeTests
         cluster.Apply(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 8, [1, 2, 3])] });
         cluster.Apply(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 10, [1, 2, 4])] });
 
-        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("outdated and impossible reports, and reports from non-members, are ignored");
+        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("reports that are outdated, impossible or from non-members are ignored");
 
         var shard = cluster.Shard(1);
         shard.Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2, 4 });

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 public sealed class DiskTests
 {
     [Fact]
-    public void FullDisk_MovesJustEnoughReplicasAwayAndReceivesNoNewOnes()
+    public void WorkerWithAFullDisk_LosesJustEnoughReplicasAndReceivesNoNewOnes()
     {
         var fleet = new Fleet("a a a a a a").CreateCollection().CreateCollection("more");
         fleet.Cluster.Worker(1).Shards.Should().HaveCount(8);

@@ -12,7 +12,7 @@ public sealed class GracePeriodTests
     [Theory]
     [InlineData(FeatureLevels.ReturningWorkers, false)]
     [InlineData(FeatureLevels.ReturningWorkers - 1, true)]
-    public void WorkersThatStartSlightlyLateAfterAnOutage_KeepTheirReplicas(int featureLevel, bool losesReplicas)
+    public void WorkersThatStartSlightlyLateAfterAnOutage_KeepTheirReplicasIfTheFeatureLevelAllows(int featureLevel, bool losesReplicas)
     {
         var fleet = new Fleet("a a a a a a", featureLevel).CreateCollection();
         fleet.StopWorkers(1, 2, 3, 4, 5, 6);
@@ -151,20 +151,20 @@ public sealed class GracePeriodTests
         var fleet = new Fleet("a a a a a a").CreateCollection().CreateCollection("more");
         fleet.Cluster.Apply(new UpdateSettings([new SettingValue("max_moves", 1)]));
         fleet.Cluster.Apply(new DrainWorker(6));
-        RunUntilReplicasLeft(fleet, 6, remainingReplicas: 0);
+        RunUntilReplicaCountDropsTo(fleet, 6, remainingReplicas: 0);
         fleet.RunMinutes(2);
 
         // The earlier drain and the pause after it must not affect the estimate.
         fleet.Cluster.Apply(new DrainWorker(1));
-        RunUntilReplicasLeft(fleet, 1, fleet.Cluster.Worker(1).Shards.Count - 2);
+        RunUntilReplicaCountDropsTo(fleet, 1, fleet.Cluster.Worker(1).Shards.Count - 2);
         var (estimateMs, startUnixMs) = (MoveProgress.Of(fleet.State).RemainingMs, fleet.Cluster.UnixMs);
-        RunUntilReplicasLeft(fleet, 1, remainingReplicas: 0);
+        RunUntilReplicaCountDropsTo(fleet, 1, remainingReplicas: 0);
 
         var actualMs = fleet.Cluster.UnixMs - startUnixMs;
         estimateMs.Should().BeInRange(actualMs * 3 / 4, actualMs * 5 / 4);
     }
 
-    private static void RunUntilReplicasLeft(Fleet fleet, ulong id, int remainingReplicas)
+    private static void RunUntilReplicaCountDropsTo(Fleet fleet, ulong id, int remainingReplicas)
     {
         for (var step = 0; fleet.Cluster.Worker(id).Shards.Count > remainingReplicas; step++)
         {

@@ -31,10 +31,10 @@ public sealed class ManualMoveTests
     [Fact]
     public void Move_WhileAReplicaIsSilent_IsRefused()
     {
-        var oneShard = new SingleShardFixture(trustsReplicas: true);
-        oneShard.Cluster.MarkUnhealthy(1);
+        var fixture = new SingleShardFixture(trustsReplicas: true);
+        fixture.Cluster.MarkUnhealthy(1);
 
-        oneShard.Cluster.Apply(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 3 replicas (2 live)");
+        fixture.Cluster.Apply(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 3 replicas (2 live)");
     }
 
     [Theory]

@@ -6,8 +6,8 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
-/// Tests which heartbeats advance a move. The shard is on workers 1 to 3, worker 2 leads it, and its replica on worker
-/// 1 moves to worker 4.
+/// Tests which heartbeats advance a move. The shard is on workers 1 to 3, and worker 2 leads it. Its replica moves from
+/// worker 1 (the source) to worker 4 (the target).
 /// </summary>
 public sealed class MoveEvidenceTests
 {

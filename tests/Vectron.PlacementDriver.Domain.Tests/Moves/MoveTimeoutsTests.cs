@@ -76,7 +76,7 @@ public sealed class MoveTimeoutsTests
     }
 
     [Fact]
-    public void Removal_WhileTheCompleteNewReplicaRestarts_IsRetried()
+    public void Removal_WhileTheNewReplicaRestartsAfterCatchingUp_IsRetried()
     {
         var cluster = CreateInRemovalDuePhase();
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));

@@ -59,7 +59,7 @@ public sealed class RandomFaultTests
         },
         iter: runCount);
 
-    // Many failures and drains may leave no eligible worker, because a former member can never rejoin a shard.
+    // After many failures and drains, a shard can run out of eligible workers, because former members never rejoin it.
     private static bool HasNoEligibleWorker(TestCluster cluster, ulong shardId)
     {
         var context = new PlacementContext(cluster.Current);

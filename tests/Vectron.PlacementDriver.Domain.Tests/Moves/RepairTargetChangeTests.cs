@@ -15,7 +15,7 @@ public sealed class RepairTargetChangeTests
     [Fact]
     public void Target_ThatIsRemovedDuringTheRepair_IsNotAssignedTheShard()
     {
-        var cluster = CreateClusterRemovingDeadReplica();
+        var cluster = CreateClusterWithRemovalInProgress();
         cluster.Apply(new RemoveWorker(4)).IsAccepted.Should().BeTrue();
 
         ConfirmRemoval(cluster);
@@ -29,7 +29,7 @@ public sealed class RepairTargetChangeTests
     [Fact]
     public void Target_ThatBecomesSearchOnlyDuringTheRepair_NeverBecomesAReplica()
     {
-        var cluster = CreateClusterRemovingDeadReplica();
+        var cluster = CreateClusterWithRemovalInProgress();
         cluster.Register(4, "", WorkerCapability.SearchOnly).IsAccepted.Should().BeTrue();
         cluster.SendHeartbeat(4);
 
@@ -67,7 +67,7 @@ public sealed class RepairTargetChangeTests
         return cluster;
     }
 
-    private static TestCluster CreateClusterRemovingDeadReplica()
+    private static TestCluster CreateClusterWithRemovalInProgress()
     {
         var cluster = CreateClusterAwaitingRemoval();
         MoveScenario.SendHeartbeat(cluster, 2, epoch: 1);

@@ -100,7 +100,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void Worker_InMaintenanceThatStartsItsReplicasSlowly_KeepsItsReplicas()
+    public void Worker_InMaintenanceAndSlowToStartItsReplicas_KeepsThem()
     {
         var (cluster, workers) = MoveTestCluster.Create(5);
         var originalShards = cluster.Worker(1).Shards;

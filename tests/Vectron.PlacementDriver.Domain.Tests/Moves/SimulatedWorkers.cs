@@ -22,7 +22,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
     private readonly SortedDictionary<(ulong Worker, ulong Shard), ulong> epochs = [];
     private readonly SortedDictionary<ulong, long> lastMembershipReportMs = [];
 
-    // For each shard epoch, the workers that the driver knew were silent when it changed the shard's members.
+    // For each shard epoch, the workers that were marked silent when the driver changed the shard's members.
     private readonly SortedDictionary<(ulong Shard, ulong Epoch), ulong[]> silentWorkersAtEpoch = [];
 
     /// <summary>Workers that neither send heartbeats nor take part in their groups.</summary>

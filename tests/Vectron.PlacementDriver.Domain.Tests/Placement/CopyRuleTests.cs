@@ -74,7 +74,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void DrainWorker_OfWorkersWithFullSnapshots_IsAccepted()
+    public void DrainWorker_WhenWorkersSupportFullSnapshots_IsAccepted()
     {
         AnnounceFullSnapshots();
 

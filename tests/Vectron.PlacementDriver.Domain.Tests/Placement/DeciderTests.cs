@@ -13,6 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
 /// Tests when each decider allows or refuses a worker. The cluster has five workers, and shard 1 is on workers 1 to 3.
+/// A decider's published name, such as "staying" or "history", may differ from the name of its class.
 /// </summary>
 public sealed class DeciderTests
 {
@@ -83,7 +84,7 @@ public sealed class DeciderTests
     public void MemberDecider_WorkerThatAlreadyHasTheShard_ReturnsNo() => AssertRefused(2, "member", "worker 2 already holds shard 1");
 
     [Fact]
-    public void FormerMemberDecider_SameWorkerId_ReturnsNo()
+    public void FormerMemberDecider_WorkerWithTheIdOfAFormerMember_ReturnsNo()
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "elsewhere:1", true, 1)] };
 

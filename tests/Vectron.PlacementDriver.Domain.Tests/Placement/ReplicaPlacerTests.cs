@@ -148,7 +148,7 @@ public sealed class ReplicaPlacerTests
     }
 
     [Fact]
-    public void Place_NewWorkerAmongLoadedWorkers_GetsAReplicaOfEveryShard()
+    public void Place_NewWorkerAmongLoadedWorkers_GetsAReplicaOfEveryNewShard()
     {
         var cluster = TestCluster.WithWorkers(4);
         cluster.CreateCollection("a");

@@ -7,7 +7,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>Invariants that must hold after every log entry, whatever clients and workers send.</summary>
+/// <summary>
+/// Invariants that must hold after every log entry, whatever clients and workers send. In the test names, a history is
+/// a random sequence of log entries.
+/// </summary>
 public sealed class StateInvariantTests
 {
     [Fact]

@@ -16,7 +16,7 @@ public sealed class RestoreTests
 {
     private const ulong CounterIncrease = 1 << 20;
 
-    private readonly TestCluster cluster = RestoreHelpers.CreateCluster();
+    private readonly TestCluster cluster = RestoreSteps.CreateCluster();
 
     [Fact]
     public void Restore_AnyBackup_KeepsTheContentAndRaisesEveryCounter() => Properties.History.Any.Sample(history =>
@@ -25,12 +25,12 @@ public sealed class RestoreTests
         machine.Restore(PlacementSnapshot.Empty with { Identity = new ClusterIdentity(7, new string('7', 32)) });
         Properties.History.Run(history, machine);
         var backup = machine.Current;
-        var target = RestoreHelpers.CreateCluster();
+        var target = RestoreSteps.CreateCluster();
 
         target.Restore(backup).Should().BeEquivalentTo(CommandOutcome.Accepted(7));
 
         var restored = target.Current;
-        restored.Identity.Should().Be(RestoreHelpers.NewIdentity);
+        restored.Identity.Should().Be(RestoreSteps.NewIdentity);
         restored.NextWorkerId.Should().Be(backup.NextWorkerId + CounterIncrease);
         restored.NextShardId.Should().Be(backup.NextShardId + CounterIncrease);
         restored.NextRerankerId.Should().Be(backup.NextRerankerId + CounterIncrease);
@@ -47,11 +47,11 @@ public sealed class RestoreTests
     [Fact]
     public void Restore_NodeLoadsASnapshotDuringTheRestore_GivesTheSameHash()
     {
-        var parts = RestoreHelpers.SplitIntoParts(SampleBackup(), partBytes: 200);
+        var parts = RestoreSteps.SplitIntoParts(SampleBackup(), partBytes: 200);
         var id = cluster.SendBackupParts(parts);
         var otherNode = new PlacementStateMachine();
         otherNode.Restore(SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(cluster.Current))));
-        var finish = new CommandBatch(2_000_000, [new Proposal(Guid.Empty, new FinishRestore(id, parts.Length, RestoreHelpers.ComputeSha256(parts)))]);
+        var finish = new CommandBatch(2_000_000, [new Proposal(Guid.Empty, new FinishRestore(id, parts.Length, RestoreSteps.ComputeSha256(parts)))]);
 
         cluster.Machine.Apply(finish, 1_000).Single().IsAccepted.Should().BeTrue();
         otherNode.Apply(finish, 1_000).Single().IsAccepted.Should().BeTrue();
@@ -66,7 +66,7 @@ public sealed class RestoreTests
     [Fact]
     public void Begin_InAClusterThatWasEverUsed_IsRefused()
     {
-        var usedClusters = new (string What, Command[] Commands)[]
+        var usedClusters = new (string ExpectedMessage, Command[] Commands)[]
         {
             ("next worker id is 2", [TestCluster.Registration(1), new RemoveWorker(1)]),
             ("next shard id 2", [new UpdateSettings([new SettingValue("shards_per_collection", 1), new SettingValue("replication_factor", 1)], ""), TestCluster.Registration(1), TestCluster.Heartbeat(1), new CreateCollection("docs", 4, Distance.Cosine)]),
@@ -74,7 +74,7 @@ public sealed class RestoreTests
         };
         foreach (var (expectedMessage, commands) in usedClusters)
         {
-            var target = RestoreHelpers.CreateCluster();
+            var target = RestoreSteps.CreateCluster();
             foreach (var command in commands)
             {
                 target.Apply(command).IsAccepted.Should().BeTrue();
@@ -146,7 +146,7 @@ public sealed class RestoreTests
     [Fact]
     public void Abandon_LeavesTheClusterEmpty()
     {
-        var id = cluster.SendBackupParts(RestoreHelpers.SplitIntoParts(SampleBackup()));
+        var id = cluster.SendBackupParts(RestoreSteps.SplitIntoParts(SampleBackup()));
         cluster.Apply(new AbandonRestore(id, 0, "")).Reason.Should().Be(RejectionReason.Outdated);
 
         cluster.Apply(new AbandonRestore(id, cluster.Current.IncomingBackup!.Parts.Length, "its sender gave up")).IsAccepted.Should().BeTrue();
@@ -171,21 +171,21 @@ public sealed class RestoreTests
     [Fact]
     public void Finish_DamagedBackup_IsRefusedAndChangesNothing()
     {
-        var validFile = RestoreHelpers.Serialize(SampleBackup());
+        var validFile = RestoreSteps.Serialize(SampleBackup());
         var truncatedFile = validFile[..(validFile.Length / 2)];
         var cases = new (byte[] File, string Expected)[]
         {
             (truncatedFile, "snapshot: cut short"),
             ("hello\n"u8.ToArray(), "snapshot is damaged at line 0"),
-            (RestoreHelpers.Serialize(PlacementSnapshot.Empty), "it comes from a cluster that was never initialized"),
+            (RestoreSteps.Serialize(PlacementSnapshot.Empty), "it comes from a cluster that was never initialized"),
         };
         foreach (var (file, expected) in cases)
         {
-            var parts = RestoreHelpers.SplitIntoParts(file);
+            var parts = RestoreSteps.SplitIntoParts(file);
             var id = cluster.SendBackupParts(parts);
             var before = cluster.Current;
 
-            var outcome = cluster.Apply(new FinishRestore(id, parts.Length, RestoreHelpers.ComputeSha256(parts)));
+            var outcome = cluster.Apply(new FinishRestore(id, parts.Length, RestoreSteps.ComputeSha256(parts)));
 
             outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
             outcome.Message.Should().StartWith("the backup cannot be restored: ").And.Contain(expected);
@@ -195,14 +195,14 @@ public sealed class RestoreTests
 
         var uncompressedRestoreId = cluster.Apply(new BeginRestore("")).Id;
         cluster.Apply(new AddRestorePart(uncompressedRestoreId, 0, [1, 2, 3]));
-        cluster.Apply(new FinishRestore(uncompressedRestoreId, 1, RestoreHelpers.ComputeSha256([[1, 2, 3]]))).Message.Should().Contain("it is not valid gzip data");
+        cluster.Apply(new FinishRestore(uncompressedRestoreId, 1, RestoreSteps.ComputeSha256([[1, 2, 3]]))).Message.Should().Contain("it is not valid gzip data");
     }
 
     [Fact]
     public void Finish_InconsistentState_NamesTheProblem()
     {
         var state = SampleBackup();
-        var cases = new (PlacementSnapshot SampleBackup, string Expected)[]
+        var cases = new (PlacementSnapshot Backup, string Expected)[]
         {
             (state with { NextWorkerId = 2 }, "it contains worker 2, but its next worker id is only 2"),
             (state with { NextShardId = 1 }, "it contains shard 1, but its next shard id is only 1"),
@@ -237,8 +237,8 @@ public sealed class RestoreTests
     [Fact]
     public void Finish_RetriedWithTheSameIdempotencyKey_ReturnsTheFirstOutcome()
     {
-        var parts = RestoreHelpers.SplitIntoParts(SampleBackup());
-        var finish = new FinishRestore(cluster.SendBackupParts(parts), parts.Length, RestoreHelpers.ComputeSha256(parts));
+        var parts = RestoreSteps.SplitIntoParts(SampleBackup());
+        var finish = new FinishRestore(cluster.SendBackupParts(parts), parts.Length, RestoreSteps.ComputeSha256(parts));
         var key = new IdempotencyKey("once", new string('a', 64));
 
         cluster.Apply(finish, key).Should().Be(CommandOutcome.Accepted(7));

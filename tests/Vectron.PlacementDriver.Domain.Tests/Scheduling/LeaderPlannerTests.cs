@@ -13,7 +13,7 @@ public sealed class LeaderPlannerTests
     [Fact]
     public void Leaders_WithLeadershipTransfer_AreBalanced()
     {
-        var (cluster, workers) = Cluster(WorkerCapability.LeaderTransfer);
+        var (cluster, workers) = CreateCluster(WorkerCapability.LeaderTransfer);
         CountShardsLedBy(cluster, 1).Should().Be(9, "the member with the lowest id leads each group at first");
 
         workers.RunFor(600_000);
@@ -26,7 +26,7 @@ public sealed class LeaderPlannerTests
     [Fact]
     public void Leaders_WithoutLeadershipTransfer_DoNotMove()
     {
-        var (cluster, workers) = Cluster();
+        var (cluster, workers) = CreateCluster();
 
         workers.RunFor(600_000);
 
@@ -37,7 +37,7 @@ public sealed class LeaderPlannerTests
     [Fact]
     public void Plan_WithReplicasThatMightBeEmpty_GivesLeadershipOnlyToCompleteReplicas()
     {
-        var (cluster, _) = Cluster(WorkerCapability.LeaderTransfer);
+        var (cluster, _) = CreateCluster(WorkerCapability.LeaderTransfer);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         SetCompleteCopies(cluster, 1, 3);
 
@@ -47,7 +47,7 @@ public sealed class LeaderPlannerTests
     [Fact]
     public void Plan_LeaderMightBeEmpty_TransfersLeadershipRegardlessOfBalance()
     {
-        var (cluster, _) = Cluster(1, WorkerCapability.LeaderTransfer);
+        var (cluster, _) = CreateCluster(1, WorkerCapability.LeaderTransfer);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("a cluster with one shard has no leaders to balance");
 
@@ -59,7 +59,7 @@ public sealed class LeaderPlannerTests
     [Fact]
     public void Plan_PreferredLeaderHangs_ChoosesAnotherReplica()
     {
-        var (cluster, _) = Cluster(1, WorkerCapability.LeaderTransfer);
+        var (cluster, _) = CreateCluster(1, WorkerCapability.LeaderTransfer);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         SetCompleteCopies(cluster, 2, 3);
         var preference = LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Subject;
@@ -80,9 +80,9 @@ public sealed class LeaderPlannerTests
         }
     }
 
-    private static (TestCluster Cluster, SimulatedWorkers Workers) Cluster(params string[] capabilities) => Cluster(9, capabilities);
+    private static (TestCluster Cluster, SimulatedWorkers Workers) CreateCluster(params string[] capabilities) => CreateCluster(9, capabilities);
 
-    private static (TestCluster Cluster, SimulatedWorkers Workers) Cluster(int shardCount, params string[] capabilities)
+    private static (TestCluster Cluster, SimulatedWorkers Workers) CreateCluster(int shardCount, params string[] capabilities)
     {
         var cluster = TestCluster.WithWorkers(0, MoveTestCluster.Settings with { ShardsPerCollection = shardCount });
         for (var number = 1; number <= 3; number++)

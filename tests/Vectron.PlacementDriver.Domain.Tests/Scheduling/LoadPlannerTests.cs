@@ -66,7 +66,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
-    public void Replicas_OneWorkerReportsImplausibleLoad_DoNotMove()
+    public void Replicas_WhenOneWorkerReportsImplausibleLoad_DoNotMove()
     {
         var (cluster, workers) = Cluster(workers: 6, shards: 24);
         workers.ShardLoadProvider = (worker, shard) => worker == 3

@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
 /// <summary>
 /// Compares output with golden files, which an earlier release wrote. Every later release must read and write the same
-/// bytes. When a format gets a new version, add its files next to the old files, which must stay readable. To generate
-/// the files, run the tests with VECTRON_GOLDEN_DIR set to this project's Golden folder.
+/// bytes. When a format gets a new version, add new golden files and keep the old ones, which must stay readable. To
+/// generate the files, run the tests with VECTRON_GOLDEN_DIR set to this project's Golden folder.
 /// </summary>
 internal static class GoldenFile
 {

@@ -143,7 +143,7 @@ public sealed class GoldenFileTests
             .And.ContainAll("a scrub found that worker 3 lacks vectors", "workerRegistered");
     }
 
-    // A backup may be restored into the first release, which rejects unknown JSON members. Newer members therefore need
+    // A backup may be restored by the first release, which rejects unknown JSON members. Newer members therefore need
     // [SinceLevel], which omits them from such a backup. The v1 golden snapshot has every member of the first release.
     [Fact]
     public void SnapshotMembers_AddedAfterTheFirstRelease_DeclareTheirFeatureLevel()

@@ -5,6 +5,10 @@ using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 
+/// <summary>
+/// Tests how the shards of a deleted collection are removed. A worker releases a shard by showing in a heartbeat that
+/// it knows about the deletion or no longer runs the shard.
+/// </summary>
 public sealed class ShardRetirementTests
 {
     private readonly TestCluster cluster = TestCluster.WithOneShard();

@@ -13,97 +13,97 @@ namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 /// </summary>
 public sealed class ShardRouterTests
 {
-    private readonly SingleShardFixture scenario = new();
+    private readonly SingleShardFixture fixture = new();
 
     [Fact]
-    public void Route_AllReplicasServe_IncludesAll() => scenario.RouteTargets.Should().Equal(1, 2, 3);
+    public void Route_AllReplicasServe_IncludesAll() => fixture.RouteTargets.Should().Equal(1, 2, 3);
 
     [Fact]
     public void Route_LeavesOutSilentStoppedAndHungReplicas()
     {
-        scenario.Cluster.MarkUnhealthy(3);
-        scenario.RouteTargets.Should().Equal(1, 2);
+        fixture.Cluster.MarkUnhealthy(3);
+        fixture.RouteTargets.Should().Equal(1, 2);
 
-        scenario.ReportAppliedIndex(index: 150, 3);
-        scenario.Cluster.Apply(TestCluster.Heartbeat(1));
-        scenario.RouteTargets.Should().Equal(2, 3);
+        fixture.ReportAppliedIndex(index: 150, 3);
+        fixture.Cluster.Apply(TestCluster.Heartbeat(1));
+        fixture.RouteTargets.Should().Equal(2, 3);
 
-        scenario.Cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])]));
-        scenario.RouteTargets.Should().Equal(3);
+        fixture.Cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])]));
+        fixture.RouteTargets.Should().Equal(3);
     }
 
     [Fact]
     public void Route_LeavesOutARestartedReplicaUntilItIsKnownToBeComplete()
     {
-        scenario.Cluster.Register(3);
-        scenario.ReportAppliedIndex(index: 160, 1, 2, 3);
-        scenario.RouteTargets.Should().Equal(1, 2);
+        fixture.Cluster.Register(3);
+        fixture.ReportAppliedIndex(index: 160, 1, 2, 3);
+        fixture.RouteTargets.Should().Equal(1, 2);
 
-        scenario.Cluster.UnixMs += 10_000;
-        scenario.ReportAppliedIndex(index: 160, 3);
-        scenario.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.Cluster.UnixMs += 10_000;
+        fixture.ReportAppliedIndex(index: 160, 3);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
 
-        scenario.LetWorker3MissWrites();
-        scenario.RouteTargets.Should().Equal(1, 2);
+        fixture.LetWorker3MissWrites();
+        fixture.RouteTargets.Should().Equal(1, 2);
     }
 
     [Fact]
     public void Route_LeavesOutWorkersInMaintenanceUnlessAllAreInMaintenance()
     {
-        scenario.SetMaintenance(2);
-        scenario.RouteTargets.Should().Equal(1, 3);
+        fixture.SetMaintenance(2);
+        fixture.RouteTargets.Should().Equal(1, 3);
 
-        scenario.SetMaintenance(1);
-        scenario.SetMaintenance(3);
-        scenario.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.SetMaintenance(1);
+        fixture.SetMaintenance(3);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
     public void Route_AfterMaintenance_IncludesTheWorkerOnlyAfterItsNextHeartbeat()
     {
-        scenario.SetMaintenance(2);
-        scenario.SetMaintenance(2, isEnabled: false);
-        scenario.RouteTargets.Should().Equal([1, 3], "the worker may still be stopped, which takes 30 s to detect");
+        fixture.SetMaintenance(2);
+        fixture.SetMaintenance(2, isEnabled: false);
+        fixture.RouteTargets.Should().Equal([1, 3], "the worker may still be stopped, which takes 30 s to detect");
 
-        scenario.ReportAppliedIndex(index: 150, 2);
+        fixture.ReportAppliedIndex(index: 150, 2);
 
-        scenario.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
     public void Route_NoFullyAvailableReplica_PrefersMaintenanceThenSilentThenIncompleteReplicas()
     {
-        scenario.LetWorker3MissWrites();
-        scenario.SetMaintenance(1);
-        scenario.Cluster.MarkUnhealthy(2);
-        scenario.RouteTargets.Should().Equal(1);
+        fixture.LetWorker3MissWrites();
+        fixture.SetMaintenance(1);
+        fixture.Cluster.MarkUnhealthy(2);
+        fixture.RouteTargets.Should().Equal(1);
 
-        scenario.SetMaintenance(1, isEnabled: false);
-        scenario.ReportAppliedIndex(index: 300, 1);
-        scenario.Cluster.MarkUnhealthy(1);
-        scenario.ReportAppliedIndex(index: 300, 3);
-        scenario.RouteTargets.Should().Equal([1, 2], "a failed call is better than a search of an empty replica");
+        fixture.SetMaintenance(1, isEnabled: false);
+        fixture.ReportAppliedIndex(index: 300, 1);
+        fixture.Cluster.MarkUnhealthy(1);
+        fixture.ReportAppliedIndex(index: 300, 3);
+        fixture.RouteTargets.Should().Equal([1, 2], "a failed call is better than a search of an empty replica");
 
-        scenario.Cluster.Apply(new DeclareDiskLost(1));
-        scenario.Cluster.Apply(new DeclareDiskLost(2));
-        scenario.RouteTargets.Should().Equal(3);
+        fixture.Cluster.Apply(new DeclareDiskLost(1));
+        fixture.Cluster.Apply(new DeclareDiskLost(2));
+        fixture.RouteTargets.Should().Equal(3);
     }
 
     [Fact]
     public void Route_IncludesServingSearchOnlyWorkersUnlessMarkedOrInMaintenance()
     {
-        scenario.AddSearchOnlyWorker();
-        scenario.RouteTargets.Should().Equal(1, 2, 3, 6);
+        fixture.AddSearchOnlyWorker();
+        fixture.RouteTargets.Should().Equal(1, 2, 3, 6);
 
-        scenario.SetMaintenance(6);
-        scenario.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.SetMaintenance(6);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
 
-        scenario.SetMaintenance(6, isEnabled: false);
-        scenario.Cluster.Apply(TestCluster.Heartbeat(6) with { RunningShards = [1] });
-        scenario.RouteTargets.Should().Equal(1, 2, 3, 6);
+        fixture.SetMaintenance(6, isEnabled: false);
+        fixture.Cluster.Apply(TestCluster.Heartbeat(6) with { RunningShards = [1] });
+        fixture.RouteTargets.Should().Equal(1, 2, 3, 6);
 
-        scenario.MarkIncomplete(6);
-        scenario.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.MarkIncomplete(6);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
@@ -141,14 +141,14 @@ public sealed class ShardRouterTests
     {
         ForecastStop(1).Should().Be((1, 0));
 
-        scenario.SetMaintenance(1);
+        fixture.SetMaintenance(1);
         ForecastStop(1).Should().Be((0, 0));
 
-        scenario.SetMaintenance(2);
+        fixture.SetMaintenance(2);
         ForecastStop(2).Should().Be((0, 1));
 
         (int Routed, int LosesQuorum) ForecastStop(ulong worker) =>
-            StopForecaster.Forecast(scenario.State, [worker]) is var forecast ? (forecast.RoutedShardCount, forecast.LosingQuorumWithMaintenanceCount) : default;
+            StopForecaster.Forecast(fixture.State, [worker]) is var forecast ? (forecast.RoutedShardCount, forecast.LosingQuorumWithMaintenanceCount) : default;
     }
 
     private static IEnumerable<ulong> GetRouteTargets(TestCluster cluster) =>

@@ -177,7 +177,7 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Collection_DeletedDuringASplit_AlsoDeletesTheNewShards()
+    public void DeleteCollection_DuringASplit_AlsoDeletesTheNewShards()
     {
         var scenario = new SplittingCluster();
         scenario.StartPlannedReshapes();
@@ -224,6 +224,6 @@ public sealed class SplitTests
             .Contain("The copying phase started 5 s ago and is waiting: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
             .And.Contain("The shard keeps serving in the meantime.");
         ShardExplainer.Explain(scenario.Cluster.Current, scenario.Cluster.Shard(3)).Sentences.Should()
-            .Contain("It gets no requests until then.");
+            .Contain("It gets no requests in the meantime.");
     }
 }

@@ -47,7 +47,7 @@ public sealed class ImportClusterTests
     /// a later command must not depend on the wording.
     /// </summary>
     [Fact]
-    public void Pause_SameReasonTextAsThePauseSetByTheImport_StillReplacesTheReason()
+    public void PauseScheduling_WithSameTextAsTheImportsPauseReason_StillReplacesThatReason()
     {
         cluster.Apply(ValidImport);
         var pause = cluster.Current.Pauses[0];

@@ -205,7 +205,7 @@ public sealed class WorkerLifecycleTests
     }
 
     [Fact]
-    public void ForgottenWorker_SendsAHeartbeat_IsFullyRestored()
+    public void ForgottenWorker_ThatSendsAHeartbeat_IsFullyRestored()
     {
         cluster.Register(5, "zone-5", "gpu");
         cluster.SendHeartbeat(5);

@@ -115,7 +115,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
         CorruptState(nodes.Single(node => node != leader));
         _ = await ProposeAsync(CreateRegistration(1));
 
-        await TestWait.UntilAsync(() => nodes.Any(node => node.Log.HasLineContaining("Critical 2402 ", "no majority")));
+        await TestWait.UntilAsync(() => nodes.Any(node => node.Log.HasLineContaining("Critical 2402 ", "no state is shared by a majority")));
 
         nodes.Should().OnlyContain(node => !node.Log.HasLineContaining("Critical 2400 "));
     }

@@ -89,10 +89,10 @@ public sealed class LogConversionTests : IDisposable
         await AssertConvertsAsync(expectedEntryCount: 1);
     }
 
-    // Without entries, the converted log is a single frame that holds the node's vote. Only the snapshot shows that
-    // this frame must exist.
+    // Without entries, the converted log is a single frame that holds the node's vote. Only the presence of a snapshot
+    // tells the node that this frame must exist.
     [Fact]
-    public async Task Open_WithDamageInAConvertedLogWithoutEntries_IsRefused()
+    public async Task Open_ConvertedLogHasNoEntriesAndIsDamaged_IsRefused()
     {
         await CreateLegacyLogAsync(hasSnapshot: true);
         await AssertConvertsAsync(expectedEntryCount: 1);

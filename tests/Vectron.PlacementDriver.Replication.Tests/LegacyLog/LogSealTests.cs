@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 
 /// <summary>
 /// The seal file holds two checksummed records of the legacy log's last index, commit index, term and vote, so it
-/// survives a torn write. Log files that contradict the seal are repaired or refused. A replacement happens when a new
-/// leader overwrites uncommitted entries.
+/// survives a torn write. Log files that contradict the seal are repaired or refused. In these tests, "replacement"
+/// means that a new leader overwrites uncommitted entries.
 /// </summary>
 public sealed class LogSealTests : IDisposable
 {

@@ -91,7 +91,8 @@ public sealed class ReplacementTests : IDisposable
         await using var reopened = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First);
         (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 3);
 
-        // The first flush happens before the replacement, and the second flush completes the replacement.
+        // Cancels the second flush after flushCount is set to 1. The first of these flushes happens before the
+        // replacement, and the second would complete the replacement.
         Task CancelOnceAsync(CancellationToken cancellationToken) =>
             flushCount > 0 && ++flushCount == 3 ? Task.FromCanceled(new CancellationToken(canceled: true)) : Task.CompletedTask;
     }

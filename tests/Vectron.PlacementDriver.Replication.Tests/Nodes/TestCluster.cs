@@ -103,7 +103,7 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Keeps writing until a condition holds. Use it for effects that only an applied entry triggers.
+    /// Keeps writing until a condition holds. Use it to wait for something that happens only when an entry is applied.
     /// </summary>
     public async Task PutUntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string conditionText = "")
     {

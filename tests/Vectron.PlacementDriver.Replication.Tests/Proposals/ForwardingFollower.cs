@@ -23,9 +23,9 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
     /// <summary>Creates a batcher that sends through this node, without starting it.</summary>
     public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderMonitor leaderMonitor, TimeProvider time)
     {
-        var commit = new BatchCommitter(this, new ClusterClock(time, () => 0), () => 1);
-        var route = new ProposalRouter(this, commit, new ProposalForwarder(this, leaderMonitor, () => 1), () => "no leader");
-        return new ProposalBatcher(queue, route, leaderMonitor, time, NullLogger.Instance);
+        var committer = new BatchCommitter(this, new ClusterClock(time, () => 0), () => 1);
+        var router = new ProposalRouter(this, committer, new ProposalForwarder(this, leaderMonitor, () => 1), () => "no leader");
+        return new ProposalBatcher(queue, router, leaderMonitor, time, NullLogger.Instance);
     }
 
     public Task<ProposeResponse> ProposeAsync(ProposeRequest request, TimeSpan deadline, CancellationToken cancellationToken) => leaderHandler!(request);

@@ -38,7 +38,7 @@ public sealed class MemberRemovalTests
     }
 
     [Fact]
-    public async Task AddMember_OfARemovedNode_ReadmitsIt()
+    public async Task AddMember_OfARemovedNode_MakesItAMemberAgain()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var readmitted = cluster.Followers.First();

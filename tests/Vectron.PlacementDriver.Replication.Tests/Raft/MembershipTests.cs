@@ -78,7 +78,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task RemoveMember_OnAFollowerOrOfAnUnknownNode_ReportsTheReason()
+    public async Task RemoveMember_CalledOnAFollowerOrWithAnUnknownId_ReportsTheReason()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         using var timeout = new CancellationTokenSource(TestWait.Timeout);

@@ -35,11 +35,11 @@ public sealed class VoteRoundsTests
     }
 
     [Fact]
-    public async Task VoteDeadline_AfterTimeouts_DoublesUpToALimitUntilItIsReset()
+    public async Task VoteTimeout_AfterRequestsTimeOut_DoublesUpToALimitUntilItIsReset()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var timeoutError = new MemberUnavailableException(cluster.Leader.Raft.Leader!, "late", new RpcException(new Status(StatusCode.DeadlineExceeded, "")));
-        var deadlines = new List<double>();
+        var timeoutsMs = new List<double>();
 
         for (var round = 0; round < 6; round++)
         {
@@ -48,9 +48,9 @@ public sealed class VoteRoundsTests
                 rounds.ResetBackoff();
             }
 
-            _ = await RequestVoteAsync(0, deadline =>
+            _ = await RequestVoteAsync(0, timeout =>
             {
-                deadlines.Add(deadline.TotalMilliseconds);
+                timeoutsMs.Add(timeout.TotalMilliseconds);
                 return Task.FromResult("yes");
             });
             foreach (var memberIndex in (int[])[1, 2])
@@ -59,7 +59,7 @@ public sealed class VoteRoundsTests
             }
         }
 
-        deadlines.Should().Equal(125, 250, 500, 1_000, 1_000, 125);
+        timeoutsMs.Should().Equal(125, 250, 500, 1_000, 1_000, 125);
     }
 
     private Task<string?> RequestVoteAsync(int memberIndex, Func<TimeSpan, Task<string>> sendRequest) =>

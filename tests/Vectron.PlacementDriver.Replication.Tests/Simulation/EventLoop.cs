@@ -74,8 +74,8 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     public void Fail(Exception failure) => Failure ??= failure;
 
     /// <summary>
-    /// Simulates a thread switch. If the next event belongs to the given process and is due within a millisecond, it
-    /// runs immediately with a small probability.
+    /// Simulates a thread switch: with a small probability, runs the next event immediately. That event must belong to
+    /// the given process and be due within a millisecond.
     /// </summary>
     public void MaybePreempt(SimulatedProcess process)
     {

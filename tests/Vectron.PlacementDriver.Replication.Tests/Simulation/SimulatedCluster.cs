@@ -27,7 +27,7 @@ internal sealed class SimulatedCluster
     /// <summary>The running nodes.</summary>
     public IReadOnlyCollection<SimulatedNode> Nodes => nodes.Values;
 
-    /// <summary>Returns a random node, or null if that node is down.</summary>
+    /// <summary>Picks a random node. Returns null if the picked node is down.</summary>
     public SimulatedNode? PickRandomNode() => nodes.GetValueOrDefault(PickRandomNodeId());
 
     public ulong PickRandomNodeId() => nodeIds[loop.Random.Next(nodeIds.Length)];

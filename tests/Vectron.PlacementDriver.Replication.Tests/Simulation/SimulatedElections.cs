@@ -10,7 +10,7 @@ internal sealed class SimulatedElections
 {
     private const double MinTimeoutMs = 500;
     private const double MaxTimeoutMs = 1_000;
-    private static readonly TimeSpan VoteDeadline = TimeSpan.FromMilliseconds(MinTimeoutMs / 4);
+    private static readonly TimeSpan VoteTimeout = TimeSpan.FromMilliseconds(MinTimeoutMs / 4);
 
     private readonly EventLoop loop;
     private readonly SimulatedProcess process;
@@ -105,7 +105,7 @@ internal sealed class SimulatedElections
     {
         try
         {
-            return await peers.Network.CallAsync(process, node, "vote", VoteDeadline, (other, _) => Task.FromResult(requestVote(other)), CancellationToken.None);
+            return await peers.Network.CallAsync(process, node, "vote", VoteTimeout, (other, _) => Task.FromResult(requestVote(other)), CancellationToken.None);
         }
         catch (RpcException)
         {

@@ -83,7 +83,7 @@ internal sealed class SimulatedNode : IConsensus
         batcher.Start();
     }
 
-    /// <summary>Stops gracefully: it finishes the queued proposals, and refuses the rest after the timeout.</summary>
+    /// <summary>Stops gracefully: finishes the queued proposals, and refuses any that remain at the timeout.</summary>
     public async Task StopAsync(TimeSpan timeout)
     {
         using var timeoutSource = new CancellationTokenSource(timeout, Time);

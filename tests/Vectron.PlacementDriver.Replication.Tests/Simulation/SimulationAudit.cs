@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 internal sealed class SimulationAudit(EventLoop loop)
 {
     private readonly SortedDictionary<long, (long Term, ByteString Data)> committed = [];
-    private readonly List<(Guid Id, AppliedProposal RecordAppliedEntry)> acknowledged = [];
+    private readonly List<(Guid Id, AppliedProposal Result)> acknowledged = [];
     private readonly HashSet<Guid> refused = [];
 
     /// <summary>The highest log index that any client has seen.</summary>
@@ -52,10 +52,10 @@ internal sealed class SimulationAudit(EventLoop loop)
         }
     }
 
-    public void RecordAcknowledgedWrite(Guid id, AppliedProposal applied, long highestSeenIndex, SimulatedNode node)
+    public void RecordAcknowledgedWrite(Guid id, AppliedProposal applied, long highestSeenIndexAtStart, SimulatedNode node)
     {
         acknowledged.Add((id, applied));
-        Require(applied.Index > highestSeenIndex, $"a write at index {applied.Index} was acknowledged after a client had seen index {highestSeenIndex}");
+        Require(applied.Index > highestSeenIndexAtStart, $"a write at index {applied.Index} was acknowledged after a client had seen index {highestSeenIndexAtStart}");
         Require(node.Placement.Current.AppliedIndex >= applied.Index, $"a write at index {applied.Index} was acknowledged before node {node.Process.NodeId} applied it");
         HighestSeenIndex = Math.Max(HighestSeenIndex, applied.Index);
     }
@@ -66,10 +66,10 @@ internal sealed class SimulationAudit(EventLoop loop)
 
     public void RecordRefusedRead() => RefusedReadCount++;
 
-    public void RecordRead(long index, long highestSeenIndex, SimulatedNode node)
+    public void RecordRead(long index, long highestSeenIndexAtStart, SimulatedNode node)
     {
         ReadCount++;
-        Require(index >= highestSeenIndex, $"node {node.Process.NodeId} answered a read at index {index} after a client had seen index {highestSeenIndex}");
+        Require(index >= highestSeenIndexAtStart, $"node {node.Process.NodeId} answered a read at index {index} after a client had seen index {highestSeenIndexAtStart}");
         HighestSeenIndex = Math.Max(HighestSeenIndex, index);
     }
 

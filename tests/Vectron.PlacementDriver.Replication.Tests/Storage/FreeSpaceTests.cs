@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 public sealed class FreeSpaceTests
 {
     [Fact]
-    public void ThrowIfDiskFull_WithLessThanTheReservedSpace_ThrowsNamingTheDisk()
+    public void ThrowIfDiskFull_WithLessThanTheReservedSpace_ThrowsAndNamesThePath()
     {
         var guard = new FreeSpaceGuard(Path.GetTempPath(), () => FreeSpaceGuard.ReservedBytes - 1);
 

@@ -6,8 +6,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
 /// <summary>
-/// After random bytes are flipped, truncated or zeroed, a node must either start with the acknowledged state or refuse
-/// to start and name the file. VECTRON_DAMAGES sets the number of runs, and VECTRON_SEED the first seed.
+/// A random file is truncated, partly zeroed or has a bit flipped. The node must then either start with the
+/// acknowledged state, or refuse to start with an error that names the file. VECTRON_DAMAGES sets the number of runs,
+/// and VECTRON_SEED sets the first seed.
 /// </summary>
 public sealed class RandomDamageTests(ITestOutputHelper output)
 {

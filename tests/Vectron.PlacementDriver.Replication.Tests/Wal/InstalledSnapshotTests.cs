@@ -8,7 +8,8 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
 /// <summary>
-/// A leader's snapshot must replace both the state and the log. If it replaces only the state, the node stops.
+/// A leader's snapshot must replace both the state and the log. If the installation fails after replacing only the
+/// state, the node stops.
 /// </summary>
 public sealed class InstalledSnapshotTests : IDisposable
 {

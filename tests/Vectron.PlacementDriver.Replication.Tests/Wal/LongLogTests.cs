@@ -14,11 +14,11 @@ public sealed class LongLogTests
     [Fact]
     public async Task Read_OfManyEntries_StopsAtTheLimitForOneRequest()
     {
-        await using var opened = await LogFixture.OpenAsync();
-        await AppendAsync(opened, 1, "a=1"u8.ToArray(), EntryCount);
+        await using var fixture = await LogFixture.OpenAsync();
+        await AppendAsync(fixture, 1, "a=1"u8.ToArray(), EntryCount);
 
-        (await opened.Log.ReadAsync(new EntryCounter(), 1, EntryCount)).Should().BeInRange(1000, EntryCount - 1);
-        (await opened.Log.ReadAsync(new EntryCounter(), 5, 6)).Should().Be(2);
+        (await fixture.Log.ReadAsync(new EntryCounter(), 1, EntryCount)).Should().BeInRange(1000, EntryCount - 1);
+        (await fixture.Log.ReadAsync(new EntryCounter(), 5, 6)).Should().Be(2);
     }
 
     // A node may read a million entries at startup, so the log must not reopen the file for each entry. The test
@@ -27,23 +27,23 @@ public sealed class LongLogTests
     public async Task Read_OfEntriesThatAreOnlyOnDisk_OpensTheirFileOnce()
     {
         using var folder = new TestFolder();
-        await using var opened = await LogFixture.OpenAsync(folder.Path);
+        await using var fixture = await LogFixture.OpenAsync(folder.Path);
         var payload = new byte[1 << 20];
         "a=1"u8.CopyTo(payload);
         for (var index = 1; index <= 20; index++)
         {
-            await AppendAsync(opened, index, payload, 1);
+            await AppendAsync(fixture, index, payload, 1);
         }
 
-        opened.State.BeforeSnapshotWrite = () => throw new IOException("snapshots are disabled so that the entries stay in the log");
-        _ = await opened.Log.CommitAsync(20);
-        await opened.Log.WaitForApplyAsync(20);
-        await AppendAsync(opened, 21, payload, 1);
-        (await opened.Log.ReadAsync(new LastPayloadLengthReader(), 1, 1)).Should().Be(payload.Length);
+        fixture.State.BeforeSnapshotWrite = () => throw new IOException("snapshots are disabled so that the entries stay in the log");
+        _ = await fixture.Log.CommitAsync(20);
+        await fixture.Log.WaitForApplyAsync(20);
+        await AppendAsync(fixture, 21, payload, 1);
+        (await fixture.Log.ReadAsync(new LastPayloadLengthReader(), 1, 1)).Should().Be(payload.Length);
         var segment = Directory.GetFiles(Path.Combine(folder.Path, "node-1", "log"), "*.log").Min()!;
         File.Move(segment, segment + ".moved");
 
-        (await opened.Log.ReadAsync(new LastPayloadLengthReader(), 2, 2)).Should().Be(payload.Length);
+        (await fixture.Log.ReadAsync(new LastPayloadLengthReader(), 2, 2)).Should().Be(payload.Length);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class LongLogTests
         follower.State.AppliedEntries.Should().HaveCountGreaterThanOrEqualTo(EntryCount);
     }
 
-    private static ValueTask AppendAsync(LogFixture opened, long index, byte[] payload, int count) => opened.Log.AppendAsync(
+    private static ValueTask AppendAsync(LogFixture fixture, long index, byte[] payload, int count) => fixture.Log.AppendAsync(
         new LogEntryProducer<BinaryLogEntry>([.. Enumerable.Repeat(new BinaryLogEntry { Term = 1, Content = payload }, count)]), index, skipCommitted: false);
 
     private sealed class LastPayloadLengthReader : ILogEntryConsumer<IRaftLogEntry, int>

@@ -42,7 +42,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     [Fact]
     public async Task WaitingNode_IsNotReadyAndGivesTheReason()
     {
-        Replication.Become(status => status with { WaitingFor = "waits for nodes 2 and 3" });
+        Replication.UpdateStatus(status => status with { WaitingFor = "waits for nodes 2 and 3" });
 
         (await GetReadinessAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "waits for nodes 2 and 3\n"));
         (await GetGrpcHealthAsync("")).Should().Be(ServingStatus.NotServing);
@@ -51,7 +51,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     [Fact]
     public async Task NodeWithoutALeader_IsAliveButNotReady()
     {
-        Replication.Become(status => status with { Role = RaftRole.Candidate, LeaderNodeId = 0 });
+        Replication.UpdateStatus(status => status with { Role = RaftRole.Candidate, LeaderNodeId = 0 });
 
         (await GetReadinessAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "no leader is known\n"));
         (await http.GetAsync(new Uri(Server.Http, "/healthz"))).StatusCode.Should().Be(HttpStatusCode.OK);
@@ -89,7 +89,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
         string[] args = ["healthcheck", "-http-addr", Server.Http.Authority];
 
         (await EntryPoint.RunAsync(args, output, Stream.Null, error)).Should().Be(ServerExitCode.Ok);
-        Replication.Become(status => status with { LeaderNodeId = 0 });
+        Replication.UpdateStatus(status => status with { LeaderNodeId = 0 });
         (await EntryPoint.RunAsync(args, output, Stream.Null, error)).Should().Be(ServerExitCode.Unexpected);
 
         (output.ToString(), error.ToString()).Should().Be(("ready\n", "no leader is known\n"));

@@ -19,7 +19,7 @@ public sealed class SecureHealthTests : IAsyncLifetime
     [Fact]
     public async Task Readyz_AnonymousCaller_LearnsNothingAboutOtherNodes()
     {
-        secureServer.Replication.Become(status => status with { WaitingFor = WaitReason });
+        secureServer.Replication.UpdateStatus(status => status with { WaitingFor = WaitReason });
 
         (await GetReadinessAsync(token: null)).Should().Be((HttpStatusCode.ServiceUnavailable, "this node is not serving\n"));
         (await GetReadinessAsync(SecureServer.GetToken("operator"))).Should().Be((HttpStatusCode.ServiceUnavailable, WaitReason + "\n"));
@@ -34,7 +34,7 @@ public sealed class SecureHealthTests : IAsyncLifetime
     [Fact]
     public async Task HealthCheckCommand_WithANodeCertificate_PrintsWhyTheNodeIsNotReady()
     {
-        secureServer.Replication.Become(status => status with { WaitingFor = WaitReason });
+        secureServer.Replication.UpdateStatus(status => status with { WaitingFor = WaitReason });
         var folder = secureServer.Authority.Directory;
         string[] tlsFlags =
         [

@@ -89,10 +89,10 @@ public sealed class Http2FrameLimiterTests
         }
 
         // Everything that the client sent while this node was stalled arrives at once.
-        await SendAsync(CreateExpiredCalls(firstStreamId: 1, count: 1_000));
+        await SendAsync(CreateImmediatelyResetCalls(firstStreamId: 1, count: 1_000));
         pauses.Should().BeEmpty();
 
-        await SendAsync(CreateExpiredCalls(firstStreamId: 2_001, count: 1_000));
+        await SendAsync(CreateImmediatelyResetCalls(firstStreamId: 2_001, count: 1_000));
         pauses.Should().ContainSingle("each answered call allows only one free reset").Which.Should().BeGreaterThan(TimeSpan.FromSeconds(1));
     }
 
@@ -173,7 +173,7 @@ public sealed class Http2FrameLimiterTests
             return frame;
         })];
 
-    private static byte[] CreateExpiredCalls(int firstStreamId, int count) =>
+    private static byte[] CreateImmediatelyResetCalls(int firstStreamId, int count) =>
         [.. Enumerable.Range(0, count).SelectMany(i => (byte[])[
             .. CreateFrames(FrameType.Headers, 1, payloadLength: 30, firstStreamId + (2 * i)), .. CreateFrames(FrameType.ResetStream, 1, payloadLength: 4, firstStreamId + (2 * i))])];
 

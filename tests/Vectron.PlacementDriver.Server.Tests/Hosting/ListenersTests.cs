@@ -88,7 +88,7 @@ public sealed class ListenersTests
         app.Urls.Should().HaveCount(2).And.Contain($"http://{address}");
     }
 
-    // Picks a port below the ephemeral range, which other tests use.
+    // Picks a port below the ephemeral range, because other tests use ephemeral ports.
     private static int FindFreePort() => Enumerable.Range(12_000 + (Environment.ProcessId % 4_000), 1_000).First(port =>
     {
         using var probe = new TcpListener(IPAddress.Loopback, port);
@@ -111,7 +111,7 @@ public sealed class ListenersTests
             GrpcListen = grpc,
             RaftListen = raft,
             HttpListen = http,
-            IsHttpOptional = isHttpOptional,
+            HttpIsOptional = isHttpOptional,
             GrpcAdvertised = new HostPort("node-1.test", 6001),
             RaftAdvertised = new HostPort("node-1.test", 7001),
             NodeId = 1,

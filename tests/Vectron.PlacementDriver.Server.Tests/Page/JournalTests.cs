@@ -83,7 +83,7 @@ public sealed class JournalTests : ServiceFixture
 
         await Eventually.TrueAsync(() =>
         {
-            replication.Become(status => status with { Term = status.Term + 1, LeaderNodeId = 0 });
+            replication.UpdateStatus(status => status with { Term = status.Term + 1, LeaderNodeId = 0 });
             time.Advance(TimeSpan.FromSeconds(1));
             return journal.GetEntriesAfter(0).Count > 0;
         });

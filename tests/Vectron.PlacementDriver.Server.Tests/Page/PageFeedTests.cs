@@ -61,7 +61,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     }
 
     [Fact]
-    public async Task Feed_OfADeletedCollection_ReportsItAsGone()
+    public async Task Feed_WhenACollectionIsDeleted_ReportsItAsGone()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

@@ -16,7 +16,7 @@ public sealed class ClusterCallsTests : ServiceFixture
     [InlineData(2, "node 2 is the leader, but has not published its address yet")]
     public async Task GetLeader_WhileTheLeaderOrItsAddressIsUnknown_FailsWithUnavailable(ulong leaderNodeId, string expectedDetail)
     {
-        Replication.Become(status => status with { Role = RaftRole.Follower, LeaderNodeId = leaderNodeId });
+        Replication.UpdateStatus(status => status with { Role = RaftRole.Follower, LeaderNodeId = leaderNodeId });
 
         var status = await GetFailureStatusAsync(Client.GetLeaderAsync(new GetLeaderRequest()));
 

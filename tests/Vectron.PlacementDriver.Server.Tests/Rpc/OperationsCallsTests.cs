@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class OperationsCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task ExplainShard_NamesMembersAndWhyAWorkerIsNotEligible()
+    public async Task ExplainShard_ListsTheMembersAndExplainsWhyAWorkerIsNotEligible()
     {
         await SetUpClusterAsync(4);
         var nonMemberId = new ulong[] { 1, 2, 3, 4 }.First(id => !Replication.Current.Shards[1].Replicas.Contains(id));

@@ -15,7 +15,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     {
         var write = Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" });
         await write;
-        Replication.Become(status => status with { Role = RaftRole.Follower });
+        Replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
         var read = Client.ListWorkersAsync(new ListWorkersRequest());
         await read;
 
@@ -86,7 +86,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [Fact]
     public async Task LocalRead_OnANodeThatMustNotServe_IsRefusedWithTheReason()
     {
-        Replication.Become(status => status with { Role = RaftRole.Stopped, WaitingFor = "its state differs" });
+        Replication.UpdateStatus(status => status with { Role = RaftRole.Stopped, WaitingFor = "its state differs" });
 
         var failure = await GetFailureStatusAsync(Client.ListCollectionsAsync(new ListCollectionsRequest(), new Metadata { { "consistency", "local" } }));
 

@@ -19,7 +19,7 @@ public sealed class FeatureLevelTaskTests
     }
 
     [Fact]
-    public void Next_WhenEveryMemberSupportsAHigherLevel_RaisesTheLevelOnce()
+    public void GetNextCommand_WhenEveryMemberSupportsAHigherLevel_RaisesTheLevelOnce()
     {
         var task = CreateTask();
 
@@ -32,7 +32,7 @@ public sealed class FeatureLevelTaskTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void Next_WhileAMemberIsUnreachableOrSupportsNoHigherLevel_RetriesLater(int supportedLevel)
+    public void GetNextCommand_WhileAMemberIsUnreachableOrSupportsNoHigherLevel_RetriesLater(int supportedLevel)
     {
         replication.MaxFeatureLevel = supportedLevel;
         var task = CreateTask();
@@ -46,12 +46,12 @@ public sealed class FeatureLevelTaskTests
     }
 
     [Fact]
-    public void Next_WhenMaxFeatureLevelIsTheCurrentLevel_DoesNothing() => CreateTask("-max-feature-level 1").GetNextCommand().Should().BeNull();
+    public void GetNextCommand_WhenMaxFeatureLevelIsTheCurrentLevel_DoesNothing() => CreateTask("-max-feature-level 1").GetNextCommand().Should().BeNull();
 
     [Fact]
-    public void Next_OnAFollower_DoesNothing()
+    public void GetNextCommand_OnAFollower_DoesNothing()
     {
-        replication.Become(status => status with { Role = RaftRole.Follower });
+        replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
 
         CreateTask().GetNextCommand().Should().BeNull();
     }

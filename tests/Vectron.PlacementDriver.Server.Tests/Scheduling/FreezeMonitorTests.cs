@@ -22,9 +22,9 @@ public sealed class FreezeMonitorTests
     }
 
     [Fact]
-    public void Next_OnAFollowerOfAFrozenCluster_LogsOnceAMinuteAndWhenTheFreezeEnds()
+    public void GetNextCommand_OnAFollowerOfAFrozenCluster_LogsOnceAMinuteAndWhenTheFreezeEnds()
     {
-        replication.Become(status => status with { Role = RaftRole.Follower });
+        replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
         var monitor = new FreezeMonitor(replication, time, log.Factory);
         monitor.GetNextCommand().Should().BeNull();
         log.Lines.Should().BeEmpty();
@@ -42,18 +42,18 @@ public sealed class FreezeMonitorTests
     }
 
     [Fact]
-    public void Next_BeforeTheNodeHasAppliedItsLog_DoesNotLogAPossiblyOutdatedFreeze()
+    public void GetNextCommand_BeforeTheNodeHasAppliedItsLog_DoesNotLogAPossiblyOutdatedFreeze()
     {
         replication.Apply(new DeclareRestore("tape 7"));
         var monitor = new FreezeMonitor(replication, time, log.Factory);
 
-        replication.Become(status => status with { WaitingFor = "a leader" });
+        replication.UpdateStatus(status => status with { WaitingFor = "a leader" });
         PollFor(monitor, TimeSpan.FromSeconds(3));
-        replication.Become(status => status with { WaitingFor = "", CommitIndex = status.AppliedIndex + 1 });
+        replication.UpdateStatus(status => status with { WaitingFor = "", CommitIndex = status.AppliedIndex + 1 });
         PollFor(monitor, TimeSpan.FromSeconds(3));
 
         log.Lines.Should().BeEmpty();
-        replication.Become(status => status with { CommitIndex = status.AppliedIndex });
+        replication.UpdateStatus(status => status with { CommitIndex = status.AppliedIndex });
         PollFor(monitor, TimeSpan.FromSeconds(3));
         log.Lines.Should().ContainSingle(line => line.Message.Contains("tape 7", StringComparison.Ordinal));
     }

@@ -32,7 +32,7 @@ public sealed class HungReplicaMonitorTests
     }
 
     [Fact]
-    public void Next_LeaderOmitsOneShardsMembership_MarksTheReplicaHungUntilReportsResume()
+    public void GetNextCommand_LeaderOmitsMembershipOfOneShard_MarksTheReplicaHungUntilReportsResume()
     {
         RunFor(DetectionTime, reportedShardIds: [1]);
         var hungShards = replication.Current.Workers[1].HungShards;
@@ -43,7 +43,7 @@ public sealed class HungReplicaMonitorTests
     }
 
     [Fact]
-    public void Next_WorkersNeverReportMembership_MarksNoReplicaHung()
+    public void GetNextCommand_WorkersNeverReportMembership_MarksNoReplicaHung()
     {
         RunFor(DetectionTime, reportedShardIds: []);
 
@@ -51,7 +51,7 @@ public sealed class HungReplicaMonitorTests
     }
 
     [Fact]
-    public void Next_ReplicaStallsWhileOthersAdvance_MarksTheReplicaHung()
+    public void GetNextCommand_ReplicaStallsWhileOthersAdvance_MarksTheReplicaHung()
     {
         RunFor(DetectionTime, reportedShardIds: [1, 2], stalledWorkerId: 3);
 

@@ -42,7 +42,7 @@ public sealed class ScheduledTaskTests
     [Fact]
     public void ClusterInitialization_OnAFollower_DoesNothing()
     {
-        replication.Become(status => status with { Role = RaftRole.Follower });
+        replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
 
         new ClusterInitialization(replication, TestSettingsReader.Read().Options).GetNextCommand().Should().BeNull();
     }
@@ -109,7 +109,7 @@ public sealed class ScheduledTaskTests
     {
         var monitor = CreateMonitorWithOneWorker();
         replication.Apply(AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31))!);
-        replication.Become(status => status with { Term = 2 });
+        replication.UpdateStatus(status => status with { Term = 2 });
 
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(599)).Should().BeNull("silence during earlier terms does not count");
         replication.Apply(AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(3))!);
@@ -138,7 +138,7 @@ public sealed class ScheduledTaskTests
         var monitor = CreateMonitorWithOneWorker();
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(25));
 
-        replication.Become(status => status with { Term = 2 });
+        replication.UpdateStatus(status => status with { Term = 2 });
 
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
         AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(2)).Should().BeOfType<MarkWorkersUnhealthy>();
@@ -186,7 +186,7 @@ public sealed class ScheduledTaskTests
     public void LivenessMonitor_OnAFollower_DoesNothing()
     {
         var monitor = CreateMonitorWithOneWorker();
-        replication.Become(status => status with { Role = RaftRole.Follower });
+        replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
 
         AdvanceUntilCommand(monitor, TimeSpan.FromMinutes(2)).Should().BeNull();
     }

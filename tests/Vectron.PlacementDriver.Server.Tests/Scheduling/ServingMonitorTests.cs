@@ -11,12 +11,12 @@ public sealed class ServingMonitorTests
     private readonly RecordingLogger<ServingMonitor> log = new();
 
     [Fact]
-    public void Next_OnANodeWithoutAMajority_WarnsAtLongIntervalsAndLogsTheRecovery()
+    public void GetNextCommand_OnANodeWithoutAMajority_WarnsAtLongIntervalsAndLogsTheRecovery()
     {
         var replication = new InMemoryReplicationHost(time);
         var monitor = new ServingMonitor(replication, time, log.Factory);
 
-        replication.Become(status => status with { WaitingFor = "no leader is known" });
+        replication.UpdateStatus(status => status with { WaitingFor = "no leader is known" });
         PollFor(monitor, TimeSpan.FromSeconds(9));
         log.Lines.Should().BeEmpty("an election may take this long");
 
@@ -24,7 +24,7 @@ public sealed class ServingMonitorTests
         log.Lines.Should().HaveCount(3).And.OnlyContain(line => line.Level == LogLevel.Warning
             && line.Message.EndsWith("no leader is known", StringComparison.Ordinal));
 
-        replication.Become(status => status with { WaitingFor = "" });
+        replication.UpdateStatus(status => status with { WaitingFor = "" });
         PollFor(monitor, TimeSpan.FromMinutes(25));
         log.Lines.Should().HaveCount(4);
         log.Lines[^1].Message.Should().StartWith("This node is serving again");

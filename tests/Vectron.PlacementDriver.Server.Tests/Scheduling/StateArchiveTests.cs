@@ -56,7 +56,7 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Next_CalledTooSoon_ArchivesNoNewState()
+    public void GetNextCommand_CalledTooSoon_ArchivesNoNewState()
     {
         var pastRevision = PauseSchedulingAndArchive("one");
         replication.Apply(new PauseScheduling(SchedulingKind.Drain, "two"));

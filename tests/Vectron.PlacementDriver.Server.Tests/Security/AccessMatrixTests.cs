@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
 /// <summary>
-/// Tries every call of every service as every kind of caller. The table repeats the access policy on purpose, as an
-/// independent check.
+/// Calls every method of every service with each kind of caller identity. The table repeats the access policy on
+/// purpose, as an independent check.
 /// </summary>
 public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<SecureServer>
 {

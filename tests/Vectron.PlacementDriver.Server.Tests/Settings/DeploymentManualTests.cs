@@ -21,7 +21,7 @@ public sealed partial class DeploymentManualTests
 
             var options = TestSettingsReader.Read(errors, "", string.Join(' ', variables.Select(variable => $"{variable.Key}={variable.Value}")));
 
-            errors.Any.Should().BeFalse(errors.ToString());
+            errors.HasErrors.Should().BeFalse(errors.ToString());
             errors.Warnings.Concat(IgnoredSettings.FindInEnvironment(variables)).Should().BeEmpty();
             options.InitialMembers.Should().HaveCount(3);
             options.RaftAdvertised.Host.Should().Be(raftHostFormat.Replace("{0}", node, StringComparison.Ordinal));

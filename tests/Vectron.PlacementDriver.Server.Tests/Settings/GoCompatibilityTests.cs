@@ -17,10 +17,10 @@ public sealed class GoCompatibilityTests
     [InlineData("", "", "{\"ShardsPerCollection\": 2, \"ReplicationFactor\": 3}", 2, 3)]
     public void Read_GoVariables_HaveTheLowestPrecedence(string flags, string environment, string appSettings, int shards, int replicationFactor)
     {
-        var initialSettings = TestSettingsReader.Read(errors, flags, $"{GoVariables} {environment}", appSettings).InitialClusterSettings;
+        var initialSettings = TestSettingsReader.Read(errors, flags, $"{GoVariables} {environment}", appSettings).Seed;
 
         (initialSettings.ShardsPerCollection, initialSettings.ReplicationFactor).Should().Be((shards, replicationFactor));
-        errors.Any.Should().BeFalse();
+        errors.HasErrors.Should().BeFalse();
         errors.Warnings.Should().BeEmpty();
     }
 
@@ -31,16 +31,16 @@ public sealed class GoCompatibilityTests
     [InlineData("VECTRON_DEFAULT_SHARDS", "many", "a whole number from 1 to 4096; a new cluster uses 16")]
     public void Read_UnusableGoVariable_WarnsAndUsesTheDefault(string name, string value, string rule)
     {
-        TestSettingsReader.Read(errors, "", $"{name}={value}").InitialClusterSettings.Should().Be(ClusterSettings.Default);
+        TestSettingsReader.Read(errors, "", $"{name}={value}").Seed.Should().Be(ClusterSettings.Default);
 
-        errors.Any.Should().BeFalse();
+        errors.HasErrors.Should().BeFalse();
         errors.Warnings.Should().Equal($"{name} = \"{value}\" is ignored: it must be {rule}");
     }
 
     [Fact]
     public void Read_EmptyGoVariable_CountsAsNotSet()
     {
-        TestSettingsReader.Read(errors, "", "VECTRON_DEFAULT_SHARDS=").InitialClusterSettings.Should().Be(ClusterSettings.Default);
+        TestSettingsReader.Read(errors, "", "VECTRON_DEFAULT_SHARDS=").Seed.Should().Be(ClusterSettings.Default);
 
         errors.Warnings.Should().BeEmpty();
     }
@@ -52,8 +52,8 @@ public sealed class GoCompatibilityTests
     [InlineData("", "VECTRON_PD_HTTP_ADDR=localhost:8001", false)]
     public void Read_HttpAddress_IsOptionalUnlessSetExplicitly(string flags, string environment, bool isOptional)
     {
-        TestSettingsReader.Read(errors, flags, environment).IsHttpOptional.Should().Be(isOptional);
+        TestSettingsReader.Read(errors, flags, environment).HttpIsOptional.Should().Be(isOptional);
 
-        errors.Any.Should().BeFalse();
+        errors.HasErrors.Should().BeFalse();
     }
 }

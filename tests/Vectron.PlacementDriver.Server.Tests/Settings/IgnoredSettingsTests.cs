@@ -19,7 +19,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("VECTRON_PD_ELECTION_TIMEOUT_MIX", "did you mean VECTRON_PD_ELECTION_TIMEOUT_MIN?")]
     [InlineData("VECTRON_PD_PORT", "-help lists every setting")]
     [InlineData("VECTRON_PD_COLOUR", "-help lists every setting")]
-    public void InEnvironment_MisspelledVariable_WarnsWithoutShowingTheValue(string name, string hint) =>
+    public void FindInEnvironment_MisspelledVariable_WarnsWithoutShowingTheValue(string name, string hint) =>
         IgnoredSettings.FindInEnvironment(new Dictionary<string, string> { [name] = "secret" })
             .Should().Equal($"variable {SettingErrors.Quote(name)} is not a setting and is ignored; {hint}");
 
@@ -39,7 +39,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("VECTRON_SEGMENT_ASYNC_INDEX", "0")]
     [InlineData("PLACEMENT_DRIVER", "pd1:6001")]
     [InlineData("PATH", "/bin")]
-    public void InEnvironment_ValidSettingOrUnrelatedVariable_GivesNoWarning(string name, string value) =>
+    public void FindInEnvironment_ValidSettingOrUnrelatedVariable_GivesNoWarning(string name, string value) =>
         IgnoredSettings.FindInEnvironment(new Dictionary<string, string> { [name] = value }).Should().BeEmpty();
 
     [Theory]
@@ -50,12 +50,12 @@ public sealed class IgnoredSettingsTests
     [InlineData(
         """{"PlacementDriver": {"InitialMembers": ["1:a:7001"]}}""",
         "PlacementDriver:InitialMembers in appsettings.json is ignored: it must be one value, written as for -initial-members")]
-    public void InFile_IgnoredSection_WarnsWithTheSectionName(string json, string warning) => GetFileWarnings(json).Should().Equal(warning);
+    public void FindInFile_IgnoredSection_WarnsWithTheSectionName(string json, string warning) => GetFileWarnings(json).Should().Equal(warning);
 
     [Theory]
     [InlineData("""{"PlacementDriver": {}}""")]
     [InlineData("""{"$schema": "s", "placementdriver": {"datadir": "d"}}""")]
-    public void InFile_OnlyValidSettings_GivesNoWarning(string json) => GetFileWarnings(json).Should().BeEmpty();
+    public void FindInFile_OnlyValidSettings_GivesNoWarning(string json) => GetFileWarnings(json).Should().BeEmpty();
 
     [Fact]
     public void Read_MisspelledKey_IsAnErrorThatSuggestsTheCorrectName() =>

@@ -13,7 +13,7 @@ internal static class TestSettingsReader
     {
         var errors = new SettingErrors();
         var options = Read(errors, flags, environment, appSettings);
-        return (options, errors.Any ? errors.ToString() : "");
+        return (options, errors.HasErrors ? errors.ToString() : "");
     }
 
     /// <summary>Returns the options, and adds any errors and warnings to <paramref name="errors"/>.</summary>

@@ -13,7 +13,7 @@ public sealed class AdmissionLimiterTests
     public AdmissionLimiterTests() => limiter = new AdmissionLimiter("writes", time);
 
     [Fact]
-    public void Calls_InABurstThatIsProcessedInTime_AreNeverRefused()
+    public void Calls_InABurstThatFinishesQuickly_AreNeverRefused()
     {
         StartCalls(10_000);
         for (var tick = 0; tick < 8; tick++)

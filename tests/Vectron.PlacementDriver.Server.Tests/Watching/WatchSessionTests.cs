@@ -121,9 +121,9 @@ public sealed class WatchSessionTests
 
     private static Task StartSession(InMemoryReplicationHost replication, WatchView view, StallableStreamWriter writer, CancellationToken cancellationToken)
     {
-        var clock = new ProgressConfirmer(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
+        var progressConfirmer = new ProgressConfirmer(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
         var feed = new WatchFeed(replication, FeedCapacity);
-        return Task.Run(() => new WatchSession(feed, view, clock, 1, writer).RunAsync(null, cancellationToken), CancellationToken.None);
+        return Task.Run(() => new WatchSession(feed, view, progressConfirmer, 1, writer).RunAsync(null, cancellationToken), CancellationToken.None);
     }
 
     private static async Task CancelSessionAsync(Task session, CancellationTokenSource cancellation)

@@ -175,7 +175,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void AssignmentKept_ShardDisappears_IsABreach()
+    public void AssignmentRetention_ShardDisappears_IsABreach()
     {
         var fixture = ContractFixture.WithCollection();
         var assignments = ContractFixture.CreateAssignments();
@@ -187,7 +187,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void AssignmentKept_EmptyList_IsAccepted()
+    public void AssignmentRetention_EmptyList_IsAccepted()
     {
         var fixture = ContractFixture.WithCollection();
 
@@ -208,7 +208,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void AssignmentsEpoch_DecreasesAfterAnUndeclaredRestore_IsAcceptedOnlyWithAnEmptyList()
+    public void AssignmentsEpoch_DecreasesAfterASilentRestore_IsAcceptedOnlyWithAnEmptyList()
     {
         var fixture = ContractFixture.WithCollection();
         fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 5);

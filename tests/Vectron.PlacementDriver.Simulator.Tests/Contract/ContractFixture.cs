@@ -141,9 +141,9 @@ internal sealed class ContractFixture
         })];
     }
 
-    public void ObserveRegistration(int worker, string id) => Observe(
+    public void ObserveRegistration(int worker, string assignedId) => Observe(
         new RegisterWorkerRequest { GrpcAddress = $"g{worker}:1", RaftAddress = $"r{worker}:1" },
-        new RegisterWorkerResponse { WorkerId = id, Success = true });
+        new RegisterWorkerResponse { WorkerId = assignedId, Success = true });
 
     public void ObserveHeartbeat(int worker, JsonArray assignments, ulong epoch = 1) =>
         ObserveCustomHeartbeat(new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) }, assignments, epoch);

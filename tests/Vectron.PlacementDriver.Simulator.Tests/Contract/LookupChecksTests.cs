@@ -43,7 +43,7 @@ public sealed class LookupChecksTests
     }
 
     [Fact]
-    public void Lookup_WithoutVectorIdDoesNotReturnTheFirstShard_IsABreach()
+    public void LookupWithoutVectorId_ReturnsAShardOtherThanTheFirst_IsABreach()
     {
         var fixture = ContractFixture.WithCollectionAndLeaders();
 

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
 /// <summary>
-/// Tests the contract checks for everything but assignment lists, mostly by feeding them invalid responses.
+/// Tests the contract checks, mostly by feeding them invalid responses. Assignment lists are tested elsewhere.
 /// </summary>
 public sealed class ResponseChecksTests
 {

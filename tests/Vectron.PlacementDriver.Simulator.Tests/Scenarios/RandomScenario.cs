@@ -66,11 +66,11 @@ internal static class RandomScenario
         var scenario = Of(seed).WithWorkerKind(kind);
         return kind switch
         {
-            // The driver cannot detect a lost disk on today's workers unless they report disk ids.
+            // The driver cannot detect a lost disk on current Vectron workers unless they report disk ids.
             WorkerKind.Today => scenario with { ReportsDiskIds = true },
 
-            // Basic workers cannot report disk ids. Replace wipes with restarts if an unreported wipe would lose
-            // writes.
+            // Workers that follow the original specification cannot report disk ids. Replace wipes with restarts if an
+            // unreported wipe would lose writes.
             WorkerKind.Specification when HasWipeWhileTwoOtherWorkersAreOffline(scenario.Steps) =>
                 scenario with { Steps = [.. scenario.Steps.Select(step => step.Do == StepKind.Wipe ? step with { Do = StepKind.Restart } : step)] },
             _ => scenario,

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Plays random faults and checks these invariants: no counter, epoch or id decreases or is reused, no worker deletes
+/// Plays random faults and checks these invariants: no counter or epoch decreases, no id is reused, no worker deletes
 /// needed data, and no group is bootstrapped twice. In the end the cluster must recover, or the driver must say why it
 /// cannot (<see cref="ScenarioVerdict"/>). A failing seed is printed with its scenario, which can be saved to a file and
 /// replayed.

@@ -92,7 +92,7 @@ public sealed class ScenarioFileTests
     [InlineData("""{ "workers": 3, "steps": [ { "at": "soon", "do": "kill", "workers": "1" } ] }""", "$.steps[0].at is \"soon\", must be a time like")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kick", "workers": "1" } ] }""", "$.steps[0].do is \"kick\", must be one of kill, start, restart, restart_in_turn")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "4" } ] }""", "workers is '4', must be numbers from 1 to 3")]
-    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "3-1" } ] }""", "workers has '3-1'")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "3-1" } ] }""", "'3-1' in workers")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "create" } ] }""", "collection is ''")]
     [InlineData("""{ "workers": 3, "steps": [ { "do": "kill", "workers": "1" } ] }""", "$.steps[0].at is missing; it must be a time")]
     [InlineData("""{ "workers": "three" }""", "$.workers is \"three\", must be a whole number")]

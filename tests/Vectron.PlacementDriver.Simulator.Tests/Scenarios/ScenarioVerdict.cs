@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Plays a scenario and decides whether it passed, which depends on its <see cref="WorkerKind"/>. With
+/// Plays a scenario and decides whether it passed. The criteria depend on its <see cref="WorkerKind"/>. With
 /// <c>full_snapshots</c> workers, the scenario must meet its end conditions. With the other, more limited kinds, moves
 /// may be blocked forever. Such a run passes if no data is lost and the driver explains why the moves are blocked.
 /// </summary>

@@ -61,7 +61,8 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     public void Play_EachScenarioFile_LosesNoDataAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     /// <summary>
-    /// The spread is not checked: a former member cannot rejoin a group, so the worker cannot regain its share.
+    /// The replica balance (Spread) is not checked. A former member cannot rejoin a group, so the absent worker cannot
+    /// get its share of replicas back.
     /// </summary>
     [Fact]
     [Trait("Category", "Long")]

@@ -110,7 +110,7 @@ public sealed class LiveWorkersTests
     }
 
     [Theory]
-    [InlineData(WorkerKind.Today, 100)]
+    [InlineData(WorkerKind.Today, 100)] // The current Vectron worker, whose snapshots contain no vectors.
     [InlineData(WorkerKind.FullSnapshots, WritesToForceCompaction)]
     [InlineData(WorkerKind.Specification, WritesToForceCompaction)]
     public async Task Start_MissedWritesAreInTheLogOrASnapshot_CatchesUpFully(WorkerKind kind, int missedWriteCount)

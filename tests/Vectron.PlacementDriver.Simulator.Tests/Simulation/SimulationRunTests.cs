@@ -126,11 +126,11 @@ public sealed class SimulationRunTests
         using var cancellation = new CancellationTokenSource();
 
         // The gateway starts without routes, as if fetching the routes of the new collection had failed.
-        var watchTask = gateway.PollCollectionsAsync(cancellation.Token);
+        var pollTask = gateway.PollCollectionsAsync(cancellation.Token);
         await Eventually.TrueAsync(() => knownRoutes.Find("docs") is { Shards.Length: 16 });
         await cancellation.CancelAsync();
 
-        await watchTask.Invoking(watch => watch).Should().ThrowAsync<OperationCanceledException>();
+        await pollTask.Invoking(watch => watch).Should().ThrowAsync<OperationCanceledException>();
     }
 
     [Fact]

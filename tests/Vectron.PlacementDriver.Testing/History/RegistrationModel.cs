@@ -5,8 +5,9 @@ namespace Vectron.PlacementDriver.Testing.History;
 /// address and state.
 /// </summary>
 /// <remarks>
-/// register(grpc address) → the id; beat() → ok; show() → "id grpc-address state", or absent. A registration sets the
-/// state to joining, and a heartbeat sets it to ready. The first id may have any value.
+/// There are three operations. "register" takes a gRPC address, sets the state to joining, and returns the id. "beat"
+/// is a heartbeat, which sets the state to ready. "show" returns "id grpc-address state", or "absent". The first id may
+/// have any value.
 /// </remarks>
 public sealed class RegistrationModel : IHistoryModel<string>
 {

@@ -100,7 +100,7 @@ public sealed class VirtualDriver : IDisposable
     /// <summary>Simulates the election of another node in a new term.</summary>
     public void ElectNewLeader()
     {
-        replication.Become(status => status with { Term = status.Term + 1 });
+        replication.UpdateStatus(status => status with { Term = status.Term + 1 });
         nodeServices.Dispose();
         nodeServices = StartNode();
         isServing = true;

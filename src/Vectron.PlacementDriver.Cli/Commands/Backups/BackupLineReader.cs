@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary>
 /// Reads the lines of a backup as the cluster wrote them. Editors, shells and secret stores may add a byte-order mark,
 /// convert to UTF-16, change line endings, and add or drop a line break at the end. This class reverses those changes.
-/// The checksum then verifies the result.
+/// The backup's checksum later shows whether the original bytes were recovered.
 /// </summary>
 internal static class BackupLineReader
 {

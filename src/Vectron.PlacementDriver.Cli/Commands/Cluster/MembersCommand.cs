@@ -153,8 +153,8 @@ internal static class MembersCommand
 
     private static DryRunRequest CreateRemoveRequest(ulong id) => new() { RemoveMember = new RemoveMemberRequest { NodeId = id } };
 
-    // A new node may need a while to catch up, so use a single long attempt unless the operator sets --timeout. If
-    // there is no leader, keep the normal timeout, so that the error is reported quickly.
+    // A new node may need a while to catch up, so use a single attempt with a long default timeout. If there is no
+    // leader, keep the normal timeout, so that the error is reported quickly.
     private static async Task<PlacementCallOptions> GetLongCallOptionsAsync(Session session, CancellationToken cancellationToken)
     {
         var localReadOptions = new PlacementCallOptions { Consistency = Consistency.Local };

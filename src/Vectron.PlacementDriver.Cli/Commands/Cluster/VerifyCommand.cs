@@ -90,7 +90,8 @@ internal static class VerifyCommand
         }
     }
 
-    // A node that has never served has no gRPC address in the state. It cannot be compared, but must still be reported.
+    // A node that has never served requests has no gRPC address in the state. It cannot be compared, but must still be
+    // reported.
     private static IEnumerable<DoctorFinding> FindNodesWithoutAddress(GetClusterStatusResponse status) => status.Nodes
         .Where(node => node is { Member: true, GrpcAddress.Length: 0 } && node.Problem.Length + node.WaitingFor.Length > 0)
         .Select(node => new DoctorFinding(

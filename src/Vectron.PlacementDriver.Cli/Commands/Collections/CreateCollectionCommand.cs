@@ -16,7 +16,7 @@ internal static class CreateCollectionCommand
     private static readonly Option<bool> Protect = new("--protect") { Description = "Protect the collection from deletion" };
     private static readonly Option<bool> Force = new("--force") { Description = "Create the collection even if the replication factor is an even number or exceeds the number of eligible workers" };
 
-    private static readonly Option[] CustomOptions = [Shards, PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.UseZone, PlacementRuleOptions.AvoidZone, Protect];
+    private static readonly Option[] CustomOptions = [Shards, PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.AllowedZones, PlacementRuleOptions.ForbiddenZones, Protect];
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
@@ -45,8 +45,8 @@ internal static class CreateCollectionCommand
                 {
                     ReplicationFactor = GetNonZeroCount(session, PlacementRuleOptions.ReplicationFactor),
                     RequiredCapabilities = { session.Get(PlacementRuleOptions.RequiredCapabilities) ?? [] },
-                    UseZones = { session.Get(PlacementRuleOptions.UseZone) ?? [] },
-                    AvoidZones = { session.Get(PlacementRuleOptions.AvoidZone) ?? [] },
+                    UseZones = { session.Get(PlacementRuleOptions.AllowedZones) ?? [] },
+                    AvoidZones = { session.Get(PlacementRuleOptions.ForbiddenZones) ?? [] },
                 },
                 DeleteProtected = session.Get(Protect),
                 Force = session.Get(Force),

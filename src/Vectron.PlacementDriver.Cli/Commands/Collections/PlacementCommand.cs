@@ -33,7 +33,7 @@ internal static class PlacementCommand
     private static Command BuildSet()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
-        var (factor, required, allowedZones, forbiddenZones) = (PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.UseZone, PlacementRuleOptions.AvoidZone);
+        var (factor, required, allowedZones, forbiddenZones) = (PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.AllowedZones, PlacementRuleOptions.ForbiddenZones);
         var clear = PlacementRuleOptions.CreateMultiValueOption("--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
         clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
         clear.Validators.Add(result =>

@@ -14,10 +14,10 @@ internal static class PlacementRuleOptions
     public static Option<string[]> RequiredCapabilities { get; } = CreateMultiValueOption("--require", "Capability that a worker must announce to hold replicas, such as gpu");
 
     /// <summary>The allowed zones.</summary>
-    public static Option<string[]> UseZone { get; } = CreateMultiValueOption("--use-zone", "Allowed zone; may be repeated");
+    public static Option<string[]> AllowedZones { get; } = CreateMultiValueOption("--use-zone", "Allowed zone; may be repeated");
 
     /// <summary>The forbidden zones.</summary>
-    public static Option<string[]> AvoidZone { get; } = CreateMultiValueOption("--avoid-zone", "Forbidden zone; may be repeated");
+    public static Option<string[]> ForbiddenZones { get; } = CreateMultiValueOption("--avoid-zone", "Forbidden zone; may be repeated");
 
     /// <summary>Creates an option that takes several values.</summary>
     public static Option<string[]> CreateMultiValueOption(string name, string description) =>

@@ -72,8 +72,8 @@ internal static class ConfirmCommand
         return new MessageReport($"the {response.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {scrubSummary}");
     }
 
-    // Leaves out the copies of other search-only workers. They never serve as a reference, so an unreachable
-    // search-only worker must not block the confirmation.
+    // Leaves out the copies of other search-only workers. No copy is ever compared against those copies, so an
+    // unreachable search-only worker must not block the confirmation.
     private static ImmutableArray<ShardCopies> ExcludeOtherSearchOnlyCopies(CopyListing listing, ulong workerId) =>
     [
         .. listing.Shards.Select(shard =>

@@ -20,10 +20,10 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     /// </summary>
     /// <param name="routeTtl">How long gateways cache routes.</param>
     /// <param name="untilUnixMs">The end of the maintenance.</param>
-    /// <param name="report">Receives the number of seconds left.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <param name="reportProgress">Receives the number of seconds left.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<(ExitCode Code, string Message)> WaitUntilSafeToStopAsync(
-        TimeSpan routeTtl, long untilUnixMs, Action<int> report, CancellationToken cancellationToken)
+        TimeSpan routeTtl, long untilUnixMs, Action<int> reportProgress, CancellationToken cancellationToken)
     {
         var startTimestamp = time.GetTimestamp();
         long? unroutedTimestamp = null;
@@ -37,7 +37,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
             unroutedTimestamp = stopImpact.ShardsRouted > 0 ? null : unroutedTimestamp ?? time.GetTimestamp();
             var remaining = routeTtl - time.GetElapsedTime(unroutedTimestamp ?? startTimestamp);
-            report((int)Math.Ceiling(Math.Max(remaining.TotalSeconds, 0)));
+            reportProgress((int)Math.Ceiling(Math.Max(remaining.TotalSeconds, 0)));
             if (remaining <= TimeSpan.Zero)
             {
                 return FindObstacle(stopImpact) is { } obstacle
@@ -50,15 +50,15 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and runs all its shards.</summary>
-    /// <param name="report">Receives the number of copies that are not serving yet.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(Action<int> report, CancellationToken cancellationToken)
+    /// <param name="reportProgress">Receives the number of copies that are not serving yet.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(Action<int> reportProgress, CancellationToken cancellationToken)
     {
         while (true)
         {
             var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
             var remaining = listing.GetCopiesOnWorker(workerId).Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0);
-            report(remaining);
+            reportProgress(remaining);
             if (remaining == 0)
             {
                 return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards");

@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports workers that run a shard that was never assigned to them.</summary>
+/// <summary>
+/// Reports workers that run a shard that was never assigned to them (<see cref="Worker.StrangeShardId"/>).
+/// </summary>
 internal sealed class ForeignDiskChecker : WorkerChecker
 {
     public override string Name => "worker-disk";

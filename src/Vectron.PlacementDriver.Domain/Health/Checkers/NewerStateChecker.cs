@@ -12,7 +12,7 @@ internal sealed class NewerStateChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker) => worker.ShowsLaterState == true
         ? new Violation(
             Severity.Error,
-            $"{DescribeWorker(worker)} is impaired: it reports a worker, shard or epoch that is newer than the driver's state, so it gets empty lists",
+            $"{DescribeWorker(worker)} is impaired: it reports a worker, shard or epoch that is newer than the driver's state, so it gets empty assignment lists",
             "if its data directory belongs to another cluster, mount the right one; if the driver was restored to an old state, run freeze declare")
         : null;
 }

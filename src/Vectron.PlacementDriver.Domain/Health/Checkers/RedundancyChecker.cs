@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 /// <remarks>
 /// If several replicas are dead, all but one are removed first, because no member is added while another member is
-/// down. A silent worker keeps its replica if a new replica might be empty. The silent worker's disk may hold a
-/// complete copy, and a removed member never returns.
+/// down. A silent worker keeps its replica if a new replica might be empty, because the worker's disk may hold a
+/// complete copy and a removed member can never rejoin.
 /// </remarks>
 internal sealed class RedundancyChecker : ShardChecker
 {

@@ -15,10 +15,11 @@ internal sealed class SpareChecker : ShardChecker
 
     public override bool CanBlockMoves => true;
 
-    // A cluster that is simply too small is reported once, by RepairHeadroomChecker or ReplicationFactorChecker.
+    // A cluster that is simply too small is not reported here: RepairHeadroomChecker or ReplicationFactorChecker does
+    // that once for all shards.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.ReplicationFactor > 1
-        && !context.GetMatchingWorkers(tally.Shard).HasSpare(tally.Shard)
+        && !context.GetMatchingWorkers(tally.Shard).HasSpareWorker(tally.Shard)
         && (context.HealthyStorageWorkerCount > tally.Shard.ReplicationFactor || tally.Shard.FormerHosts.Any(formerHost => formerHost.WasMember));
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no spare worker";

@@ -83,7 +83,7 @@ internal abstract class SpreadChecker : ShardChecker
             var worker = context.Snapshot.Workers[id];
             var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker.Location, id);
             if (IsCrowded(shard, workers, (neighbours.InZone + 1, worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1))
-                && workers.HasLocationWithinLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
+                && workers.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
             {
                 yield return worker;
             }

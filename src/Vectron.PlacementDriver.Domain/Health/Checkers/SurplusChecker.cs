@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Removes the replicas that a shard has beyond its replication factor.</summary>
+/// <summary>Finds shards with more replicas than their replication factor, and plans to remove the extras.</summary>
 internal sealed class SurplusChecker : ShardChecker
 {
     public override string Name => "shards-over-replicated";

@@ -23,7 +23,10 @@ internal sealed class DiskSpaceDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersWithoutSpace.With();
 
-    /// <summary>Computes the new value of <see cref="Worker.DiskWasFull"/> from the reported disk usage.</summary>
+    /// <summary>
+    /// Computes the new value of <see cref="Worker.DiskWasFull"/> from the reported disk usage. The flag is set at the
+    /// high-water mark, and stays set until the usage falls below half of that mark.
+    /// </summary>
     public static bool ComputeDiskWasFull(IPlacementState state, Worker worker, int usedMilliPercent) => state.FeatureLevel >= FeatureLevels.PlacementFixes
         && usedMilliPercent >= state.Settings.DiskHighWaterMilliPercent / (worker.DiskWasFull == true ? 2 : 1);
 

@@ -3,6 +3,10 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects workers that are draining or in maintenance.</summary>
+/// <remarks>
+/// The name "staying" is the condition that a worker must meet: it stays in service. Despite its name,
+/// <see cref="MessageCode.WorkersStaying"/> describes the workers that fail this condition.
+/// </remarks>
 internal sealed class DrainOrMaintenanceDecider : IDecider
 {
     /// <inheritdoc/>

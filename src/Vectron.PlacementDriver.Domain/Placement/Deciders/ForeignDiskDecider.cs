@@ -5,6 +5,10 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <summary>
 /// Rejects workers whose disk holds data from another cluster, or data that is newer than this cluster's state.
 /// </summary>
+/// <remarks>
+/// In the decider's name and message codes, "history" means the sequence of cluster states that the disk's data comes
+/// from. A "strange" shard is one that the worker runs although it was never assigned to that worker.
+/// </remarks>
 internal sealed class ForeignDiskDecider : IDecider
 {
     /// <inheritdoc/>

@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 internal sealed class FrequentRestartDecider : IDecider
 {
     /// <inheritdoc/>
+    /// <remarks>Here and in the message codes, a "steady" worker is one that does not keep restarting.</remarks>
     public string Name => "steady";
 
     /// <inheritdoc/>
@@ -16,7 +17,7 @@ internal sealed class FrequentRestartDecider : IDecider
 
     /// <summary>
     /// Chooses the workers for new shards. Workers that keep restarting are left out, unless too few workers would
-    /// remain. In that case it is safer to use these workers than to add a replica later, which might be empty.
+    /// remain. In that case it is safer to use them, because a replica that is added later might be empty.
     /// </summary>
     public static ImmutableArray<Worker> PreferStableWorkers(IPlacementState state, ImmutableArray<Worker> workers, int replicationFactor) =>
         workers.RemoveAll(worker => worker.IsUnstableAt(state.ClockUnixMs)) is var stableWorkers && stableWorkers.Length >= replicationFactor ? stableWorkers : workers;

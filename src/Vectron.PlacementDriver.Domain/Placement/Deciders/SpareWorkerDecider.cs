@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// Keeps balancing from using a shard's last spare worker, if the cluster reserves one. A spare worker is an eligible
 /// worker that was never a member of the shard. A repair needs a spare worker, because former members cannot rejoin.
 /// </summary>
+/// <remarks>The message <see cref="MessageCode.DeciderUnused"/> says that one spare worker must stay unused.</remarks>
 internal sealed class SpareWorkerDecider : IDecider
 {
     /// <inheritdoc/>

@@ -25,7 +25,7 @@ internal sealed class SpreadDecider : IDecider
         }
 
         var source = request.Context.State.FindWorker(request.SourceId);
-        return source is null || CountNearbyReplicas(request, request.Worker).CompareTo(CountNearbyReplicas(request, source)) <= 0
+        return source is null || CountNeighbours(request, request.Worker).CompareTo(CountNeighbours(request, source)) <= 0
             ? Verdict.Yes
             : Verdict.No;
     }
@@ -33,12 +33,12 @@ internal sealed class SpreadDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request)
     {
-        var (replicasInZone, replicasInRack) = CountNearbyReplicas(request, request.Worker);
+        var (replicasInZone, replicasInRack) = CountNeighbours(request, request.Worker);
         var code = Evaluate(request) == Verdict.Yes ? MessageCode.DeciderSpread : MessageCode.DeciderTooClose;
         return code.With(request.Worker.Id, replicasInZone, replicasInRack);
     }
 
     /// <summary>Counts the other replicas of the shard in the zone and in the rack of a worker.</summary>
-    public static (int InZone, int InRack) CountNearbyReplicas(in PlacementRequest request, Worker worker) =>
+    public static (int InZone, int InRack) CountNeighbours(in PlacementRequest request, Worker worker) =>
         Topology.CountNeighbours(request.Context.State, request.Shard!, worker.Location, request.SourceId, worker.Id);
 }

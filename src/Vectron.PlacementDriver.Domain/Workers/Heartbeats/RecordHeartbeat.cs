@@ -95,7 +95,7 @@ public sealed record RecordHeartbeat(
             DiskWasFull = DiskSpaceDecider.ComputeDiskWasFull(draft, worker, Load.DiskMilliPercent) ? true : null,
             ShardLoads = ReplicaLoads.Merge(worker, ShardLoads),
             Indexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? ReplicaIndexes.Merge(worker, Progress) : null,
-            StrangeShardId = unassignedShardId,
+            StrangeShardId = unassignedShardId, // "Strange" means not assigned to this worker.
             ShowsLaterState = showsNewerState ? true : null,
             DownSinceUnixMs = 0,
             MaintenanceUntilUnixMs = draft.ClockUnixMs < worker.MaintenanceUntilUnixMs ? worker.MaintenanceUntilUnixMs : 0,
@@ -117,7 +117,7 @@ public sealed record RecordHeartbeat(
         ShardRetirement.ApplyHeartbeat(draft, worker, this);
     }
 
-    // A heartbeat from a forgotten worker adds the worker to the list again, because it may never re-register.
+    // A heartbeat from a forgotten worker restores that worker, because the worker might never register again.
     private Worker? FindSender(PlacementDraft draft)
     {
         if (draft.FindWorker(WorkerId) is { } worker)

@@ -9,9 +9,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// serving.
 /// </summary>
 /// <param name="UnixMs">The reference time for <paramref name="AgesMs"/>, by the cluster clock.</param>
-/// <param name="WorkerIds">The workers, ascending.</param>
+/// <param name="WorkerIds">The workers' ids, in ascending order.</param>
 /// <param name="AgesMs">The age of each worker's last heartbeat at that time.</param>
-/// <param name="Loads">The changed loads of some of these workers, ascending by worker.</param>
+/// <param name="Loads">The changed loads of some of these workers, sorted by worker id.</param>
 public sealed record RecordSteadyHeartbeats(
     long UnixMs, ImmutableArray<ulong> WorkerIds, ImmutableArray<long> AgesMs, ImmutableArray<WorkerLoadUpdate> Loads) : Command
 {

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>
-/// The changes to a worker's loads and log indexes from heartbeats that had no log entry of their own.
+/// Changes to a worker's loads and log indexes. They come from heartbeats that were not written to the log.
 /// </summary>
 /// <param name="WorkerId">The worker.</param>
 public sealed record WorkerLoadUpdate(ulong WorkerId)

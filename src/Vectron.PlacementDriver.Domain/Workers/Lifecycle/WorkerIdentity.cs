@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// <summary>Decides which worker an id belongs to.</summary>
 /// <remarks>
 /// A worker id is bound to the worker's disk, for two reasons. A worker fails if it starts on a disk that was written
-/// under another id. A worker that kept its id on an empty disk could vote twice in a Raft election. The Raft address
-/// identifies the disk, unless an operator declares the disk lost or the <c>data_incarnation</c> changes.
+/// under another id. Also, a worker that reused its id with an empty disk could vote twice in a Raft election. The Raft
+/// address identifies the disk, unless an operator declares the disk lost or the <c>data_incarnation</c> changes.
 /// </remarks>
 internal static class WorkerIdentity
 {

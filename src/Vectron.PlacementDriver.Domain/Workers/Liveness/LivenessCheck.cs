@@ -5,9 +5,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>Finds workers that have gone silent. Runs on the leader.</summary>
 /// <remarks>
-/// Silence counts only while the leader is able to receive heartbeats. Before that, the driver itself may have been
-/// down, and workers may take minutes to reconnect. So the leader reports a worker only after it has been listening for
-/// the whole timeout.
+/// Silence counts only while the leader is able to receive heartbeats. Before the leader was elected, the driver itself
+/// may have been down, and workers may take minutes to reconnect. So no worker is reported as silent until the leader
+/// has been listening for the whole timeout.
 /// </remarks>
 public static class LivenessCheck
 {

@@ -3,13 +3,16 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
-/// <summary>A worker's recent restarts and periods of silence. All times are by the cluster's clock.</summary>
+/// <summary>
+/// A worker's recent restarts and periods of silence, stored in <see cref="Worker.LastReturn"/>. All times are by the
+/// cluster's clock.
+/// </summary>
 /// <param name="Restarts">
 /// The number of consecutive restarts, each within ten minutes of the previous start. Restarts during maintenance do
 /// not count.
 /// </param>
 /// <param name="UnsteadyUntilUnixMs">
-/// A worker that keeps restarting is considered unstable, and gets no new replicas until this time; 0 if it is stable.
+/// The time until which a worker that keeps restarting counts as unstable and gets no new replicas; 0 if it is stable.
 /// </param>
 /// <param name="GraceUntilUnixMs">
 /// The end of the grace period that starts when a silent worker sends heartbeats again. Until then, repairs do not

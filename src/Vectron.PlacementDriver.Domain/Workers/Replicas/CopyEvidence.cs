@@ -19,6 +19,7 @@ internal static class CopyEvidence
     /// <summary>The indexes that a worker's replicas had applied before it restarted; null if unknown.</summary>
     public static ImmutableArray<ReplicaIndex>? GetIndexesBeforeRestart(PlacementDraft draft, Worker worker)
     {
+        // EarlierIndexes holds the indexes from before a previous restart, until they have been checked.
         if (worker.EarlierIndexes is not null || worker.Indexes is null)
         {
             return worker.EarlierIndexes;
@@ -164,7 +165,7 @@ internal static class CopyEvidence
         bool IsStalled(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
     }
 
-    // The last complete replica of a shard always stays complete, because it has the most data. Requests to that
+    // The last complete replica of a shard still counts as complete, because it has the most data. Requests to that
     // replica may fail, but that is better than empty results from an incomplete replica.
     private static void CheckMissedEntriesUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {

@@ -28,7 +28,7 @@ internal static class ReplicaLoads
 
         var known = worker.ShardLoads.AsSpan();
         var merged = ImmutableArray.CreateBuilder<ShardLoad>(Math.Min(reported.Length, worker.Shards.Count));
-        var nextKnown = 0;
+        var knownIndex = 0;
         foreach (var report in SortByShard(reported))
         {
             if (!worker.Shards.Contains(report.ShardId))
@@ -41,13 +41,13 @@ internal static class ReplicaLoads
                 merged.RemoveAt(merged.Count - 1);
             }
 
-            while (nextKnown < known.Length && known[nextKnown].ShardId < report.ShardId)
+            while (knownIndex < known.Length && known[knownIndex].ShardId < report.ShardId)
             {
-                nextKnown++;
+                knownIndex++;
             }
 
-            var isKnown = nextKnown < known.Length && known[nextKnown].ShardId == report.ShardId;
-            merged.Add(isKnown ? Smooth(known[nextKnown], report.Clamp()) : report.Clamp());
+            var isKnown = knownIndex < known.Length && known[knownIndex].ShardId == report.ShardId;
+            merged.Add(isKnown ? Smooth(known[knownIndex], report.Clamp()) : report.Clamp());
         }
 
         return merged.Count == known.Length && known.SequenceEqual(merged.ToArray()) ? worker.ShardLoads : merged.ToImmutable();

@@ -8,7 +8,7 @@ internal static class RunningReplicas
 {
     /// <summary>
     /// Clears a worker's list of stopped shards if the worker was silent for at least the down timeout. The worker then
-    /// gets the full timeout to start its shards again. Such a worker has not always been marked down: it may have been
+    /// gets the full timeout to start its shards again. Such a worker was not necessarily marked down: it may have been
     /// in maintenance, or the driver's leader may have been elected only recently.
     /// </summary>
     public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker) =>
@@ -40,7 +40,7 @@ internal static class RunningReplicas
         {
             if (!runningIds.Contains(id))
             {
-                stopped.Add(new StoppedShard(id, worker.StoppedSince(id) is var since and not 0 ? since : unixMs));
+                stopped.Add(new StoppedShard(id, worker.GetStoppedSinceUnixMs(id) is var since and not 0 ? since : unixMs));
             }
         }
 

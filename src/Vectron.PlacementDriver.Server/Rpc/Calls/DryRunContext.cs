@@ -22,7 +22,7 @@ internal sealed class DryRunContext(bool includePlan)
 
     /// <summary>Marks a call as a dry run.</summary>
     /// <exception cref="InvalidOperationException">
-    /// The call is not <c>DryRun</c>, so <c>Of</c> would not find its context.
+    /// The call's gRPC method is not <c>DryRun</c>. <see cref="Of"/> finds a context only for that method.
     /// </exception>
     public static DryRunContext Begin(ServerCallContext call, bool includePlan)
     {

@@ -30,7 +30,7 @@ internal static class RpcMetadata
     /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> if the write may have been applied.</summary>
     public const string Outcome = "vectron-outcome";
 
-    /// <summary>Trailer of a leader-only call that reached another node: the leader's gRPC address.</summary>
+    /// <summary>Trailer of a leader-only call that reached a non-leader node: the leader's gRPC address.</summary>
     public const string Leader = "vectron-leader";
 
     /// <summary>Outcome value: the write may or may not have been applied.</summary>

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 internal static class HealthDescription
 {
     /// <summary>
-    /// Describes the health of the cluster. The report limits its number of findings, so the message stays far below
+    /// Describes the health of the cluster. The report has a limited number of findings, so the message stays far below
     /// gRPC's 4 MiB limit.
     /// </summary>
     public static ClusterHealth Of(HealthReport report) => new()

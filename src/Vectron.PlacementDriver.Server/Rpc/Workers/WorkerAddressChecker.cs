@@ -24,7 +24,7 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
     private readonly Lock sync = new();
     private readonly Dictionary<string, (string OldGrpcAddress, long Timestamp)> addressChanges = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Checks a registration and returns it with the Raft address in its stored casing.</summary>
+    /// <summary>Checks a registration, and changes the letter case of its Raft address to match the stored address.</summary>
     /// <param name="state">The newest state on this node.</param>
     /// <param name="registration">The worker's registration.</param>
     public RegisterWorker CheckAndNormalize(PlacementSnapshot state, RegisterWorker registration)

@@ -67,6 +67,8 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
         var command = validator.EnsureValid(new Domain.Copies.MarkCopies(
             validator.ParseWorkerId(request.WorkerId), [.. request.ShardIds], request.VectorIds.Count == 0 ? null : [.. request.VectorIds]));
         var committed = await calls.ExecuteCommandAsync(command, request, context);
+
+        // For this command, Outcome.Id is the number of copies that were marked.
         return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
     }
 
@@ -79,6 +81,8 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
             request.Revision,
             [.. request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch))]));
         var committed = await calls.ExecuteCommandAsync(command, request, context);
+
+        // For this command, Outcome.Id is the number of copies that were confirmed.
         return new ConfirmCopiesResponse { Confirmed = (int)committed.Outcome.Id };
     }
 }

@@ -42,8 +42,8 @@ internal sealed class WorkerListCheck : IContractCheck
     {
         if (listedWorker.GrpcAddress != worker.GrpcAddress || listedWorker.RaftAddress != worker.RaftAddress)
         {
-            yield return $"is at {listedWorker.GrpcAddress} and {listedWorker.RaftAddress}, "
-                + $"but registered {worker.GrpcAddress} and {worker.RaftAddress}";
+            yield return $"is listed at {listedWorker.GrpcAddress} and {listedWorker.RaftAddress}, "
+                + $"but registered at {worker.GrpcAddress} and {worker.RaftAddress}";
         }
 
         var role = worker.IsSearchOnly ? "search_only" : "write";

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 /// Released versions deserialize snapshot lines by reflection. Source-generated deserialization must give the same
 /// results.
 /// </summary>
-public sealed class SnapshotPieceTests
+public sealed class SnapshotChunkTests
 {
     private static readonly JsonTypeInfo<SnapshotLine> ReflectionTypeInfo = (JsonTypeInfo<SnapshotLine>)
         new JsonSerializerOptions(DomainJson.Default.Options) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() }

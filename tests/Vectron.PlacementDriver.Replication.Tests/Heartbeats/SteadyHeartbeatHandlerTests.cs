@@ -10,14 +10,14 @@ using Vectron.PlacementDriver.Replication.Proposals;
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 
 /// <summary>Tests which heartbeats the leader answers without a log entry.</summary>
-public sealed class SteadyHeartbeatsTests
+public sealed class SteadyHeartbeatHandlerTests
 {
     private const long LastHeartbeatUnixMs = 1_000_000;
 
     private readonly PlacementStateMachine machine = new();
     private readonly RecordHeartbeat heartbeat = new(1, WorkerLoad.None, [], [], [], []);
 
-    public SteadyHeartbeatsTests()
+    public SteadyHeartbeatHandlerTests()
     {
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
         var registration = new RegisterWorker("worker:1", "worker:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
@@ -33,10 +33,10 @@ public sealed class SteadyHeartbeatsTests
     {
         var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + silentMs));
         var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
-        var heartbeats = new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System);
+        var handler = new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System);
         var appendedProposals = ImmutableArray<Domain.Proposal>.Empty;
 
-        var response = await heartbeats.TryAnswerAsync(heartbeat, key: null);
+        var response = await handler.TryAnswerAsync(heartbeat, key: null);
         _ = await new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System)
             .HandleBatchAsync([new Domain.Proposal(Guid.Empty, heartbeat)], AppendAsync, CancellationToken.None);
 

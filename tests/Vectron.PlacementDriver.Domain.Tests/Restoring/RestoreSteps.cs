@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Settings;
 namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 
 /// <summary>Helpers that send a backup to a cluster under test.</summary>
-internal static class RestoreHelpers
+internal static class RestoreSteps
 {
     /// <summary>The identity of the new cluster.</summary>
     public static ClusterIdentity NewIdentity { get; } = new(8, new string('8', 32));

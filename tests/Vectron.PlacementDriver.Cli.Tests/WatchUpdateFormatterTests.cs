@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-public sealed class ChangeLinesTests
+public sealed class WatchUpdateFormatterTests
 {
     [Theory]
     [InlineData(0, 0, "shard 1 of docs: epoch 1 -> 2")]
