@@ -6,7 +6,7 @@ COPY global.json Directory.Build.props .editorconfig ./
 COPY .ci/native .ci/
 COPY protos protos
 COPY src src
-# The commit that -version names, if given.
+# Optional: the commit that -version prints.
 ARG SourceRevisionId
 # The lock files decide which packages are used; anything else fails the build. The simulator brings its own .NET runtime.
 RUN bash .ci/native /native \
@@ -18,14 +18,14 @@ RUN bash .ci/native /native \
 
 # Only the system libraries that native programs need, and a shell.
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble
-# Named volumes take over the owner of the directory that they are mounted on.
+# A named volume inherits the owner of the directory that it is mounted on.
 RUN groupadd --system --gid 10001 vectron \
     && useradd --system --uid 10001 --gid vectron --home-dir /data --no-create-home --shell /usr/sbin/nologin vectron \
     && mkdir /data /backups \
     && chown vectron:vectron /data /backups
 COPY --from=build /app /app
 RUN ln -s /app/cli/vectron-pd /app/simulator/vectron-simulator /usr/local/bin/
-# The diagnostics socket would need a writable /tmp.
+# .NET diagnostics are off, because their socket would need a writable /tmp.
 ENV VECTRON_PD_DATA_DIR=/data \
     DOTNET_EnableDiagnostics=0
 USER vectron
@@ -33,7 +33,7 @@ WORKDIR /data
 VOLUME /data
 EXPOSE 6001 7001 8001
 STOPSIGNAL SIGTERM
-# Asks /readyz on -http-addr; it reads the same environment as the node, so settings belong there, not in the command.
+# The health check calls /readyz on -http-addr. It cannot see the node's arguments, so put settings in the environment.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=15s --retries=3 \
     CMD ["/app/vectron-placementdriver", "healthcheck"]
 ENTRYPOINT ["/app/vectron-placementdriver"]

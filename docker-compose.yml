@@ -1,6 +1,6 @@
 # A cluster of three nodes on one machine. Workers and gateways in the same network dial pd1:6001, pd2:6001 or pd3:6001:
 # every node serves every call. From this machine: localhost:6001, :6002 and :6003; the web page: http://localhost:8001,
-# :8002 and :8003. With --profile demo a simulated fleet comes to life, with --profile monitoring Prometheus
+# :8002 and :8003. --profile demo adds simulated workers and gateways. --profile monitoring adds Prometheus
 # (http://localhost:9090) and Grafana (http://localhost:3000).
 x-logging: &logging
   # Docker keeps logs without limit unless told otherwise.
@@ -13,7 +13,7 @@ x-node: &node
   image: vectron-placementdriver
   build: .
   restart: unless-stopped
-  # Longer than -shutdown-timeout, so that calls end and leadership is handed over.
+  # Longer than -shutdown-timeout, so that running calls finish and leadership is handed over.
   stop_grace_period: 20s
   mem_limit: 1g
   cpus: 1.0
@@ -30,18 +30,18 @@ x-node: &node
     - no-new-privileges:true
 
 x-settings: &settings
-  # With TLS, the certificates name this number.
+  # With TLS, the certificates must contain this number.
   VECTRON_PD_CLUSTER_ID: ${VECTRON_PD_CLUSTER_ID:-1}
   VECTRON_PD_INITIAL_MEMBERS: 1:pd1:7001,2:pd2:7001,3:pd3:7001
   VECTRON_PD_GRPC_ADDR: 0.0.0.0:6001
   VECTRON_PD_RAFT_ADDR: 0.0.0.0:7001
   VECTRON_PD_HTTP_ADDR: 0.0.0.0:8001
-  # Plain text, which nodes refuse beyond loopback unless told that the network is trusted. Here it is the compose network,
-  # and what is published is published on loopback alone. docs/security.md shows how to turn TLS on.
+  # Nodes refuse unencrypted traffic beyond loopback unless the network is declared trusted. Here the nodes use only the
+  # compose network, and their ports are published only on loopback. docs/security.md shows how to turn TLS on.
   VECTRON_PD_INSECURE: "true"
   # Hourly backups of the placement, not of the vectors: docs/backups.md.
   VECTRON_PD_BACKUP_DIR: /backups
-  # Passed on when it is set: docs/upgrading.md, "Keep the way back open".
+  # Passed through from the host's environment, if set. See docs/upgrading.md, "Keep the way back open".
   VECTRON_PD_MAX_FEATURE_LEVEL:
 
 services:
@@ -84,8 +84,8 @@ services:
       - 127.0.0.1:6003:6001
       - 127.0.0.1:8003:8001
 
-  # Twelve workers that found shards, elect leaders and beat, and gateways that look vectors up, for a day. They beat each
-  # second, five times as often as real ones, so that what moves by heartbeats can be watched.
+  # Simulates twelve workers that start shards and elect leaders, and gateways that look up vectors, for one day. The workers
+  # send a heartbeat every second, five times as often as real ones, so that changes are quick enough to watch.
   demo:
     image: vectron-placementdriver
     profiles: [demo]
@@ -99,7 +99,7 @@ services:
       pd3: *ready
     environment:
       DOTNET_EnableDiagnostics: "0"
-    # The image's check asks a node, and this container runs none.
+    # The image's health check queries a node, but this container does not run one.
     healthcheck:
       disable: true
     mem_limit: 512m
@@ -122,7 +122,7 @@ services:
     ports:
       - 127.0.0.1:9090:9090
 
-  # Nobody but this machine reaches it: everybody may look, and nothing can be changed.
+  # Grafana is reachable only from this machine. It needs no login and is read-only.
   grafana:
     image: grafana/grafana:12.3.0
     profiles: [monitoring]

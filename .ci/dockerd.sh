@@ -1,5 +1,5 @@
 # Sourced by .ci/image and .ci/compose. Starts a private dockerd, and removes it with all its data when the script ends.
-# Ends the script as skipped where dockerd cannot run: it needs root and Debian.
+# dockerd needs root and Debian. If it cannot run, the calling script prints "skipped" and exits with 0.
 say() { printf '\n-- %s\n' "$*"; }
 fail() { echo "!! $*"; exit 1; }
 skip() { echo "skipped: $*"; exit 0; }
@@ -26,7 +26,7 @@ finish() {
 }
 trap finish EXIT
 
-# Fills a build context with this machine's .NET.
+# Copies the given folders of this machine's .NET installation into a Docker build context.
 copy_dotnet() { # CONTEXT FOLDERS_OF_DOTNET...
   local target=$1/dotnet
   shift

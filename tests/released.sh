@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# The released programs, built from the history. tests/released-commits has a line for each, oldest first: commit and feature level.
+# Builds released versions from the git history. tests/released-commits lists their commits and feature levels, oldest first.
 # Each is built once and kept in artifacts/released. RELEASE is one of these commits; the default is the newest.
 #   released.sh commit [RELEASE]   prints its commit
 #   released.sh level [RELEASE]    prints its feature level
 #   released.sh program [RELEASE]  builds the node's program and prints its folder
-#   released.sh record [TEST]      has the newest release record what it does, says and offers into the golden files of
-#                                  Compatibility.Tests: all, or those of the tests whose names contain TEST
+#   released.sh record [TEST]      records the newest release's behaviour, output and interfaces in the golden files of
+#                                  Compatibility.Tests. With TEST, it runs only the tests whose names contain TEST
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
@@ -24,13 +24,13 @@ case $1 in
 esac
 
 commit=$(git rev-parse --verify --quiet "$release^{commit}") ||
-  { echo "the released commit $release is not in this clone: git fetch --unshallow" >&2; exit 1; }
+  { echo "the released commit $release is not in this clone: run git fetch --unshallow" >&2; exit 1; }
 folder=$root/artifacts/released/$commit
 mkdir -p "$folder"
 exec 9>"$folder/lock"
 flock 9
 
-source_of_release() {
+extract_release_source() {
   [ -d "$folder/source" ] && return
   rm -rf "$folder/source.new" && mkdir "$folder/source.new"
   git archive "$commit" | tar -x -C "$folder/source.new"
@@ -40,8 +40,8 @@ source_of_release() {
 case $1 in
   program)
     if [ ! -d "$folder/program" ]; then
-      source_of_release
-      # Its version names the commit, as in the release.
+      extract_release_source
+      # SourceRevisionId puts the commit into the program's version, as in the real release.
       dotnet publish "$folder/source/src/Vectron.PlacementDriver.Server" -c Release -o "$folder/program.new" \
         -p:RunAnalyzers=false -p:SourceRevisionId="$commit" -v quiet -clp:NoSummary >&2
       mv "$folder/program.new" "$folder/program"
@@ -49,8 +49,8 @@ case $1 in
     echo "$folder/program"
     ;;
   record)
-    source_of_release
-    # Today's tests against the program of then. Those of upgrades record nothing.
+    extract_release_source
+    # Run the current tests against the released source. The upgrade tests are left out, because they record nothing.
     tests=tests/Vectron.PlacementDriver.Compatibility.Tests
     rm -rf "${folder:?}/source/$tests" && mkdir -p "$folder/source/$tests"
     tar -c --exclude=bin --exclude=obj --exclude=Upgrades "$tests" | tar -x -C "$folder/source"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# rolling-upgrade.sh [RELEASE]: replaces the nodes of a cluster of a released program by those of this work tree, back, and again,
-# while workers, clients and watchers are busy. RELEASE is a commit from tests/released-commits; the default is the newest.
+# rolling-upgrade.sh [RELEASE]: upgrades a cluster from a release to this work tree's build, rolls it back and upgrades it
+# again, while workers, clients and watchers are active. RELEASE is a commit from tests/released-commits (default: the newest).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 VECTRON_RELEASE=$(tests/released.sh commit "${1:-}")

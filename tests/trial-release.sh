@@ -1,24 +1,24 @@
 #!/usr/bin/env bash
-# Tries what the next release may change, in a scratch work tree of the present commit: from a new feature level on there are a
-# new command, a changed decision and a new member of the state, and every sentence in Domain but those of Level1Messages has
-# other words.
-#   trial-release.sh                          must pass, the rolling upgrade included
-#   trial-release.sh command|decision|member  leaves the level out of one of them, and must fail
+# Runs the compatibility checks on a mock next release, in a scratch work tree of the current commit. The mock release adds
+# a feature level with a new command, a changed decision and a new member of the state. It also rewords the messages in
+# Domain, except those in Level1Messages.
+#   trial-release.sh                          must pass, including the rolling upgrade
+#   trial-release.sh command|decision|member  enables that change without the new feature level, and must fail
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
-root=$PWD early=${1:-} tree=$(mktemp -d)
+root=$PWD ungated_change=${1:-} tree=$(mktemp -d)
 trap 'git -C "$root" worktree remove --force "$tree"' EXIT
 git worktree add --quiet --detach --force "$tree" HEAD
-# The released program is built once for all.
+# Share the build of the released program with the main work tree, so that it is built only once.
 mkdir -p artifacts/released "$tree/artifacts" && ln -s "$root/artifacts/released" "$tree/artifacts/released"
 cd "$tree"
 domain=src/Vectron.PlacementDriver.Domain
 
 next=$(($(tests/released.sh level) + 1))
-level() { [ "$early" = "$1" ] && echo 1 || echo $next; }
+level() { [ "$ungated_change" = "$1" ] && echo 1 || echo $next; }
 replace() { # FILE PATTERN TEXT
-  grep -q "$2" "$1" || { echo "$1 has no line like $2" >&2; exit 2; }
+  grep -q "$2" "$1" || { echo "$1 has no line that matches $2" >&2; exit 2; }
   sed -i "s/$2/$3/" "$1"
 }
 check() { # PROJECT FILTER
@@ -55,10 +55,10 @@ replace $domain/Workers/Worker.cs '^    public required ulong Id ' \
   '    [Upgrades.SinceLevel(Upgrades.FeatureLevels.TrialMember)]\n    public int Trial { get; init; } = 7;\n\n&'
 check Domain.Tests 'GoldenFileTests.Commands_AddedAfterTheFirstRelease|GoldenFileTests.Write_Snapshot'
 
-# Whatever the state holds is put into other words.
+# Reword every message that the state can hold.
 sed -i 's/\(MessageCode\.[A-Za-z]*, "\)/\1so: /' $domain/Messages/EnglishMessages.*.cs
 check Compatibility.Tests Histories
 
-# What refuses commands before they are proposed has other words too. None of these is a word of C#.
+# Also reword the messages that refuse a command before it is proposed. The replaced words are not C# keywords.
 find $domain -name '*.cs' ! -name Level1Messages.cs -exec sed -i 's/ the / that /g; s/ of / out of /g; s/ has / now has /g; s/ are / are now /g' {} +
 check Compatibility.Tests RollingUpgradeTests

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Two figures of docs/reliability.md: certificates replaced under load, and HTTP abused in every way that the tests know.
-# security-figures.sh [rotation|abuse|all] [ROTATIONS] [SECONDS]; with the defaults, 30 rotations and 10 s for each kind of
-# abuse, about five minutes. The machine should be quiet: latencies are compared.
+# Measures two results in docs/reliability.md: certificate rotation under load, and each kind of HTTP abuse in the tests.
+# security-figures.sh [rotation|abuse|all] [ROTATIONS] [SECONDS]. The defaults are 30 rotations and 10 s for each kind of
+# abuse, which takes about five minutes. Run it on an idle machine, because it compares latencies.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 what=${1:-all} rotations=${2:-30} seconds=${3:-10}

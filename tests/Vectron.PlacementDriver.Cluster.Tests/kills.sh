@@ -2,7 +2,7 @@
 # kills.sh all|leader MINUTES [REPORT]: repeats a kill test until the time is up, with 50 kills per cluster.
 # "all" kills every node after an acknowledgement and restarts a majority. "leader" kills the leader and times the next write.
 # Each cluster appends a line to REPORT (artifacts/kills-all.jsonl or kills-leader.jsonl), so results accumulate.
-# VECTRON_NODES sets the cluster size (3), and BINARY the built test library to run (this one).
+# VECTRON_NODES sets the cluster size (default: 3). BINARY selects the built test library (default: this project).
 # Prints the totals at the end. If a run fails, it keeps that run's log and exits with 1.
 set -uo pipefail
 cd "$(dirname "$0")"
@@ -38,7 +38,7 @@ gaps = sorted(gap for run in runs for gap in run.get("GapsMs", []))
 if cycles:
     print(f'{cycles} cycles on {len(runs)} clusters in {minutes:.0f} minutes: {sum(run["Acknowledged"] for run in runs)} acknowledged writes, 0 lost')
 if gaps:
-    print(f'{len(gaps)} kills on {len(runs)} clusters in {minutes:.0f} minutes, first write after: median {gaps[len(gaps) // 2]:.0f} ms, '
-          f'99th percentile {gaps[math.ceil(len(gaps) * 0.99) - 1]:.0f} ms, greatest {gaps[-1]:.0f} ms')
+    print(f'{len(gaps)} kills on {len(runs)} clusters in {minutes:.0f} minutes, time to the first write: median {gaps[len(gaps) // 2]:.0f} ms, '
+          f'99th percentile {gaps[math.ceil(len(gaps) * 0.99) - 1]:.0f} ms, maximum {gaps[-1]:.0f} ms')
 PY
 exit $((failed > 0))

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# seeds.sh FIRST LAST [REPORT]: plays random scenarios in virtual time, in batches of 200 seeds. Each batch adds a line to
+# seeds.sh FIRST LAST [REPORT]: runs random scenarios in virtual time, in batches of 200 seeds. Each batch adds a line to
 # REPORT (default: artifacts/seeds.jsonl). Later runs skip batches that passed. A failed batch's output is kept next to REPORT.
 # BINARY selects the built test library (default: this project, in Release). Prints the totals, and exits with 1 on failure.
 set -uo pipefail
