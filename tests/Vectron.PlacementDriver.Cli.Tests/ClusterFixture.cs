@@ -25,7 +25,9 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h", "-shards-per-collection", "4");
+        // With the default election timeouts, a busy machine causes elections and "disk-slow" findings during the tests.
+        cluster = await ProcessCluster.StartAsync(
+            3, "-unhealthy-after", "1h", "-shards-per-collection", "4", "-election-timeout-min", "2s", "-election-timeout-max", "3s");
         for (var i = 1; i <= WorkerCount; i++)
         {
             await Nodes[0].Client.RegisterWorkerAsync(new RegisterWorkerRequest
@@ -51,6 +53,12 @@ public sealed class ClusterFixture : IAsyncLifetime
     /// <summary>Runs the CLI against all nodes.</summary>
     internal Task<CliRun> RunAsync(params string[] arguments) =>
         InProcessCli.RunAsync([.. arguments, "--address", Addresses]);
+
+    /// <summary>Waits until every member follows the same leader. A leadership transfer returns before that.</summary>
+    internal Task WaitUntilAllMembersServeAsync() => Eventually.ResultAsync(
+        () => Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest()).ResponseAsync,
+        status => status.Nodes.Where(node => node.Member).All(node => node is { Problem: "", WaitingFor: "" })
+            && status.Nodes.Where(node => node.Member).DistinctBy(node => node.Term).Count() == 1);
 
     /// <summary>Sends a heartbeat from each worker to acknowledge the retirement of deleted shards.</summary>
     internal async Task AcknowledgeDeletedShardsAsync()

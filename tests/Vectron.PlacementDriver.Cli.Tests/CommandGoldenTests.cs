@@ -157,7 +157,12 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await CheckDryRunAsync("worker-drain", "worker", "drain", "4");
         await CheckJsonAsync("worker-drain-dry-run", "worker", "drain", "4", "--dry-run");
         await CheckTableAndJsonAsync("worker-drain", "worker", "drain", "4");
-        await CheckTableAsync("worker-drain-wait", "worker", "drain", "4", "--wait", "--wait-timeout", "1s");
+
+        // Retry, because on a busy machine the wait may time out before the command has seen any progress.
+        var timedOut = await Eventually.ResultAsync(
+            () => cluster.RunAsync("worker", "drain", "4", "--wait", "--wait-timeout", "1s"),
+            run => !run.Output.Contains("the progress is not known", StringComparison.Ordinal));
+        ShouldMatchGolden("worker-drain-wait", timedOut);
         await CheckDryRunAsync("worker-undrain", "worker", "undrain", "4");
         await CheckTableAndJsonAsync("worker-undrain", "worker", "undrain", "4");
         await CheckDryRunAsync("worker-remove", "worker", "remove", "5");
@@ -238,6 +243,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
             if (status.LeaderNodeId == nodeId)
             {
                 await cluster.RunAsync("leader", "transfer");
+                await cluster.WaitUntilAllMembersServeAsync();
             }
 
             return status.LeaderNodeId != 0 && status.LeaderNodeId != nodeId;

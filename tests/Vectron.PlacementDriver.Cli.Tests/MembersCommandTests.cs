@@ -11,6 +11,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     {
         var before = await cluster.RunAsync("leader");
         var run = await cluster.RunAsync("leader", "transfer");
+        await cluster.WaitUntilAllMembersServeAsync();
         var after = await cluster.RunAsync("leader");
 
         GoldenOutput.ShouldEqual("leader-transfer", run, cluster, maskNumbers: true);

@@ -87,14 +87,15 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
         await using var newCluster = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
         var address = string.Join(',', newCluster.Nodes.Select(node => node.Addresses.Grpc));
         var leader = await newCluster.GetLeaderAsync();
+        var initialRevision = (await newCluster.Nodes[0].GetStateAsync()).GetProperty("revision").GetInt64();
         using var restoreProcess = CliProcess.Start("restore", BackupPath, "--yes", "-o", "json", "--address", address);
         restoreProcess.StandardInput.Close();
         var output = restoreProcess.StandardOutput.ReadToEndAsync();
         var errors = restoreProcess.StandardError.ReadToEndAsync();
 
-        // The kill may hit any phase of the restore: checking, sending or finishing.
+        // The kill may hit the restore while it is sending or finishing.
         await Eventually.TrueAsync(
-            async () => (await newCluster.Nodes[0].GetStateAsync()).GetProperty("revision").GetInt64() > 4 || restoreProcess.HasExited,
+            async () => (await newCluster.Nodes[0].GetStateAsync()).GetProperty("revision").GetInt64() > initialRevision || restoreProcess.HasExited,
             () => "the restore should begin");
         await leader.KillAsync();
         await restoreProcess.WaitForExitAsync();

@@ -83,7 +83,7 @@ public sealed class MixedClusterTests
         () => node.Output);
 
     private static bool HasSnapshot(string directory) =>
-        Directory.EnumerateFiles(Path.Combine(directory, "snapshots")).Any();
+        Directory.EnumerateFiles(Path.Combine(directory, "snapshots"), "*.snapshot").Any();
 
     private static CallOptions CreateCallOptions() => new(deadline: DateTime.UtcNow.AddSeconds(10));
 }

@@ -26,10 +26,10 @@ public sealed class ReadmissionTests
 
         (await ReadmitAsync(otherFollower, wipedNode.NodeId, new string('0', 32))).Code.Should().Be(1, "no node has that incarnation");
         (await ReadmitAsync(otherFollower, wipedNode.NodeId, "nonsense")).Code.Should().Be(2);
-        var firstResult = await ReadmitAsync(otherFollower, wipedNode.NodeId, incarnation);
+        var firstResult = await ReadmitWhenAvailableAsync(otherFollower, wipedNode.NodeId, incarnation);
         firstResult.Code.Should().Be(0, firstResult.Output);
         await wipedNode.WaitUntilReadyAsync();
-        var repeatedResult = await ReadmitAsync(otherFollower, wipedNode.NodeId, incarnation);
+        var repeatedResult = await ReadmitWhenAvailableAsync(otherFollower, wipedNode.NodeId, incarnation);
         repeatedResult.Code.Should().Be(0, repeatedResult.Output);
         (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
 
@@ -56,7 +56,12 @@ public sealed class ReadmissionTests
         wipedNode.Start();
 
         await wipedNode.WaitUntilReadyAsync();
-        leader.Output.Should().Contain("restarted with an empty data directory");
+
+        // Only a leader logs this, but the leader may have changed while it had only one follower.
+        await Eventually.TrueAsync(
+            () => Task.FromResult(cluster.Nodes.Any(node =>
+                node != wipedNode && node.Output.Contains("restarted with an empty data directory", StringComparison.Ordinal))),
+            () => $"the leader should log that it found the wiped node; the first leader printed:\n{leader.Output}");
         (await cluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
         await leader.KillAsync();
         await Eventually.TrueAsync(
@@ -74,4 +79,11 @@ public sealed class ReadmissionTests
             "readmit", "-grpc-addr", viaNode.Addresses.Grpc, $"{nodeId}", incarnation);
         return (exitCode, output + error);
     }
+
+    // A leader with only one follower resigns when a single append is late, and the command does not wait for the next
+    // leader. Any other failure is returned at once.
+    private static Task<(int Code, string Output)> ReadmitWhenAvailableAsync(DriverProcess viaNode, ulong nodeId, string incarnation) =>
+        Eventually.ResultAsync(
+            () => ReadmitAsync(viaNode, nodeId, incarnation),
+            result => !result.Output.Contains("(Unavailable)", StringComparison.Ordinal));
 }

@@ -32,12 +32,12 @@ public sealed class SecureClusterTests
             async () => (await GetLeaderAsync(cluster, survivor)).IsRunning, () => "another node should become the leader");
 
         // The audit log records the operator's refused call, with the caller, the method and the outcome.
-        AssertLogged(cluster.Nodes[0], "Audit: operator/anna from ");
-        AssertLogged(
+        await WaitForOutputAsync(cluster.Nodes[0], "Audit: operator/anna from ");
+        await WaitForOutputAsync(
             cluster.Nodes[0],
             "called /vectron.placementdriver.v1.PlacementService/CreateCollection { \"name\": \"docs\", \"dimension\": 4 }: FailedPrecondition");
-        AssertLogged(cluster.Nodes[0], "Audit: operator/tom from ");
-        AssertLogged(cluster.Nodes[0], "Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
+        await WaitForOutputAsync(cluster.Nodes[0], "Audit: operator/tom from ");
+        await WaitForOutputAsync(cluster.Nodes[0], "Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
         foreach (var node in cluster.Nodes)
         {
             foreach (var secret in GetSecrets(cluster))
@@ -81,6 +81,9 @@ public sealed class SecureClusterTests
         string[] readmitCommand = ["readmit", "-grpc-addr", node.Addresses.Grpc];
         string[] unknownIncarnation = ["2", new string('0', 32)];
 
+        // A follower can redirect readmit only after the leader has announced its address.
+        _ = await GetLeaderAsync(cluster, node);
+
         (await RunServerCommandAsync(["healthcheck", "-http-addr", node.Addresses.Http, .. certificateArguments])).Should().Be((0, "ready\n"));
         (await RunServerCommandAsync([.. readmitCommand, .. certificateArguments, .. unknownIncarnation])).Output.Should().Contain("runs with incarnation");
         (await RunServerCommandAsync([.. readmitCommand, .. trustArguments, "-token-file", Path.Combine(authority.Directory, "token"), .. unknownIncarnation]))
@@ -115,8 +118,8 @@ public sealed class SecureClusterTests
         }
     }
 
-    private static void AssertLogged(DriverProcess node, string text) =>
-        node.Output.Contains(text, StringComparison.Ordinal).Should().BeTrue($"node {node.NodeId} should log: {text}");
+    private static Task WaitForOutputAsync(DriverProcess node, string text) => Eventually.TrueAsync(
+        () => Task.FromResult(node.Output.Contains(text, StringComparison.Ordinal)), () => $"node {node.NodeId} should log: {text}");
 
     // Returns the operator's token and the base64 lines of the private keys.
     private static IEnumerable<string> GetSecrets(SecureCluster cluster) => Directory.GetFiles(cluster.Authority.Directory, "*.key")

@@ -144,14 +144,17 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 
             isLeader = true;
             index = content.LastIndex + 1;
+
+            // Record the trace first, because a replication round may send the entry as soon as it is in the log.
+            if (entryCopy.Context is PendingBatch { TraceSpan: { } trace })
+            {
+                Traced.Add(index, trace.Context);
+            }
+
             AddPendingEntry(index, entryCopy);
         }
 
         ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
-        if (entryCopy.Context is PendingBatch { TraceSpan: { } trace })
-        {
-            Traced.Add(index, trace.Context);
-        }
 
         // Write in the background, so that the caller can send the entry to the followers meanwhile.
         if (Interlocked.Exchange(ref isWriteScheduled, 1) == 0)

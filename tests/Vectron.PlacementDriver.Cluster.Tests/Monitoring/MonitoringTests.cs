@@ -95,9 +95,12 @@ public sealed class MonitoringTests
                     exported.Add(await http.GetStringAsync(new Uri($"http://{node.Addresses.Http}/metrics")));
                 }
 
-                return exported.HelpByFamily.ContainsKey("vectron_pd_snapshot_duration_seconds");
+                // Only a leader exports the peer gauges, so a scrape during an election lacks them.
+                return exported.HelpByFamily.ContainsKey("vectron_pd_snapshot_duration_seconds")
+                    && exported.GetLabelNames("vectron_pd_peer_reachable") is not null
+                    && exported.GetLabelNames("vectron_pd_peer_lag") is not null;
             },
-            () => "a snapshot should be written");
+            () => "a snapshot should be written, and a leader should export its peer gauges");
         return exported;
     }
 }
