@@ -18,10 +18,10 @@ internal sealed class FirstStart(
     private volatile string problem = "";
 
     /// <summary>Why this node cannot join yet, as a message for the operator.</summary>
-    public string WaitReason => problem is { Length: > 0 } found ? found : "waiting for the other initial members to answer";
+    public string WaitReason => Problem is { Length: > 0 } found ? found : "waiting for the other initial members to answer";
 
     /// <summary>The problems found in the initial members' responses; empty before the first round.</summary>
-    public string Problem => problem;
+    public string Problem => problem is { Length: > 0 } found ? $"waiting for {found}" : "";
 
     /// <summary>
     /// Logs a warning if the configured initial members are ignored because the stored member list differs from them.
