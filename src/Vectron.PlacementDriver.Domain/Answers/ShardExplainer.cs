@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -117,7 +118,8 @@ public static class ShardExplainer
         var decisions = DeciderChain.Explain(request);
         return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
             ? ($"Not on worker {InvariantText.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Reason}.", decisions)
-            : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard and currently holds {context.InFlight.GetProjectedReplicaCount(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);
+            : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard and currently holds {context.InFlight.GetProjectedReplicaCount(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity.")
+                + (FailedStartDecider.ShouldAvoid(snapshot, candidate) ? " But " + MessageCode.DeciderAvoidedAfterFailedStart.With(candidate.Id) + "." : ""), decisions);
     }
 
     // Finds the most urgent move that the shard needs: a repair, an additional replica, or a drain.

@@ -54,16 +54,23 @@ internal static class ShardOutlook
         string FormatTimeAgo(long unixMs) => Wording.FormatDuration(snapshot.ClockUnixMs - unixMs) + " ago";
     }
 
-    private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard) =>
-        MovePlanner.PlanAll(snapshot with { Pauses = [] }).FirstOrDefault(start => start.ShardId == shard.Id) is { } planned
-            ?
-            [
-                $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
-                MovePlanner.Plan(snapshot).Any(start => start.ShardId == shard.Id) ? "It starts next."
-                    : snapshot.Pauses.IsEmpty || MovePlanner.PlanAll(snapshot).Any(start => start.ShardId == shard.Id) ? "It waits until fewer moves are in progress."
-                    : $"It waits: an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
-            ]
-            : null;
+    private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (MovePlanner.PlanAll(snapshot with { Pauses = [] }).FirstOrDefault(start => start.ShardId == shard.Id) is not { } planned)
+        {
+            return null;
+        }
+
+        return
+        [
+            $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
+            MovePlanner.Plan(snapshot).Any(IsSameMove) ? "It starts next."
+                : snapshot.Pauses.IsEmpty || MovePlanner.PlanAll(snapshot).Any(IsSameMove) ? "It waits until fewer moves are in progress."
+                : $"It waits: an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
+        ];
+
+        bool IsSameMove(MoveStart start) => start.ShardId == shard.Id && start.Kind == planned.Kind;
+    }
 
     private static IEnumerable<string> DescribeWaits(MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers)
     {

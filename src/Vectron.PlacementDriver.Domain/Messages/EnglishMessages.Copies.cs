@@ -10,7 +10,7 @@ internal static partial class EnglishMessages
 
     private static (MessageCode Code, string Template)[] Copies =>
     [
-        (MessageCode.WorkersWithoutCopy, "whose copy might be empty"),
+        (MessageCode.WorkersWithoutCopy, "at risk of an empty copy"),
         (MessageCode.DeciderCopy,
             "a new copy of shard {1} on worker {0} might be empty, so it cannot replace a complete one"),
         (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),

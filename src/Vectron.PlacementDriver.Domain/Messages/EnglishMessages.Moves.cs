@@ -20,6 +20,7 @@ internal static partial class EnglishMessages
         (MessageCode.CancelledByOperator, "an operator cancelled it"),
         (MessageCode.DeciderMoveEndedLately,
             "a move of shard {1} to worker {0} was given up recently, so it is not retried for {2} min"),
+        (MessageCode.DeciderAvoidedAfterFailedStart, "a shard recently failed to start on worker {0}, so other workers are preferred"),
         (MessageCode.ShardNotFound, "shard {0} not found"),
         (MessageCode.ShardNotIntact,
             "shard {0} has {2} replicas ({1} live) and needs exactly {3}, all live: it cannot move until it is repaired"),

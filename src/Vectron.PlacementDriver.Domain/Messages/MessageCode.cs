@@ -114,5 +114,5 @@ internal enum MessageCode
     TooFewWorkersForCollection, RequestedByOperator, CancelledByOperator, ShardNotFound, ShardNotIntact, NoMoveToCancel,
     RemovalAlreadyServed, MoveAlreadyRolledBack, CancelWouldLoseCopy, DeciderMoveEndedLately,
     PlanFullDisk, PlanCrowdedZone, PlanCrowdedRack, WorkersUnsteady, DeciderSteady, DeciderUnsteady, WorkersWithoutSpace,
-    DeciderHasSpace, DeciderSpacePromised, DeciderNoSpace,
+    DeciderHasSpace, DeciderSpacePromised, DeciderNoSpace, DeciderAvoidedAfterFailedStart,
 }

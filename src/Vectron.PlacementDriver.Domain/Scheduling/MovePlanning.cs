@@ -16,7 +16,6 @@ internal sealed class MovePlanning
     private readonly SortedDictionary<ulong, bool> isCutOffByWorkerId = [];
     private CandidatePool? pool;
     private ulong[]? safeShardIds;
-    private bool? hasWorkersToAvoid;
 
     public MovePlanning(PlacementSnapshot snapshot, bool enforcesMoveLimits)
     {
@@ -127,12 +126,16 @@ internal sealed class MovePlanning
 
         var isThrottled = false;
         var minSeparation = neighbourLimit == (1, 0) ? Separation.Zone : Separation.Worker;
+        var target = FindTarget(CanReceive);
 
-        // A worker that failed to start one shard will probably fail again, so it is used only if no other worker can be.
-        var target = FindTarget(candidate => !ShouldAvoid(candidate.Worker) && CanReceive(candidate));
-        if (target is null && !isThrottled && (hasWorkersToAvoid ??= Context.Eligible.Any(ShouldAvoid)))
+        // A worker that failed to start one shard will probably fail again. Use another worker, unless that would
+        // spread the replicas less widely.
+        if (target is not null && FailedStartDecider.ShouldAvoid(Snapshot, target.Worker))
         {
-            target = FindTarget(CanReceive);
+            var neighbours = CountNeighbours(target);
+            isThrottled = false;
+            target = FindTarget(other => !FailedStartDecider.ShouldAvoid(Snapshot, other.Worker) && CountNeighbours(other).CompareTo(neighbours) <= 0 && CanReceive(other))
+                ?? (isThrottled ? null : target);
         }
 
         if (target is null)
@@ -142,6 +145,8 @@ internal sealed class MovePlanning
 
         Add(shard, kind, sourceId, target, reason);
         return null;
+
+        (int InZone, int InRack) CountNeighbours(Candidate candidate) => Topology.CountNeighbours(Snapshot, shard, candidate.Worker.Location, sourceId);
 
         Candidate? FindTarget(Func<Candidate, bool> canReceive) => Targets.Find(
             shard, kind, sourceId, neighbourLimit, canReceive, isAcceptable => Pool.FindBest(GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable));
@@ -222,9 +227,6 @@ internal sealed class MovePlanning
 
         return others;
     }
-
-    private bool ShouldAvoid(Worker worker) =>
-        Snapshot.FeatureLevel >= FeatureLevels.ReturningWorkers && FailedStartDecider.HasRecentFailure(worker, Snapshot.ClockUnixMs);
 
     private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
         !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)

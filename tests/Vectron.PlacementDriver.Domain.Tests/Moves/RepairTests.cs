@@ -208,10 +208,8 @@ public sealed class RepairTests
         cluster.Register(4);
         workers.DeadWorkers.Add(1);
         workers.FailingToStart.Add(4);
-        while (cluster.Worker(4).StartFailedUnixMs == 0)
-        {
-            workers.RunFor(60_000);
-        }
+        workers.RunFor(1_200_000);
+        cluster.Worker(4).StartFailedUnixMs.Should().NotBe(0);
 
         workers.FailingToStart.Clear();
         workers.RunFor(1_800_000);

@@ -14,9 +14,9 @@ internal sealed class FailedStartDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersThatFailed.With();
 
-    /// <summary>Whether a worker recently failed to start a shard, and no move to it has been completed since.</summary>
-    public static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
-        worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
+    /// <summary>Whether necessary moves should prefer other workers, because a shard recently failed to start on this one.</summary>
+    public static bool ShouldAvoid(IPlacementState state, Worker worker) =>
+        state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailure(worker, state.ClockUnixMs);
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
@@ -43,7 +43,7 @@ internal sealed class FailedStartDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>
         Evaluate(request) == Verdict.Yes
-            ? MessageCode.DeciderStartsWell.With(request.Worker.Id)
+            ? (ShouldAvoid(request.Context.State, request.Worker) ? MessageCode.DeciderAvoidedAfterFailedStart : MessageCode.DeciderStartsWell).With(request.Worker.Id)
             : WasOnlyCancelled(request)
             ? MessageCode.DeciderMoveEndedLately.With(request.Worker.Id, request.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)
             : MessageCode.DeciderStartFailed.With(
@@ -51,6 +51,10 @@ internal sealed class FailedStartDecider : IDecider
                 request.Shard!.Id,
                 MoveLimits.FailureCooldownMs / 60_000,
                 MoveLimits.BalancingCooldownMs / 60_000);
+
+    // A completed move to the worker resets the time of the failure to 0.
+    private static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
+        worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
 
     // A cancelled move also blocks the worker for a while, so that the same move is not planned again at once. But a
     // cancellation does not count as a failure.
