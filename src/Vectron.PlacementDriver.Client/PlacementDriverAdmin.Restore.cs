@@ -72,6 +72,7 @@ public sealed partial class PlacementDriverAdmin
             new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(firstBytes) }, LongTimeoutOptions, cancellationToken).ConfigureAwait(false)).Value;
         try
         {
+            // MostPartBytes is the maximum size of one part.
             var parts = new CompressingPartReader(firstBytes, backup, restore.MostPartBytes);
             await using (parts.ConfigureAwait(false))
             {

@@ -72,6 +72,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         var updated = worker with
         {
             Shards = SetMembership(worker.Shards, shardId, isHost),
+            // LastShard is a deleted shard that stays assigned only to keep the worker's list from being empty.
             LastShard = isHost ? null : worker.LastShard,
             HungShards = isHost ? worker.HungShards : worker.HungShards?.Remove(shardId) is { IsEmpty: false } remaining ? remaining : null,
             RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),

@@ -53,7 +53,7 @@ internal sealed partial class PlacementDraft
     /// Ends the freeze, and raises the id counters and the assignments epoch above all values that workers reported.
     /// </summary>
     /// <param name="nextWorkerId">The next worker's id.</param>
-    /// <param name="nextShardId">The next shard's id. The ids that this skips are recorded.</param>
+    /// <param name="nextShardId">The next shard's id. Any ids skipped to reach it are recorded.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
     /// <param name="discardsLostShards">
     /// Whether to discard the shards that workers run but this state does not know. If so, no skipped ids are recorded.

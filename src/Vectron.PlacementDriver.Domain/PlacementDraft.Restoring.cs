@@ -42,6 +42,8 @@ internal sealed partial class PlacementDraft
     public void AbandonRestore()
     {
         SetIncomingBackup(null);
+
+        // The Seen* values are 0 unless a worker has reported an id or epoch that is newer than this state.
         if (Freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 } freeze && freeze.Reason.HasCode(MessageCode.BackupBeingRestored))
         {
             Freeze = null;

@@ -125,7 +125,7 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>The id of the next new reranker.</summary>
     public ulong NextRerankerId { get; init; } = 1;
 
-    /// <summary>Splits and merges in progress, by the id of their first origin.</summary>
+    /// <summary>Splits and merges in progress, by the id of their first origin shard.</summary>
     public ImmutableSortedDictionary<ulong, ShardReshape> Reshapes { get; init; } =
         ImmutableSortedDictionary<ulong, ShardReshape>.Empty;
 

@@ -8,7 +8,7 @@ public sealed class DataDirectoryException : IOException
 {
     /// <summary>What to do about a directory that cannot be repaired.</summary>
     internal const string Advice =
-        "Keep a copy of the data directory. If the cluster still has a majority without this node, empty the directory and readmit the node. Otherwise, run the salvage command or restore a backup";
+        "Keep a copy of the data directory. If the cluster still has a majority without this node, empty the directory and readmit the node. Otherwise, run 'vectron-placementdriver salvage' or restore a backup";
 
     /// <summary>Creates an exception with a message that names the path and the problem.</summary>
     public DataDirectoryException(string message, Exception? innerException = null)

@@ -31,7 +31,7 @@ public sealed record RaftTimings
     public TimeSpan CompareStateTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long a membership change retries a node that does not answer, in case it is still starting.
+    /// How long a membership change keeps calling a node that does not answer, in case the node is still starting.
     /// </summary>
     public TimeSpan HelloRetryDuration { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -26,7 +26,7 @@ public static class ReplicationMetrics
     private static readonly Meter Meter = new(MeterName);
 
     internal static readonly Counter<long> Proposals = CreateCounter(
-        "vectron.pd.proposals", "{proposal}", "Writes that this node received, by result: applied (the state machine answered), unknown (the leader changed meanwhile), refused (no leader in time).");
+        "vectron.pd.proposals", "{proposal}", "Writes that this node received, by result: applied (the state machine processed the write), unknown (the leader changed during the write), refused (no leader in time).");
 
     internal static readonly Counter<long> QueueFullRejections = CreateCounter(
         "vectron.pd.proposal.queue.full", "{proposal}", "Writes refused at once because the queue was full.");

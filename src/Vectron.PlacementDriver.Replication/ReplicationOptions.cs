@@ -94,7 +94,7 @@ public sealed record ReplicationOptions
         if (ids.Count is not (1 or 3 or 5))
         {
             throw new ArgumentException(
-                $"a cluster must start with one, three or five nodes, not {ids.Count}: an even number tolerates no more failures than one node fewer");
+                $"a cluster must start with one, three or five nodes, not {ids.Count}: an even number of nodes tolerates no more failures than the odd number below it");
         }
     }
 }

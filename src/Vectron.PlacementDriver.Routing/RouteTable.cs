@@ -34,6 +34,8 @@ public sealed class RouteTable
             // After the last key, the expected start wraps around to 0. Only the first range may start at 0.
             if (range.Start != expectedStart || range.End < range.Start || (i > 0 && expectedStart == 0))
             {
+                // There is a gap or an overlap: this range should have started at expectedStart. Released versions
+                // store the text of this message, so it must not change.
                 throw new ArgumentException(
                     $"shard {shardId} covers {range.Start} to {range.End} where {expectedStart} must start", nameof(routes));
             }

@@ -10,14 +10,14 @@ internal static class OperatorSample
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. addresses] });
         var status = await client.Admin.GetClusterStatusAsync(null, cancellationToken);
-        Console.WriteLine($"node {status.Value.LeaderNodeId} is the leader, {status.Value.Counts.HealthyWorkers} healthy workers");
+        Console.WriteLine($"node {status.Value.LeaderNodeId} is the leader; healthy workers: {status.Value.Counts.HealthyWorkers}");
         try
         {
             await foreach (var update in client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
             {
                 var cluster = update.Picture;
                 Console.WriteLine(
-                    $"revision {cluster.Revision}: {cluster.Workers.Count} workers, {cluster.Collections.Count} collections, {cluster.Shards.Count} shards ({update.Step})");
+                    $"revision {cluster.Revision}: workers {cluster.Workers.Count}, collections {cluster.Collections.Count}, shards {cluster.Shards.Count} ({update.Step})");
             }
         }
         catch (OperationCanceledException)

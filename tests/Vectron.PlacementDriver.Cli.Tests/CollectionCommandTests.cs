@@ -29,7 +29,7 @@ public sealed class CollectionCommandTests
         var deleted = await RunAsync(node, "delete", "docs", "--yes");
         var deletedAgain = await RunAsync(node, "delete", "docs", "--yes");
 
-        created.Output.Trim().Should().Be("docs is created; to see its shards, run vectron-pd shards docs");
+        created.Output.Trim().Should().Be("docs is created; to see its shards, run 'vectron-pd shards docs'");
         (duplicate.ExitCode, invalid.ExitCode, unconfirmed.ExitCode, deletedAgain.ExitCode).Should().Be((5, 2, 9, 4));
         mistyped.ExitCode.Should().Be(4, "an unknown collection fails before the confirmation prompt");
         invalid.Errors.Should().Contain("dimension");

@@ -35,7 +35,7 @@ public sealed class DrainCommandTests
         detectUndrain(PictureWithState("draining")).Should().BeNull();
         detectUndrain(PictureWithState("in maintenance")).Should().BeNull("a worker in maintenance may still be draining");
         detectUndrain(ClusterPicture.Empty).Should().BeNull("the worker was removed, so it holds no replicas");
-        detectUndrain(PictureWithState("ready")).Should().Contain("worker 1 is no longer draining").And.Contain("3 replicas stay");
+        detectUndrain(PictureWithState("ready")).Should().Contain("worker 1 is no longer draining").And.Contain("remaining replicas: 3");
 
         static ClusterPicture PictureWithState(string state) => ClusterPicture.Empty.WithChanges(
             new StateView { Workers = { new WorkerView { WorkerId = 1, Replicas = 3, State = state } } });

@@ -32,7 +32,7 @@ public sealed class LostMajorityTests
         var backupPath = Path.Combine(directory.FullName, "saved.jsonl");
         var salvage = await DriverProgram.RunAsync("salvage", oldCluster.GetDataDirectory(oldCluster.Nodes[2]), backupPath, "--accept-loss");
         salvage.Code.Should().Be(0, salvage.Error);
-        salvage.Error.Should().Contain("1 workers, 1 collections, 2 shards").And.Contain($"vectron-pd restore {backupPath}");
+        salvage.Error.Should().Contain("workers: 1, collections: 1, shards: 2").And.Contain($"vectron-pd restore {backupPath}");
 
         await using var newCluster = await ProcessCluster.StartAsync(1, NewClusterFlags);
         var addresses = newCluster.Nodes[0].Addresses.Grpc;

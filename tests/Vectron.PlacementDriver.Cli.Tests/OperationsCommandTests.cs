@@ -50,7 +50,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
             $"docs: nothing was changed; the rules would be\nreplication factor     {replicationFactor}\nrequired capabilities  none\n"
             + "allowed zones          any\nforbidden zones        moon\nwarning: ");
         unchanged.Output.Should().Be(before.Output);
-        (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves, run vectron-pd moves"));
+        (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves, run 'vectron-pd moves'"));
         cleared.Output.Should().Be(before.Output);
     }
 

@@ -47,7 +47,7 @@ public sealed class ScrubCommandTests
         foreach (var id in (string[])["3", "1"])
         {
             var confirmed = await fixture.RunAsync("worker", "confirm", id, "--yes", "--rate", "100000");
-            confirmed.Output.Should().Contain($"the 2 copies on worker {id} count as complete", confirmed.ToString()).And.Contain("Sampling is not a proof");
+            confirmed.Output.Should().Contain($"the copies on worker {id} (2 in total) count as complete", confirmed.ToString()).And.Contain("Sampling is not a proof");
         }
 
         (await fixture.GetCopiesAsync()).Should().HaveCount(6).And.OnlyContain(copy => copy.Proven && !copy.Marked);
@@ -107,7 +107,7 @@ public sealed class ScrubCommandTests
         var run = await fixture.RunAsync("scrub", "docs");
 
         run.ExitCode.Should().Be(7);
-        run.Output.Should().Contain("In 2 shards every replica lacks vectors");
+        run.Output.Should().Contain("In 2 shard(s), every replica lacks vectors");
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
     }
 

@@ -149,7 +149,7 @@ internal sealed record ChangeCommand
         }
         catch (PlacementDriverException timeout) when (timeout.StatusCode == StatusCode.DeadlineExceeded)
         {
-            CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; run vectron-pd doctor afterwards");
+            CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; run 'vectron-pd doctor' afterwards");
         }
         catch (PlacementDriverException refusal) when (refusal.StatusCode != StatusCode.Unavailable)
         {

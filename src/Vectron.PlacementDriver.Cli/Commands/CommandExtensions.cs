@@ -52,8 +52,8 @@ internal static class CommandExtensions
     // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
     // INADEQUATE_SECURITY. In the first release, nodes close the connection without an error code.
     private static string GetTlsHint(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
-        : http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity } ? ": give --ca"
-        : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, give --ca"
+        : http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity } ? ": specify --ca"
+        : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, specify --ca"
         : "";
 
     // Maps an expected exception to an exit code and a message. Returns null for any other exception, which indicates

@@ -68,7 +68,7 @@ internal static class NumberParsers
             return number;
         }
 
-        result.AddError(string.Create(CultureInfo.InvariantCulture, $"{name} is '{text}', must be a whole number from {T.MinValue} to {T.MaxValue}"));
+        result.AddError(string.Create(CultureInfo.InvariantCulture, $"{name} is '{text}', but must be a whole number from {T.MinValue} to {T.MaxValue}"));
         return null;
     }
 }

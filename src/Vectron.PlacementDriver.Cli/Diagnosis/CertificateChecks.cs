@@ -36,7 +36,7 @@ internal static class CertificateChecks
         return timeLeft >= WarningThreshold ? null : new DoctorFinding(
             timeLeft < ErrorThreshold ? DoctorSeverity.Error : DoctorSeverity.Warning,
             "certificate",
-            string.Create(CultureInfo.InvariantCulture, $"{subject} {(timeLeft > TimeSpan.Zero ? "expires" : "expired")} {DateTimeOffset.FromUnixTimeMilliseconds(expiryUnixMs):u}; {consequence}"),
+            string.Create(CultureInfo.InvariantCulture, $"{subject} {(timeLeft > TimeSpan.Zero ? "expires" : "expired")} at {DateTimeOffset.FromUnixTimeMilliseconds(expiryUnixMs):u}; {consequence}"),
             remedy);
     }
 

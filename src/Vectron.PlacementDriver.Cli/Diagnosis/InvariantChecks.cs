@@ -65,7 +65,7 @@ internal static class InvariantChecks
             if (coversLastKey || shard.KeyRangeStart != expectedStart || shard.KeyRangeEnd < shard.KeyRangeStart)
             {
                 yield return new DoctorFinding(
-                    DoctorSeverity.Error, "keys", $"the key range of shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {expectedStart:x16}: a gap or an overlap", Remedy);
+                    DoctorSeverity.Error, "keys", $"the key range of shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {expectedStart:x16}, so there is a gap or an overlap", Remedy);
             }
 
             coversLastKey = shard.KeyRangeEnd == ulong.MaxValue;

@@ -40,7 +40,7 @@ internal static class NodeChecks
                 DoctorSeverity.Error,
                 "node-redundancy",
                 $"{servingCount} of {members.Length} nodes are serving: one more failure would stop the driver",
-                "restart the nodes that are down; see vectron-pd members");
+                "restart the nodes that are down; see 'vectron-pd members'");
         }
 
         if (members.Length == 1)
@@ -168,8 +168,8 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}: node {string.Join(" and ", limitingNodeIds)} does not support a higher level, or does not answer",
-                "upgrade it, or start it without -max-feature-level; until then every node can be downgraded");
+                $"the cluster stays at feature level {level}: these nodes do not support a higher level or do not answer: {string.Join(", ", limitingNodeIds)}",
+                "upgrade each listed node, or start it without -max-feature-level; until then every node can be downgraded");
         }
         else if (newestLevel > level && limitingNodeIds.Length == members.Length && level > 0)
         {

@@ -13,7 +13,7 @@ internal sealed record BackupReport(BackupSummary Backup) : Report
         console.MarkupLineInterpolated($"{Backup.File}: intact, {Display.FormatBytes(Backup.Bytes)}");
         console.MarkupLineInterpolated($"cluster   {Backup.ClusterNumber} ({Backup.ClusterUid})");
         console.MarkupLineInterpolated($"revision  {Backup.Revision} at log index {Backup.Index}, {Display.FormatTime(Backup.ClockUnixMs)}");
-        console.MarkupLineInterpolated($"holds     {Backup.Workers} workers, {Backup.Collections} collections, {Backup.Shards} shards");
+        console.MarkupLineInterpolated($"holds     {Backup.Workers} worker(s), {Backup.Collections} collection(s), {Backup.Shards} shard(s)");
         console.MarkupLineInterpolated($"sha256    {Backup.Sha256}");
     }
 }

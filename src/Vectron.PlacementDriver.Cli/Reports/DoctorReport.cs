@@ -21,6 +21,6 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
             finding.Render(console);
         }
 
-        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{Findings.Length} found");
+        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{Findings.Length} problem(s) found");
     }
 }

@@ -88,7 +88,7 @@ internal sealed record ImportReport : Report
 
         if (Obstacles.Length > MaxShownObstacles)
         {
-            console.MarkupLineInterpolated($"[red]refused[/] {Obstacles.Length - MaxShownObstacles} more reasons are not shown; use --output json to see all");
+            console.MarkupLineInterpolated($"[red]refused[/] {Obstacles.Length - MaxShownObstacles} more reason(s) not shown; use --output json to see all");
         }
 
         console.WriteLine(GetConclusion());
@@ -134,7 +134,7 @@ internal sealed record ImportReport : Report
         _ => $"""
             imported from {Source}, revision {Revision}
             Stop the old driver now. Point the workers at this cluster and start them one at a time.
-            Then start the gateways. Scheduling is paused. Once all workers are healthy, run "vectron-pd scheduling resume all".
+            Then start the gateways. Scheduling is paused. Once all workers are healthy, run 'vectron-pd scheduling resume all'.
             """,
     };
 

@@ -49,7 +49,7 @@ internal sealed record PlanReport(
 
         if (Hash.Length > 0 && !Moves.IsEmpty)
         {
-            console.WriteLine($"To start these moves now, run: plan apply {Hash}");
+            console.WriteLine($"To start these moves now, run 'vectron-pd plan apply {Hash}'.");
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
     public override void Render(IAnsiConsole console)
     {
         console.WriteLine($"backup    of cluster {Backup.ClusterNumber} ({Backup.ClusterUid}), revision {Backup.Revision}, {Display.FormatTime(Backup.ClockUnixMs)}");
-        console.WriteLine($"holds     {Backup.Workers} workers, {Backup.Collections} collections, {Backup.Shards} shards");
+        console.WriteLine($"holds     {Backup.Workers} worker(s), {Backup.Collections} collection(s), {Backup.Shards} shard(s)");
         console.WriteLine($"into      cluster {ClusterNumber} ({ClusterUid}), which keeps its id and its nodes");
         if (Restored is not { } restored)
         {
@@ -26,7 +26,7 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
 
         console.WriteLine($"now       revision {restored.Revision}, next worker {restored.NextWorkerId}, next shard {restored.NextShardId}, assignments epoch {restored.AssignmentsEpoch}");
         console.WriteLine("The cluster is frozen: workers get empty assignment lists, which they ignore, and nothing is placed, moved or removed.");
-        console.WriteLine("Point workers and gateways at the cluster. When the 'scheduling' command shows no more obstacles, run: freeze leave");
+        console.WriteLine("Point workers and gateways at the cluster. When 'vectron-pd scheduling' shows no more obstacles, run 'vectron-pd freeze leave'.");
     }
 
     /// <summary>A summary of the cluster state after the restore.</summary>

@@ -37,12 +37,12 @@ internal sealed record SchedulingReport(
         if (Frozen.Length > 0)
         {
             console.WriteLine($"The cluster is frozen: {Frozen}.");
-            console.WriteLine("Workers get empty assignment lists, which they ignore; nothing is placed, moved or removed. To end the freeze, run: freeze leave");
+            console.WriteLine("Workers get empty assignment lists, which they ignore; nothing is placed, moved or removed. To end the freeze, run 'vectron-pd freeze leave'.");
         }
 
         if (!DivergingShardIds.IsEmpty)
         {
-            console.WriteLine($"The leaders of shards {Display.Format(DivergingShardIds)} report different members than the driver has on record. The driver adopts the reported members when the freeze ends.");
+            console.WriteLine($"Shards whose leaders report different members than the driver has on record: {Display.Format(DivergingShardIds)}. The driver adopts the reported members when the freeze ends.");
         }
 
         foreach (var obstacle in Obstacles)

@@ -70,10 +70,10 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         if (Clean)
         {
             var sampledCount = Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
-            yield return $"Checked {sampledCount} sampled vectors in {Shards} shards: none is missing from any copy. Sampling cannot prove that a copy is complete.";
+            yield return $"No sampled vector is missing from any copy (vectors: {sampledCount}, shards: {Shards}). Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
             {
-                yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run vectron-pd worker confirm {worker}.";
+                yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run 'vectron-pd worker confirm {worker}'.";
             }
         }
     }
@@ -87,7 +87,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
         if (unrepairableShardIds.Length > 0)
         {
-            yield return $"In {unrepairableShardIds.Length} shards every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
+            yield return $"In {unrepairableShardIds.Length} shard(s), every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {
@@ -98,12 +98,12 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
 
             yield return replicas.Any(copy => copy.Failure is not null)
                 ? "Scrub again when every replica answers, before you refill any worker."
-                : "Refill the worker as docs/vectron-workers.md describes, then run vectron-pd worker confirm ID.";
+                : "Refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'.";
         }
 
         if (Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
         {
-            yield return "A search-only worker receives only the writes made after it joined. Write the vectors again, then run vectron-pd worker confirm ID.";
+            yield return "A search-only worker receives only the writes made after it joined. Write the vectors again, then run 'vectron-pd worker confirm ID'.";
         }
     }
 }

@@ -100,7 +100,7 @@ internal sealed record StatusReport(
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
         console.MarkupLine($"health       [{(Health == Healthy ? "green" : "yellow")}]{Health}[/]");
         console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {LeaderText}");
-        console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} send heartbeats" : FormatBreakdown(WorkerHealth))}");
+        console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} sending heartbeats" : FormatBreakdown(WorkerHealth))}");
         console.MarkupLineInterpolated($"collections  {Collections}");
         console.MarkupLineInterpolated(
             $"shards       {Shards}{FormatBreakdown(ShardHealth)}; {LeaderlessShards} without leader, {UnderReplicatedShards} with too few replicas, {RetiringShards} retiring");
@@ -112,7 +112,7 @@ internal sealed record StatusReport(
 
         if (!WorkerHealth.IsEmpty && !Findings.IsEmpty)
         {
-            console.WriteLine($"For {(Findings.Length > MaxFindingsShown ? $"{Findings.Length - MaxFindingsShown} more findings, " : "")}details and advice, run vectron-pd doctor.");
+            console.WriteLine($"For {(Findings.Length > MaxFindingsShown ? $"the remaining findings ({Findings.Length - MaxFindingsShown} more), " : "")}details and advice, run 'vectron-pd doctor'.");
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed record StatusReport(
         // Only older nodes need this check. Newer nodes include the freeze in their health findings.
         if (status is { Health: null, Frozen.Length: > 0 })
         {
-            yield return new(ErrorSeverity, $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; run vectron-pd scheduling for details", Degrades: true);
+            yield return new(ErrorSeverity, $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; run 'vectron-pd scheduling' for details", Degrades: true);
         }
 
         foreach (var node in members.Where(node => node.Problem.Length > 0 || node.WaitingFor.Length > 0))

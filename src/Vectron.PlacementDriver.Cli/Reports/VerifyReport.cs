@@ -43,7 +43,7 @@ internal sealed record VerifyReport(
         }
 
         console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
-        console.WriteLine($"{Collections} collections, {Shards} shards and {Workers} workers checked, revision {Revision}");
+        console.WriteLine($"{Collections} collection(s), {Shards} shard(s) and {Workers} worker(s) checked, revision {Revision}");
         console.MarkupLine(Sound ? "[green]sound[/]" : "[red]not sound[/]");
     }
 }

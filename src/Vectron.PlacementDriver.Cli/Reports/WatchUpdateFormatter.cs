@@ -12,14 +12,15 @@ internal static class WatchUpdateFormatter
     /// <param name="before">The cluster state before the update; null for the first update.</param>
     public static IEnumerable<string> Describe(PictureUpdate update, ClusterPicture? before) => update.Step switch
     {
+        // The update contains the full state, not only the changes.
         WatchStep.Picture => [DescribeFullState(update.Picture, before is null)],
         WatchStep.Progress => ["up to date"],
         _ => DescribeChanges(update.Changes, before ?? update.Picture),
     };
 
     private static string DescribeFullState(ClusterPicture picture, bool isFirst) =>
-        $"{(isFirst ? "now" : "fell behind; now")} {picture.Workers.Count} workers, {picture.Collections.Count} collections, "
-        + $"{picture.Shards.Count} shards, {picture.Nodes.Count} nodes";
+        $"{(isFirst ? "now" : "fell behind; now")} {picture.Workers.Count} worker(s), {picture.Collections.Count} collection(s), "
+        + $"{picture.Shards.Count} shard(s), {picture.Nodes.Count} node(s)";
 
     private static IEnumerable<string> DescribeChanges(StateView changes, ClusterPicture before) =>
         changes.Workers.Select(worker => Describe(worker, before.Workers.GetValueOrDefault(worker.WorkerId)))

@@ -107,6 +107,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
     private static IEnumerable<string> GetProblems(WorkerRow worker)
     {
+        // StrangeShardId is a shard that the worker runs but that was never assigned to it.
         if (worker.StrangeShardId != 0 && !worker.ShowsLaterState)
         {
             yield return $"runs shard {worker.StrangeShardId}, which was never assigned to it";

@@ -34,8 +34,8 @@ internal sealed record CopyResult(
     public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
     {
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
-        CopyStatus.Stale => $"holds {Stale} vectors that other replicas have deleted or changed, such as '{Examples[0]}'",
+        CopyStatus.Stale => $"holds {Stale} vector(s) that other replicas have deleted or changed, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
-        _ => $"has all {Sampled} sampled vectors",
+        _ => $"has every sampled vector ({Sampled} in total)",
     };
 }

@@ -13,7 +13,7 @@ internal sealed class WorkerConnection : IDisposable
     private const int MaxAttempts = 3;
 
     // Higher than the number of shards that are scrubbed in parallel, so that one brief stall of a worker does not
-    // abort the check of that worker.
+    // make the scrub give up on that worker.
     private const int MaxConsecutiveTimeouts = 16;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);

@@ -232,7 +232,7 @@ internal sealed class TakeoverChecks
         var underReplicatedCount = cluster.Collections.SelectMany(collection => collection.Shards).Count(shard => shard.Replicas.Count < replicationFactor);
         if (underReplicatedCount > 0)
         {
-            notes.Add(string.Create(CultureInfo.InvariantCulture, $"{underReplicatedCount} shards have fewer than {replicationFactor} replicas: the missing replicas are added once repair is resumed"));
+            notes.Add(string.Create(CultureInfo.InvariantCulture, $"shards with fewer than {replicationFactor} replicas: {underReplicatedCount}; the missing replicas are added once repair is resumed"));
         }
 
         foreach (var (id, worker) in workers.Where(worker => !collectionsByWorker.ContainsKey(worker.Key) && !worker.Value.Healthy))

@@ -68,27 +68,27 @@ internal static class ClientOptionsValidator
         {
             if (value <= TimeSpan.Zero || value > MaxTimeout)
             {
-                yield return $"{name} is {value}, must be above 0 and at most {MaxTimeout}";
+                yield return $"{name} is {value}, but must be above 0 and at most {MaxTimeout}";
             }
         }
 
         if (options.InitialBackoff < MinBackoff || options.InitialBackoff > MaxTimeout)
         {
             yield return $"{nameof(options.InitialBackoff)} is {options.InitialBackoff}, "
-                + $"must be {MinBackoff} to {MaxTimeout}";
+                + $"but must be between {MinBackoff} and {MaxTimeout}";
         }
 
         if (options.MaxBackoff < options.InitialBackoff || options.MaxBackoff > MaxTimeout)
         {
             yield return $"{nameof(options.MaxBackoff)} is {options.MaxBackoff}, "
-                + $"must be between {nameof(options.InitialBackoff)} and {MaxTimeout}";
+                + $"but must be between {nameof(options.InitialBackoff)} and {MaxTimeout}";
         }
 
         if (options.KeepAlivePingDelay < MinPingTime || options.KeepAlivePingTimeout < MinPingTime)
         {
             yield return $"{nameof(options.KeepAlivePingDelay)} is {options.KeepAlivePingDelay} and "
                 + $"{nameof(options.KeepAlivePingTimeout)} is {options.KeepAlivePingTimeout}, "
-                + $"each must be at least {MinPingTime}";
+                + $"but each must be at least {MinPingTime}";
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class DriverNode : IDisposable
 {
     private readonly GrpcChannel channel;
 
-    public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? secureConnections)
+    public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? security)
     {
         Address = address;
         var handler = new SocketsHttpHandler
@@ -28,14 +28,14 @@ internal sealed class DriverNode : IDisposable
             // HTTP_PROXY is meant for traffic that leaves the network, and such proxies do not carry HTTP/2 without TLS.
             UseProxy = false,
         };
-        secureConnections?.ConfigureTls(handler);
-        channel = GrpcChannel.ForAddress(NodeAddress.ToUri(address, secureConnections is not null), new GrpcChannelOptions
+        security?.ConfigureTls(handler);
+        channel = GrpcChannel.ForAddress(NodeAddress.ToUri(address, security is not null), new GrpcChannelOptions
         {
             DisposeHttpClient = true,
             // A collection's shards or a worker's assignment list may exceed the default limit.
             MaxReceiveMessageSize = null,
             HttpHandler = handler,
-            Credentials = secureConnections?.Credentials,
+            Credentials = security?.Credentials,
         });
         Placement = new PlacementService.PlacementServiceClient(channel);
         Backups = new BackupService.BackupServiceClient(channel);

@@ -18,6 +18,7 @@ internal sealed class RoutingTableBuilder
     /// <exception cref="ArgumentException">A collection's shards do not cover the key space exactly once.</exception>
     public RoutingTable Apply(PictureUpdate update)
     {
+        // A Picture step is a full snapshot, which replaces everything received before.
         if (update.Step == WatchStep.Picture)
         {
             routesByCollection.Clear();

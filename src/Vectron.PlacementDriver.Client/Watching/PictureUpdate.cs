@@ -24,6 +24,7 @@ public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, State
         {
             switch (response.Step)
             {
+                // A full snapshot, which may be split across several messages.
                 case WatchStep.Picture:
                     fullState = response.First ? new StateView() : fullState;
                     fullState.MergeFrom(response.State);

@@ -127,6 +127,7 @@ public sealed class PlacementWorker
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
+            // The Refused callback reports these failures too, not only refused heartbeats.
             callbacks.Refused($"applying the assignments failed and will be retried after the next heartbeat: {failure.Message}");
         }
     }

@@ -32,7 +32,7 @@ public static class BalanceExplainer
 
         return InvariantText.Of($"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}, but none can move: ")
             + (planning.IsBalancingLimitReached
-                ? InvariantText.Of($"{planning.Context.InFlight.Total} moves are in progress, and half of max_moves is reserved for repairs and drains")
+                ? InvariantText.Of($"half of max_moves is reserved for repairs and drains, and the rest is in use (moves in progress: {planning.Context.InFlight.Total})")
                 : FindObstacle(planning, source, target));
     }
 
@@ -55,7 +55,7 @@ public static class BalanceExplainer
             .OrderBy(shard => shard.IsHost(target.Id))
             .Select(shard => FindObstacle(planning, shard, source, target))
             .FirstOrDefault(obstacle => obstacle is not null)
-        ?? "the best target is busy with other moves, or a move would spread a shard's replicas less widely";
+        ?? "the best target is busy with other moves, or a move would put a shard's replicas in fewer zones or racks";
 
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)
     {

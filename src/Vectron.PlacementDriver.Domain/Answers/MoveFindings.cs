@@ -3,7 +3,8 @@ using Vectron.PlacementDriver.Domain.Health;
 namespace Vectron.PlacementDriver.Domain.Answers;
 
 /// <summary>
-/// Selects the health findings that explain why replicas move or stay. Plans and progress reports end with them.
+/// Selects the health findings that explain why replicas move or stay. These findings are listed at the end of
+/// plans and progress reports.
 /// </summary>
 internal static class MoveFindings
 {

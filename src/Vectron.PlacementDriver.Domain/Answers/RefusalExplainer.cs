@@ -47,6 +47,7 @@ internal static class RefusalExplainer
         MessageCode.WorkersThatFailed => ("recently failed to start a shard", "recently failed to start a shard"),
         MessageCode.WorkersAgainstRules => WithIsOrAre("excluded by the collection's rules"),
         MessageCode.WorkersStaying => WithIsOrAre(worker.IsDraining ? "draining" : "in maintenance"),
+        // WorkersOfAnotherHistory means that the worker's data does not match this cluster's state.
         MessageCode.WorkersUnhealthy or MessageCode.WorkersJoining or MessageCode.WorkersHanging or MessageCode.WorkersOfAnotherHistory =>
             WithIsOrAre(HealthNames.Of(HealthOf.Worker(worker))),
         _ => WithIsOrAre(refusal),

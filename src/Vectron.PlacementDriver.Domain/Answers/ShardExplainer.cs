@@ -89,6 +89,7 @@ public static class ShardExplainer
     }
 
     // A worker that gets no assignment list keeps its current shards, and does not learn of any changes.
+    // StrangeShardId is a shard that the worker runs but was never assigned; 0 for none.
     private static string? FindReasonForNoAssignments(PlacementSnapshot snapshot, Worker worker) => snapshot.Freeze is not null
         ? null
         : worker.ShowsLaterState == true ? "because it reports a state newer than the driver's"
@@ -118,7 +119,7 @@ public static class ShardExplainer
         var decisions = DeciderChain.Explain(request);
         return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
             ? ($"Not on worker {InvariantText.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Reason}.", decisions)
-            : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard and currently holds {context.InFlight.GetProjectedReplicaCount(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity.")
+            : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard (its replica count is {context.InFlight.GetProjectedReplicaCount(candidate)}). When a replica has to move, it goes to the eligible worker with the least load for its capacity.")
                 + (FailedStartDecider.ShouldAvoid(snapshot, candidate) ? " But " + MessageCode.DeciderAvoidedAfterFailedStart.With(candidate.Id) + "." : ""), decisions);
     }
 

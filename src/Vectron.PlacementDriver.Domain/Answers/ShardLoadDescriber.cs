@@ -20,7 +20,7 @@ internal static class ShardLoadDescriber
         yield return InvariantText.Of(
             $"It holds {loads.GetVectorCount(shard.Id)} vectors ({Wording.FormatBytes(loads.GetBytes(shard.Id))}) and answers {Wording.FormatQueryRate(queryRate)}")
             + (loads.IsHot(shard.Id)
-                ? InvariantText.Of($": it is hot, with {queryRate / Math.Max(meanQueryRate, 1)} times the mean of {Wording.FormatQueryRate(meanQueryRate)}.")
+                ? InvariantText.Of($"; it is hot, at {queryRate / Math.Max(meanQueryRate, 1)} times the mean of {Wording.FormatQueryRate(meanQueryRate)}.")
                 : InvariantText.Of($"; the mean is {Wording.FormatQueryRate(meanQueryRate)}."));
     }
 }

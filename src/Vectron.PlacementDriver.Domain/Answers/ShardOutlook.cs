@@ -30,7 +30,7 @@ internal static class ShardOutlook
         if (shard.Retiring)
         {
             var pendingWorkerIds = shard.Replicas.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
-            return [$"{(shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted")} {FormatTimeAgo(shard.RetiringSinceUnixMs)}. It waits for {Wording.FormatWorkers(pendingWorkerIds)} to acknowledge that."];
+            return [$"{(shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted")} {FormatTimeAgo(shard.RetiringSinceUnixMs)}. It is waiting for {Wording.FormatWorkers(pendingWorkerIds)} to acknowledge that."];
         }
 
         if (snapshot.Reshapes.TryGetValue(shard.ReshapeId, out var reshape))
@@ -66,7 +66,7 @@ internal static class ShardOutlook
             $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
             MovePlanner.Plan(snapshot).Any(IsSameMove) ? "It starts next."
                 : snapshot.Pauses.IsEmpty || MovePlanner.PlanAll(snapshot).Any(IsSameMove) ? "It waits until fewer moves are in progress."
-                : $"It waits: an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
+                : $"It is waiting because an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
         ];
 
         bool IsSameMove(MoveStart start) => start.ShardId == shard.Id && start.Kind == planned.Kind;

@@ -28,7 +28,7 @@ internal static class StopForecastDescriber
 
         if (forecast.RoutedShardCount > 0)
         {
-            sentences.Add($"Gateways send requests to these workers for {Wording.FormatCount(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
+            sentences.Add($"Gateways send requests to these workers for {Wording.FormatCount(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.");
         }
 
         sentences.AddRange(DescribeRepair(snapshot, forecast, otherWorkers));
@@ -46,7 +46,7 @@ internal static class StopForecastDescriber
 
         if (!forecast.ShardsKeepingReplicas.IsEmpty)
         {
-            yield return Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingReplicas)} would never be repaired, because new replicas might be empty; run vectron-pd doctor for details");
+            yield return Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingReplicas)} would never be repaired, because new replicas might be empty; run 'vectron-pd doctor' for details");
             if (forecast.ShardsKeepingReplicas.Length == forecast.ShardCount)
             {
                 yield break;
@@ -54,8 +54,8 @@ internal static class StopForecastDescriber
         }
 
         yield return forecast.UnrepairableShards.IsEmpty
-            ? InvariantText.Of($"If they did not return, the {otherWorkers.Length} other eligible workers could take over every {(forecast.ShardsKeepingReplicas.IsEmpty ? "lost" : "remaining")} replica.")
-            : InvariantText.Of($"If they did not return, {Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: too few of the {otherWorkers.Length} other eligible workers are allowed to hold these shards.");
+            ? InvariantText.Of($"If they did not return, the other eligible workers ({otherWorkers.Length}) could take over every {(forecast.ShardsKeepingReplicas.IsEmpty ? "lost" : "remaining")} replica.")
+            : InvariantText.Of($"If they did not return, {Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: too few of the other eligible workers ({otherWorkers.Length}) are allowed to hold these shards.");
         var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
         if (stopping.All(HasKnownDiskUsage) && otherWorkers.Length > 0 && otherWorkers.All(HasKnownDiskUsage))
         {

@@ -73,13 +73,13 @@ public static class StopForecaster
 
     private static int CountLiveMembers(PlacementSnapshot snapshot, Shard shard, Func<ulong, bool> isCounted)
     {
-        var serving = shard.LeavingWorkerId != 0 && IsServing(shard.LeavingWorkerId) && isCounted(shard.LeavingWorkerId) ? 1 : 0;
+        var liveCount = shard.LeavingWorkerId != 0 && IsServing(shard.LeavingWorkerId) && isCounted(shard.LeavingWorkerId) ? 1 : 0;
         foreach (var replica in shard.Replicas)
         {
-            serving += IsServing(replica) && isCounted(replica) ? 1 : 0;
+            liveCount += IsServing(replica) && isCounted(replica) ? 1 : 0;
         }
 
-        return serving;
+        return liveCount;
 
         bool IsServing(ulong id) => snapshot.IsLive(shard, id);
     }

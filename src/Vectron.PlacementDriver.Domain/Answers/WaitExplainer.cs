@@ -70,14 +70,14 @@ internal static class WaitExplainer
         return cause + (repairUnixMs > snapshot.ClockUnixMs
                 ? $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}{(repairUnixMs == worker.MaintenanceUntilUnixMs ? ", when its maintenance ends" : "")}."
                 : $"Repair starts once the driver's current leader has not heard from it for {Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs)}.")
-            + (worker.Healthy || worker.IsInMaintenance ? "" : InvariantText.Of($" If it is gone for good, run vectron-pd worker disk-lost {worker.Id} to start the repair now."));
+            + (worker.Healthy || worker.IsInMaintenance ? "" : InvariantText.Of($" If it is gone for good, run 'vectron-pd worker disk-lost {worker.Id}' to start the repair now."));
     }
 
     private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         InvariantText.Of($"The replica on worker {workerId} stays: {CopyRule.ExplainWhyKept(snapshot, shard, workerId)}.")
         + (snapshot.IsLive(shard, workerId)
             ? ""
-            : InvariantText.Of($" Start worker {workerId} again. If its disk is lost, run vectron-pd worker disk-lost {workerId}."));
+            : InvariantText.Of($" Start worker {workerId} again. If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'."));
 
     private static string FormatTimeUntil(PlacementSnapshot snapshot, long unixMs) => Wording.FormatDuration(Math.Max(unixMs - snapshot.ClockUnixMs, 1_000));
 }

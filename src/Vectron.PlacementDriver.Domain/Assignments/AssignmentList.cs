@@ -51,7 +51,7 @@ public static class AssignmentList
         }
         else if (worker is { Shards.IsEmpty: true, LastShard: { } lastShard })
         {
-            // Keep listing the worker's last, deleted shard, because a worker ignores an empty list.
+            // Keep listing the last shard even though it was deleted, because a worker ignores an empty list.
             WriteReplica(json, snapshot, lastShard, worker.Id);
         }
         else

@@ -90,6 +90,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return MessageCode.ConfirmedWorkerChanged.With(WorkerId, laterEntry.Text);
         }
 
+        // If the history does not reach back to the start of the scrub, a change cannot be ruled out.
         return history.Entries.FirstOrDefault()?.Revision <= Revision ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
     }
 

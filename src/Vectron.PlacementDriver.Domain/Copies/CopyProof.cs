@@ -14,10 +14,10 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 /// <remarks>
 /// The initial members of a shard are complete, unless they start after the shard has begun to serve
-/// (<see cref="CopyEvidence"/>). Any other member is complete once it holds as many vectors as the initial members, has
-/// received the whole log, has received a snapshot while both it and the sender announce
-/// <see cref="WorkerCapability.FullSnapshots"/>, or is confirmed by an operator. <see cref="CopyHealth"/> represents
-/// the result.
+/// (<see cref="CopyEvidence"/>). Any other member is complete once one of the following is true: it holds as many
+/// vectors as the initial members; it has received the whole log; it has received a snapshot, and both it and the
+/// sender have the capability <see cref="WorkerCapability.FullSnapshots"/>; or an operator has confirmed it.
+/// <see cref="CopyHealth"/> represents the result.
 /// </remarks>
 public static class CopyProof
 {

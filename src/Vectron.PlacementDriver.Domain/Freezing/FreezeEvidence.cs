@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <remarks>
 /// Only the driver assigns ids and raises epochs. If a worker reports a worker id, shard id or shard epoch that this
 /// state has not reached, the worker must have received that value from a newer state. The driver has therefore lost
-/// changes, most likely because it was restored from a backup. The members that a shard's leader lists count as
-/// evidence, but the leader id that a replica reports does not.
+/// changes, most likely because it was restored from a backup. Member ids in a leader's report count as
+/// evidence, but the leader id in a replica's report does not.
 /// </remarks>
 internal static class FreezeEvidence
 {
@@ -107,6 +107,7 @@ internal static class FreezeEvidence
                 continue;
             }
 
+            // The evidence is confirmed if another worker has also reported a newer state.
             if (worker.ShowsLaterState == true)
             {
                 return true;

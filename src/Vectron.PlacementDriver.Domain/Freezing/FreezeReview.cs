@@ -129,6 +129,7 @@ public sealed record FreezeReview
         if (!ShardsWithUnadoptableMembers.IsEmpty)
         {
             var first = state.FindShard(ShardsWithUnadoptableMembers[0])!;
+            // Some leaders reported members that this state cannot adopt.
             yield return MessageCode.MembersForeign.With(
                 ShardsWithUnadoptableMembers.Length, first.Id, MembershipAdoption.FindObstacleToAdoption(state, first, first.Reported!)!);
         }
@@ -138,6 +139,7 @@ public sealed record FreezeReview
             yield return MessageCode.ShardsClaimed.With(ShardsWithUnconfirmedLeader.Length, ShardsWithUnconfirmedLeader[0], state.FindShard(ShardsWithUnconfirmedLeader[0])!.ClaimedById!.Value);
         }
 
+        // SeenShardId is set when a worker runs a shard that this state does not know.
         if (freeze.SeenShardId != 0)
         {
             yield return MessageCode.UnknownShardsRun.With(freeze.SeenShardId);

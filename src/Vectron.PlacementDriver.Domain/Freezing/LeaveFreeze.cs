@@ -91,6 +91,7 @@ public sealed record LeaveFreeze(bool Force) : Command
                 shard = MembershipAdoption.Adopt(draft, shard, group);
             }
 
+            // Reported, NamedLeaderId and ClaimedById hold what workers reported during the freeze, so clear them.
             draft.Put(shard with
             {
                 Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + SafetyMargin,

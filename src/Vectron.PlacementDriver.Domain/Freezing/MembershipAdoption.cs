@@ -37,6 +37,7 @@ internal static class MembershipAdoption
         {
             if (!CanBeMember(state, shard, member))
             {
+                // The reported member is either an unknown worker, or is not allowed to hold a replica of this shard.
                 return (state.FindWorker(member) is null ? MessageCode.MemberNotKnown : MessageCode.MemberCannotBeOne)
                     .With(group.Members, member);
             }

@@ -34,6 +34,8 @@ internal static class ReportedMembers
                 continue;
             }
 
+            // The sender is not a known member, and no replica has reported it as leader (NamedLeaderId). Record only
+            // its claim.
             if (needsConfirmation && shard.IndexOfMember(heartbeat.WorkerId) < 0 && shard.NamedLeaderId != heartbeat.WorkerId)
             {
                 if (shard.ClaimedById is null)

@@ -63,7 +63,7 @@ public static class ChangeWarnings
         return WarnAboutRules(snapshot, collection).Concat(Describe(
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
             shards.Where(shard => hasMultipleZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZoneFailure(snapshot, shard)),
-            crowded: [],
+            moreColocated: [],
             shards.Where(shard => shard.ReplicationFactor > 1 && !context.GetMatchingWorkers(shard).HasSpareWorker(shard))));
     }
 
@@ -77,7 +77,7 @@ public static class ChangeWarnings
         }
 
         yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
-            + InvariantText.Of($"To make the worker eligible for all shards again, give it a new id: drain it, empty its data directory and run worker disk-lost {workerId}.");
+            + InvariantText.Of($"To make the worker eligible for all shards again, give it a new id: drain it, empty its data directory and run 'vectron-pd worker disk-lost {workerId}'.");
         if (formerShards.Where(shard => !context.GetMatchingWorkers(shard).HasSpareWorker(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
             yield return Wording.ToSentence($"{Wording.FormatShards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.ConsequenceMessage}");
@@ -115,13 +115,13 @@ public static class ChangeWarnings
             checker, [.. shards.Where(tally => checker.IsViolated(planning.Health, tally)).Select(tally => tally.Shard.Id)]));
     }
 
-    private static IEnumerable<string> Describe(IEnumerable<Shard> underReplicated, IEnumerable<Shard> vulnerableToZoneLoss, IEnumerable<Shard> crowded, IEnumerable<Shard> withoutSpare)
+    private static IEnumerable<string> Describe(IEnumerable<Shard> underReplicated, IEnumerable<Shard> vulnerableToZoneLoss, IEnumerable<Shard> moreColocated, IEnumerable<Shard> withoutSpare)
     {
         (IEnumerable<Shard> Shards, Func<Shard, string> Effect)[] effects =
         [
             (underReplicated, first => $"will have only {Wording.FormatCount(first.Replicas.Length, "replica")}"),
             (vulnerableToZoneLoss, _ => "will have so many replicas in one zone that losing that zone would stop writes"),
-            (crowded, _ => "will have more replicas in one zone or rack than now"),
+            (moreColocated, _ => "will have more replicas in one zone or rack than now"),
             (withoutSpare, _ => $"will have no spare worker: {SpareChecker.ConsequenceMessage}"),
         ];
         foreach (var (shards, effect) in effects)

@@ -63,6 +63,7 @@ public static class HealthOf
         : worker.IsHungOn(shard.Id) ? ReplicaHealth.Hung
         : ReplicaHealth.Live;
 
+    // EarlierIndexes is set while a restarted worker has not yet shown that its replicas are up to date.
     internal static CopyHealth Copy(IPlacementState state, Shard shard, Worker? worker) =>
         worker is not { IsRetired: false } || shard.IsMarkedOn(worker.Id) ? CopyHealth.Incomplete
         : !CopyProof.IsRequired(state) ? CopyHealth.Complete

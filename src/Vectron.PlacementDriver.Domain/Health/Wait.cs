@@ -14,8 +14,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong WorkerId = 0, MoveKind Kind = MoveKind.Repair)
 {
     /// <summary>
-    /// For <see cref="WaitReason.NoTarget"/>: the exclusive upper limit on how many of the shard's other replicas may
-    /// be in the target's zone and rack.
+    /// For <see cref="WaitReason.NoTarget"/>: the target's zone and rack must each hold fewer than this many of the
+    /// shard's other replicas.
     /// </summary>
     public (int InZone, int InRack)? NeighbourLimit { get; init; }
 }

@@ -10,16 +10,18 @@ internal static partial class EnglishMessages
 
     private static (MessageCode Code, string Template)[] Copies =>
     [
+        // A sentence fragment that follows a number of rejected workers.
         (MessageCode.WorkersWithoutCopy, "at risk of an empty copy"),
         (MessageCode.DeciderCopy,
             "a new copy of shard {1} on worker {0} might be empty, so it cannot replace a complete one"),
         (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
         (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
-        (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
-        (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and the new shards might copy from it. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
-        (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, so the other copies cannot be removed. Refill the worker, then run vectron-pd worker confirm {0}"),
+        (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
+        (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and the new shards might copy from it. Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
+        (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, so the other copies cannot be removed. Refill the worker, then run 'vectron-pd worker confirm {0}'"),
         (MessageCode.CopiesMarked, "a scrub found that worker {0} lacks vectors in {1} of its shards, starting with shard {2}: routes avoid these copies"),
-        (MessageCode.CopiesConfirmed, "an operator confirmed that the {1} copies on worker {0} are complete"),
+        (MessageCode.CopiesConfirmed, "an operator confirmed that the copies on worker {0} ({1} in total) are complete"),
+        // The Confirmed* codes are the reasons for refusing 'vectron-pd worker confirm'.
         (MessageCode.ConfirmedWorkerChanged, "worker {0} is not confirmed, because it changed during the scrub: {1}"),
         (MessageCode.ConfirmedWorkerUnknown, "worker {0} is not confirmed: the history does not reach back to the start of the scrub, so a restart cannot be ruled out. Run the scrub again, or raise history_kept"),
         (MessageCode.ConfirmedWorkerNotServing, "worker {0} is not confirmed: it is silent, or has not sent a heartbeat since it started"),

@@ -8,11 +8,13 @@ internal static partial class EnglishMessages
         (MessageCode.PlanFullDisk, "the disk of worker {0} is {1} % full"),
         (MessageCode.PlanCrowdedZone, "shard {0} has {1} replicas in zone {2:q}"),
         (MessageCode.PlanCrowdedRack, "shard {0} has {1} replicas in rack {2:q}"),
+        // An "unsteady" worker keeps restarting. The Workers* texts follow a number of rejected workers.
         (MessageCode.WorkersUnsteady, "restarting too often"),
         (MessageCode.DeciderSteady, "worker {0} does not keep restarting"),
         (MessageCode.DeciderUnsteady, "worker {0} has restarted {1} times in a row, and must run for another {2} s before it gets replicas"),
         (MessageCode.WorkersWithoutSpace, "without enough disk space"),
         (MessageCode.DeciderHasSpace, "worker {0} has enough disk space for shard {1}"),
+        // The worker's free space is already reserved for incoming replicas.
         (MessageCode.DeciderSpacePromised, "the replicas that are being moved to worker {0} may fill its disk"),
         (MessageCode.DeciderNoSpace, "the disk of worker {0} is {1} % full, and with shard {2} it might reach the limit of {3} %"),
     ];

@@ -7,13 +7,15 @@ internal static partial class EnglishMessages
     private static (MessageCode Code, string Template)[] Plans =>
     [
         (MessageCode.PlanManyReplicas, "worker {0} has {1} replicas"),
-        (MessageCode.PlanDeadReplica, "the replica on worker {0} is dead, {1} of {2} are live"),
+        (MessageCode.PlanDeadReplica, "the replica on worker {0} is dead (live replicas: {1} of {2})"),
         (MessageCode.PlanMoreDead, "{0}; {1} replicas are dead, and no replica is added while a member is down"),
         (MessageCode.PlanFewerWanted, "{0}; the replication factor is {1}"),
-        (MessageCode.PlanReplicasWanted, "shard {0} has {1} replicas and should have {2}"),
+        (MessageCode.PlanReplicasWanted, "the replica count of shard {0} is {1} but should be {2}"),
+        // {1} is a requirement of the collection's placement rules, such as a capability.
         (MessageCode.PlanLack, "worker {0} lacks {1}"),
         (MessageCode.PlanTarget,
-            "{0}; worker {1} with {2} replicas is the least loaded suitable one of {3} eligible workers"),
+            "{0}; worker {1} is the least loaded suitable worker (replicas: {2}, eligible workers: {3})"),
+        // In the following messages, sizes and query rates arrive with their units: see the last five templates.
         (MessageCode.PlanBytes, "worker {0} holds {1} of vectors, but its fair share is {2}"),
         (MessageCode.PlanQueries, "worker {0} answers {1} (shard {4} accounts for {3}), but its fair share is {2}"),
         (MessageCode.PlanHotShard, "worker {0} answers {1} (hot shard {4} accounts for {3}), but its fair share is {2}"),
@@ -22,9 +24,9 @@ internal static partial class EnglishMessages
             "{0}; the load of worker {1} is {2} and {3}, and it hands over shard {4} in exchange"),
         (MessageCode.PlanReturn,
             "worker {0} gets the heavier shard {1} from worker {2} and hands over this shard in exchange, so both keep their replica counts"),
-        (MessageCode.PlanSplitByVectors, "shard {0} holds {1} vectors, the limit is {2}"),
-        (MessageCode.PlanSplitByBytes, "shard {0} holds {1}, the limit is {2}"),
-        (MessageCode.PlanSplitByQueries, "shard {0} answers {1}, the limit is {2}"),
+        (MessageCode.PlanSplitByVectors, "shard {0} holds {1} vectors, but the limit is {2}"),
+        (MessageCode.PlanSplitByBytes, "shard {0} holds {1}, but the limit is {2}"),
+        (MessageCode.PlanSplitByQueries, "shard {0} answers {1}, but the limit is {2}"),
         (MessageCode.PlanMerge,
             "shards {0} and {1} hold {2} vectors together, within the merge limit of {3}; collection {4:q} has {5} shards and its minimum is {6}"),
         (MessageCode.SizeInKib, "{0}.{1} KiB"),

@@ -9,7 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// Some names therefore use older terms: Born means initialized, Thawed means no longer frozen, GivenUp means
 /// abandoned, Unled means leaderless, Unheard means not yet reported, Staying means draining or in maintenance, and
 /// Unsteady means restarting too often. Strange and OfAnotherHistory refer to shards that a worker runs but was never
-/// assigned. Later, as in LaterShardSeen, means newer than the driver's state.
+/// assigned. Later, as in LaterShardSeen, means newer than the driver's state. MembersForeign and MemberCannotBeOne
+/// refer to reported members that are not allowed to hold a replica. Most, as in CollectionHasMostShards, means the
+/// maximum number. WentOn means made progress, and UnderWay means in progress. A Lacks code names the requirement that
+/// a worker does not meet: LacksOtherZone means that the worker would have to be in another zone.
 /// </remarks>
 internal enum MessageCode
 {

@@ -29,6 +29,7 @@ public sealed record CancelMove(ulong ShardId) : Command
 
         if (draft.Freeze is { } freeze)
         {
+            // Moves cannot be changed while the cluster is frozen.
             return freeze.Reject(MessageCode.MovesNotReviewed.With());
         }
 
@@ -60,6 +61,8 @@ public sealed record CancelMove(ulong ShardId) : Command
     {
         _ when !shard.IsMoving => MessageCode.NoMoveToCancel.With(shard.Id),
         { IsRollBack: true } => MessageCode.MoveAlreadyRolledBack.With(shard.Id),
+
+        // Too late: the shard's leader was already told to remove the source.
         { SourceId: not 0 } move when !shard.Replicas.Contains(move.SourceId) =>
             MessageCode.RemovalAlreadyServed.With(MoveName.Of(shard.Id, move), move.SourceId),
         { SourceId: not 0 } move when shard.Replicas.Contains(move.TargetId) && WouldLoseBetterCopy(draft, shard, move) =>

@@ -15,6 +15,6 @@ public enum MoveAction
     /// <summary>Remove the target, which may already have joined the group.</summary>
     RollBack,
 
-    /// <summary>Remove a replica that has died, instead of the move's source, which is still live.</summary>
+    /// <summary>Keep the move's source, which is still live, and remove a dead replica instead.</summary>
     RemoveInstead,
 }

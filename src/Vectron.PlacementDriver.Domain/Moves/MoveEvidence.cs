@@ -74,6 +74,7 @@ internal static class MoveEvidence
     // The leader must have seen the current epoch, and its report must list every replica of that epoch.
     private static bool ConfirmsCurrentMembers(Shard shard, ulong leaderId, ShardMembershipReport membership)
     {
+        // ShownEpoch is the highest epoch that the leader has reported.
         if (membership.ConfigChangeId < shard.ConfigChangeId
             || shard.Move!.GetEvidence(leaderId).ShownEpoch < shard.Epoch)
         {
@@ -98,6 +99,7 @@ internal static class MoveEvidence
         switch (move.Phase)
         {
             case MovePhase.Adding:
+                // The leader has confirmed the current members, so the earlier memberships can be discarded.
                 MoveSteps.EnterPhase(draft, shard with { Move = move with { Earlier = [] } }, MovePhase.CatchingUp);
                 break;
             case MovePhase.Removing when leaderId != move.SourceId && !membership.Members.Contains(move.SourceId):

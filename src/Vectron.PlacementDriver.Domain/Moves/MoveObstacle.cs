@@ -110,6 +110,7 @@ public static class MoveObstacle
 
         if (!isSourceLive && FindLivenessWitness(state, move.SourceId) is var witnessId and not 0)
         {
+            // The source is still running, and has only lost contact with the driver.
             return MessageCode.SourceCutOff.With(witnessId, move.SourceId);
         }
 
@@ -162,6 +163,7 @@ public static class MoveObstacle
             var uptimeMs = state.ClockUnixMs - worker.RegisteredUnixMs;
             if (uptimeMs < requiredUptimeMs && !move.HasReachedCatchUpGoal(id))
             {
+                // This worker started recently, and has not yet shown that it has caught up.
                 return MessageCode.NewcomerUnproven.With(id, uptimeMs / 1000);
             }
         }

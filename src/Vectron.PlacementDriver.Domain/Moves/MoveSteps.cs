@@ -46,6 +46,7 @@ internal static class MoveSteps
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
+    /// <remarks><see cref="Shard.LeaderViews"/> holds the leader that each replica reported, so it gets a new entry too.</remarks>
     public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, shard with
     {
         LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.Add(0),
@@ -53,8 +54,8 @@ internal static class MoveSteps
             ? shard.Move
             : shard.Move! with
             {
-                // The target must already support full snapshots: otherwise it could receive an empty snapshot before
-                // it is upgraded.
+                // SentVectors means that the target is certain to receive all vectors. The target must already support
+                // full snapshots: otherwise it could receive an empty snapshot before it is upgraded.
                 SentVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
                     && draft.FindWorker(shard.Move.TargetId) is { HasFullSnapshots: true },
             },
@@ -97,6 +98,7 @@ internal static class MoveSteps
         var withoutSource = RecordFormerHost(draft, shard, move.SourceId, wasMember: true) with
         {
             LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.RemoveAt(shard.Replicas.Length),
+            // Forget the earlier memberships.
             Move = move with { Earlier = [] },
         };
         if (!move.RemovesFirst || move.TargetId == 0)
@@ -197,6 +199,7 @@ internal static class MoveSteps
             Published = null,
             Move = shardInNewPhase.Move! with
             {
+                // The leader that is sent the new epoch, and the memberships that it may still consider current.
                 ServedLeaderId = shard.LeaderId,
                 Earlier = shardInNewPhase.Move.Earlier.Add(new Membership(shard.Epoch, shard.Replicas)),
             },

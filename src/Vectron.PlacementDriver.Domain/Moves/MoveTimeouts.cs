@@ -116,6 +116,7 @@ public static class MoveTimeouts
             && shard.Replicas.Length <= shard.ReplicationFactor
             && state.FeatureLevel >= FeatureLevels.CancelUnneededRemovals)
         {
+            // The shard no longer has more replicas than it should, so the removal is not needed.
             return new MoveVerdict(
                 MoveAction.GiveUp,
                 MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
@@ -129,6 +130,8 @@ public static class MoveTimeouts
                 && GracePeriod.FindEndUnixMs(state, shard, replicaId) == 0
                 && (replicaId == move.TargetId || CopyRule.MayReplace(state, shard, MoveKind.Repair, replicaId, target: null)))
             {
+                // A replica other than the source has died. Roll back if it is the target; otherwise remove the dead
+                // replica instead of the source.
                 return replicaId == move.TargetId
                     ? new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(replicaId))
                     : new MoveVerdict(

@@ -94,6 +94,7 @@ internal static class DrainCheck
             }
         }
 
+        // ShardMayNotGo lists how many workers were ruled out for the shard, by reason.
         return rejectionCounts.Count == 0
             ? CodedMessage.Empty
             : MessageCode.ShardMayNotGo.With(shard.Id, ImmutableArray.CreateRange(rejectionCounts.Select(refusal =>

@@ -10,7 +10,7 @@ internal sealed class Topology
     private readonly WorkerIndex index;
 
     // The racks of each zone, with their numbers of workers.
-    private readonly (WorkerLocation Place, int Size)[][] racksByZone;
+    private readonly (WorkerLocation Location, int WorkerCount)[][] racksByZone;
 
     /// <summary>Groups the workers, which must be sorted by id.</summary>
     public Topology(ImmutableArray<Worker> workers)

@@ -26,6 +26,7 @@ public sealed record AbandonRestore(ulong RestoreId, int Parts, string Reason) :
 
         if (draft.IncomingBackup!.Parts.Length != Parts)
         {
+            // More parts have arrived since this command was created, so the restore is still making progress.
             return CommandOutcome.Rejected(
                 RejectionReason.Outdated,
                 MessageCode.RestoreWentOn.With(RestoreId, draft.IncomingBackup.Parts.Length));

@@ -48,6 +48,7 @@ public sealed record AddRestorePart(
 
         if (Number != incoming.Parts.Length)
         {
+            // The part is out of order.
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,
                 MessageCode.RestorePartNotDue.With(Number, incoming.Parts.Length));

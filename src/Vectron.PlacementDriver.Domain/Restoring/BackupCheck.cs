@@ -15,6 +15,7 @@ internal static class BackupCheck
     {
         if (state.Identity is null)
         {
+            // The backup comes from a cluster that was never initialized.
             return MessageCode.BackupNeverBorn.With();
         }
 
@@ -55,6 +56,7 @@ internal static class BackupCheck
             {
                 if (state.FindShard(id) is not { } shard || !shard.IsHost(worker.Id))
                 {
+                    // The worker lists the shard, but the shard does not list the worker.
                     return MessageCode.BackupShardUnaware.With(worker.Id, id);
                 }
             }
@@ -74,6 +76,7 @@ internal static class BackupCheck
         {
             if (state.FindWorker(hostId) is not { } worker || !worker.Shards.Contains(shard.Id))
             {
+                // The shard lists the worker, but the worker does not list the shard.
                 return MessageCode.BackupWorkerUnaware.With(shard.Id, hostId);
             }
         }

@@ -69,8 +69,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         };
         draft.SetFreeze(freeze with
         {
-            // Before the restore, every reported id looked unknown. Keep only the ids that the backup does not know
-            // either.
+            // Before the restore, every reported id looked unknown. Keep only the ids that are also unknown to
+            // the backup.
             SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
             SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
         });

@@ -55,6 +55,7 @@ public static class RestoreRule
     {
         if (identity is null)
         {
+            // The cluster is not initialized yet.
             return MessageCode.ClusterNotBorn.With();
         }
 

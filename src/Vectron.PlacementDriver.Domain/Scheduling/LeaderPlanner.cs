@@ -83,6 +83,7 @@ public static class LeaderPlanner
         }
     }
 
+    // Skips workers with EarlierIndexes: they have restarted, and may not be able to catch up.
     private static ulong FindNextLeader(
         PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
     {

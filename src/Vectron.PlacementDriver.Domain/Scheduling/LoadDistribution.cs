@@ -75,7 +75,7 @@ internal sealed class LoadDistribution
         >= totalLoad * capacities[position] * (uint)Math.Max(200 - allowedExcessPercent, 0);
 
     /// <summary>Moves load from one candidate to another.</summary>
-    public void Shift(int from, int to, long load)
+    public void MoveLoad(int from, int to, long load)
     {
         AdjustLoad(from, -load);
         AdjustLoad(to, load);

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans how to balance load between workers that hold the right number of replicas, but too many heavy replicas. An
+/// Plans how to balance load between workers whose replica counts are even, but whose loads are not. An
 /// overloaded worker swaps a heavy replica for a light one, or moves a heavy replica away. Vector bytes are balanced
 /// first, then queries.
 /// </summary>
@@ -17,8 +17,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <para>A worker gives load away only while it exceeds its share by more than
 /// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and receives load only until it exceeds its share by
 /// half of that tolerance. The gap prevents oscillation, and small fluctuations in the reports move nothing. A replica
-/// that is too heavy to fit anywhere moves only if the move lowers the higher of the donor's and the target's loads by
-/// the same margin.</para>
+/// that is too heavy to fit anywhere moves only if that lowers the peak load of the two workers by the same
+/// margin.</para>
 /// <para>Balanced replica counts have priority. Two workers with the same count swap a heavy replica for a light one,
 /// so this planner and <see cref="RebalancePlanner"/> never undo each other's work.</para>
 /// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. Any
@@ -199,18 +199,18 @@ internal sealed partial class LoadPlanner
                 MoveKind.Rebalance,
                 to.Id,
                 from,
-                MessageCode.PlanReturn.With(to.Id, heavyShard.Id, from.Id));
+                MessageCode.PlanReturn.With(to.Id, heavyShard.Id, from.Id)); // The second half of the swap.
             ShiftLoad(lightShard, target, donor);
         }
     }
 
     private void ShiftLoad(Shard shard, int from, int to)
     {
-        byteLoads.Shift(from, to, loadMap.GetBytes(shard.Id));
+        byteLoads.MoveLoad(from, to, loadMap.GetBytes(shard.Id));
         if (shard.LeaderId == GetWorkerId(from))
         {
             var possibleLeaders = shard.Replicas.Select(workerIndex.IndexOf).Where(nextLeader => nextLeader >= 0 && nextLeader != from).Append(to);
-            queryLoads.Shift(from, possibleLeaders.MaxBy(nextLeader => (queryLoads[nextLeader], nextLeader)), loadMap.GetMilliQueryRate(shard.Id));
+            queryLoads.MoveLoad(from, possibleLeaders.MaxBy(nextLeader => (queryLoads[nextLeader], nextLeader)), loadMap.GetMilliQueryRate(shard.Id));
         }
     }
 

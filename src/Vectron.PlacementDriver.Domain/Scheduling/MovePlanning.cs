@@ -228,6 +228,7 @@ internal sealed class MovePlanning
         return others;
     }
 
+    // CopyKept means that the source replica must stay, because its replacement might be empty.
     private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
         !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)
         : IsMoveThrottled(shard, sourceId) ? RecordThrottledMove(shard)

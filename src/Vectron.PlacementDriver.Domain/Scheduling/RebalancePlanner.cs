@@ -67,7 +67,7 @@ internal static class RebalancePlanner
     }
 
     // Prefers shards that still have a spare worker after the move, even if their moves must wait. Among these, prefers
-    // shards that the donor does not lead, which avoids an election.
+    // shards whose leader is not the donor, because moving a follower avoids an election.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
     {
         if (!donor.Worker.Shards.Any(planning.CanCopySafely))

@@ -65,7 +65,7 @@ public static class ReshapePlanner
 
     private static IEnumerable<ReshapeStart> FindSplits(LoadMap loads, ClusterSettings settings)
     {
-        var shardsToSplit = new List<(Shard Shard, long Vectors, CodedMessage Why)>();
+        var shardsToSplit = new List<(Shard Shard, long Vectors, CodedMessage Reason)>();
         foreach (var shard in loads.Shards)
         {
             if (FindExceededLimit(loads, settings, shard.Id, limitDivisor: 1) is { } reason)
@@ -75,7 +75,7 @@ public static class ReshapePlanner
         }
 
         return shardsToSplit.OrderByDescending(entry => entry.Vectors).ThenBy(entry => entry.Shard.Id).Select(entry => new ReshapeStart(
-            ReshapeKind.Split, [entry.Shard.Id], [entry.Shard.Epoch], entry.Shard.Id, entry.Why));
+            ReshapeKind.Split, [entry.Shard.Id], [entry.Shard.Epoch], entry.Shard.Id, entry.Reason));
     }
 
     private static IEnumerable<ReshapeStart> FindMerges(

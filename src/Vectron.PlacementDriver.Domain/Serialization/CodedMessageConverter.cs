@@ -45,7 +45,7 @@ internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConver
         var requiredCount = EnglishMessages.Table.CountArguments(code);
         return arguments.Length >= requiredCount
             ? new CodedMessage(code, arguments)
-            : throw new JsonException($"message '{GetJsonName(code)}' needs {requiredCount} arguments but has only {arguments.Length}");
+            : throw new JsonException($"message '{GetJsonName(code)}' needs {requiredCount} argument(s) but has only {arguments.Length}");
     }
 
     public override void Write(Utf8JsonWriter writer, CodedMessage value, JsonSerializerOptions options) =>

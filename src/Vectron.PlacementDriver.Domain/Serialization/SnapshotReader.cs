@@ -133,7 +133,7 @@ internal sealed class SnapshotReader(
     {
         if (footer.Lines != chunk.GetLineNumber(lineIndex) - 1)
         {
-            throw chunk.CreateDamageError(lineIndex, $"it expects {footer.Lines} earlier lines, but there are {chunk.GetLineNumber(lineIndex) - 1}");
+            throw chunk.CreateDamageError(lineIndex, $"it gives the number of earlier lines as {footer.Lines}, but the actual number is {chunk.GetLineNumber(lineIndex) - 1}");
         }
 
         if (footer.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))

@@ -92,6 +92,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         Pauses = snapshot.Pauses,
         Freeze = snapshot.Freeze,
         SkippedShardIds = snapshot.SkippedShardIds,
+        // The ids that unregistered workers are using. The property name is part of the snapshot format.
         StrangerIds = snapshot.ReservedWorkerIds,
         Incoming = snapshot.IncomingBackup,
     };

@@ -54,8 +54,8 @@ public sealed record ClusterSettings
     public int MaxCollections { get; init; } = 20_000;
 
     /// <summary>
-    /// Maximum number of shards, 1 to 10,000,000. The shards of a deleted collection count until the workers have
-    /// released them.
+    /// Maximum number of shards, 1 to 10,000,000. The shards of a deleted collection count towards this limit until the
+    /// workers have released them.
     /// </summary>
     public int MaxShards { get; init; } = 1_000_000;
 

@@ -9,10 +9,10 @@ public static class SettingCatalog
     /// <summary>All settings, in the order in which they are shown.</summary>
     public static ImmutableArray<SettingDefinition> All { get; } =
     [
-        new("shards_per_collection", SettingUnit.Count, 1, 4_096, "Shards of a new collection",
+        new("shards_per_collection", SettingUnit.Count, 1, 4_096, "Number of shards in a new collection",
             settings => settings.ShardsPerCollection,
             (settings, value) => settings with { ShardsPerCollection = (int)value }),
-        new("replication_factor", SettingUnit.Count, 1, 7, "Replicas of each shard of a new collection",
+        new("replication_factor", SettingUnit.Count, 1, 7, "Replicas per shard in a new collection",
             settings => settings.ReplicationFactor,
             (settings, value) => settings with { ReplicationFactor = (int)value }) { OddOnly = true },
         new("unhealthy_after_ms", SettingUnit.Milliseconds, 1_000, 3_600_000,
@@ -87,7 +87,7 @@ public static class SettingCatalog
             settings => settings.HotShardPercent,
             (settings, value) => settings with { HotShardPercent = (int)value }),
         new("split_vectors", SettingUnit.Count, 0, 10_000_000_000,
-            "Vectors above which a shard is split; 0 for no limit",
+            "Vector count above which a shard is split; 0 for no limit",
             settings => settings.SplitVectors,
             (settings, value) => settings with { SplitVectors = value }),
         new("split_mebibytes", SettingUnit.Count, 0, 16_777_216,
@@ -107,16 +107,16 @@ public static class SettingCatalog
             settings => settings.MaxReshapes,
             (settings, value) => settings with { MaxReshapes = (int)value }),
         new("reshape_patience_ms", SettingUnit.Milliseconds, 10_000, 604_800_000,
-            "How long a new shard may copy before its split or merge is given up",
+            "Time allowed for copying data before a split or merge is abandoned",
             settings => settings.ReshapePatienceMs,
             (settings, value) => settings with { ReshapePatienceMs = value }),
         new("trust_replicas", SettingUnit.Count, 0, 1,
-            "1 assumes that all replicas are complete, also new ones; loses data if one is not",
+            "If 1, all replicas, even new ones, are assumed complete; data is lost if one is not",
             settings => settings.TrustReplicas ?? 0,
             (settings, value) => settings with { TrustReplicas = value == 0 ? null : value })
         { SinceFeatureLevel = FeatureLevels.CompleteCopies },
         new("reserve_spare_worker", SettingUnit.Count, 0, 1,
-            "1 makes balancing leave each shard a spare worker for a repair",
+            "If 1, balancing leaves each shard a spare worker for a repair",
             settings => settings.ReserveSpareWorker ?? 0,
             (settings, value) => settings with { ReserveSpareWorker = value == 0 ? null : value })
         { SinceFeatureLevel = FeatureLevels.LastSpareWorker },

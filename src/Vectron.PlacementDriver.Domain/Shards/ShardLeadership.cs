@@ -57,6 +57,7 @@ internal static class ShardLeadership
                 LeaderId = view,
                 Bootstrapped = true,
                 PreferredLeaderId = 0,
+                // SentVectors says whether every leader so far could send all vectors to the move's target.
                 // If the move's target itself becomes the leader, it already has all entries from the earlier leaders.
                 Move = shard.Move is { SentVectors: true } move && move.TargetId != view
                     ? move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, view) }

@@ -119,8 +119,8 @@ public static class ShardRouter
         };
     }
 
-    // Assume that all initial members run a new shard, because they are about to start it. A leader always runs its
-    // shard.
+    // A new shard counts as running on all its initial members, because they are about to start it. A leader always
+    // runs its shard.
     private static bool IsRunning(Shard shard, Worker worker) =>
         !shard.Bootstrapped || worker.GetStoppedSinceUnixMs(shard.Id) == 0 || shard.GetLeaderView(worker.Id) == worker.Id;
 

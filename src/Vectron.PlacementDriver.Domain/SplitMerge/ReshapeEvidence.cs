@@ -28,7 +28,8 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Publishes the sealed epoch to gateways once the origin's leader has reported that epoch.
+    // Publishes the sealed epoch to gateways once the origin's leader has reported that epoch. Shard.Published holds
+    // the older membership that gateways get until then, so clearing it publishes the current one.
     private static void PublishSealedEpoch(PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
         foreach (var id in reshape.Origins)

@@ -20,6 +20,7 @@ public static class ReshapeObstacle
                 return MessageCode.SuccessorUnled.With(id); // The successor has no leader yet.
             }
 
+            // The successor has yet to catch up with its origins (Copying), or to receive all their data (Sealing).
             var obstacle = reshape.Phase == ReshapePhase.Copying ? MessageCode.SuccessorNotFollowing : MessageCode.SuccessorIncomplete;
             return obstacle.With(id, successor.LeaderId, DescribeOrigins(reshape));
         }

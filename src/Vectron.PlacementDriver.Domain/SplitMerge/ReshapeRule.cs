@@ -75,7 +75,8 @@ public static class ReshapeRule
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.Split);
             }
 
-            // A new shard starts copying at once, so a member that starts later needs a full snapshot to get that data.
+            // A new shard starts copying data at once, so a member that starts later can get that data only from a full
+            // snapshot.
             if (CopyProof.IsRequired(state) && !worker.HasFullSnapshots)
             {
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.FullSnapshots);
@@ -90,7 +91,7 @@ public static class ReshapeRule
 
         return origin.Replicas.Length == origin.ReplicationFactor
             ? null
-            : MessageCode.ReplicasWantedFirst.With(origin.Id, origin.Replicas.Length, origin.ReplicationFactor);
+            : MessageCode.ReplicasWantedFirst.With(origin.Id, origin.Replicas.Length, origin.ReplicationFactor); // The replica count must be corrected first.
     }
 
     private static CodedMessage? FindRangeObstacle(IPlacementState state, ReshapeStart start)
@@ -120,6 +121,7 @@ public static class ReshapeRule
         // HostsOfId is the id of the origin whose workers will host the new shards.
         if (!start.Origins.Contains(start.HostsOfId))
         {
+            // That shard is not one of the shards being split or merged.
             return MessageCode.ShardNoOrigin.With(start.HostsOfId);
         }
 

@@ -34,6 +34,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
                 || start.Epochs.IsDefault || start.Epochs.Length != originCount
                 || start.Reason.Validate("reason", MaxReasonBytes) is not null)
             {
+                // A split needs one origin shard and its epoch; a merge needs two of each.
                 return InvariantText.Of(
                     $"a split names one shard and its epoch, a merge two, and the reason is text of at most {MaxReasonBytes} bytes");
             }

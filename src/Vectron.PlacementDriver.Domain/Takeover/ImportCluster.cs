@@ -179,6 +179,7 @@ public sealed record ImportCluster(
     private void Finish(PlacementDraft draft)
     {
         draft.RaiseCountersAfterImport(IdAndEpochMargin, AssignmentsEpochMargin);
+        // Pause all scheduling. The stored reason tells the operator to resume it once all workers use this driver.
         var pauses = Enum.GetValues<SchedulingKind>().Select(kind =>
             draft.Pauses.FirstOrDefault(pause => pause.Kind == kind)
             ?? new SchedulingPause(kind, draft.ClockUnixMs, draft.ToStoredForm(MessageCode.ImportedResumeLater.With(Source))));

@@ -100,7 +100,7 @@ public static class FeatureLevels
     /// </summary>
     public const int BasicWorkers = 3;
 
-    /// <summary>Balancing may use the last worker that was never a member of a shard.</summary>
+    /// <summary>Balancing may use a shard's last spare worker. A spare worker was never a member of the shard.</summary>
     public const int LastSpareWorker = 3;
 
     /// <summary>An implausibly small memory size is treated as not reported.</summary>

@@ -56,7 +56,7 @@ internal static class BasicWorkers
             && heartbeat.ShardLoads.IsEmpty && heartbeat.Origins.IsEmpty)
         || HasExtendedFields(heartbeat.Load);
 
-    // Looks at the registration, and at what earlier heartbeats left in the state.
+    // Checks the worker's registration and the values stored from its earlier heartbeats.
     private static bool HasReportedExtendedFields(Worker worker) =>
         worker.Resources is not (0, 0, 0)
         || worker.Location is not ("", "", "")

@@ -59,7 +59,7 @@ public sealed record Worker
 
     /// <summary>
     /// When the worker's id was retired because its disk was lost or replaced, by the cluster clock; otherwise 0. A
-    /// retired worker no longer owns its raft address.
+    /// retired worker no longer owns its Raft address.
     /// </summary>
     public long RetiredSinceUnixMs { get; init; }
 
@@ -148,7 +148,7 @@ public sealed record Worker
     /// </summary>
     public long AssignmentsRevision { get; init; }
 
-    /// <summary>Which fields of the protocol the worker uses; null until its heartbeats have shown this.</summary>
+    /// <summary>Which fields of the protocol the worker uses; null until this is known from its heartbeats.</summary>
     [SinceLevel(FeatureLevels.BasicWorkers)]
     public WorkerProtocol? Protocol { get; init; }
 

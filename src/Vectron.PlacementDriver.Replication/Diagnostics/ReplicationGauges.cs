@@ -32,9 +32,9 @@ internal sealed class ReplicationGauges : IDisposable
         meter.CreateObservableGauge(
             "vectron.pd.snapshot.size", () => node.Snapshots.Current?.SizeBytes ?? 0, "By", "Size of the newest snapshot's file.");
         meter.CreateObservableGauge(
-            "vectron.pd.disk.free", GetFreeDiskBytes, "By", "Free space where the data directory is.");
+            "vectron.pd.disk.free", GetFreeDiskBytes, "By", "Free space on the file system that holds the data directory.");
         meter.CreateObservableGauge(
-            "vectron.pd.disk.size", GetTotalDiskBytes, "By", "Size of the file system where the data directory is.");
+            "vectron.pd.disk.size", GetTotalDiskBytes, "By", "Size of the file system that holds the data directory.");
     }
 
     /// <inheritdoc/>

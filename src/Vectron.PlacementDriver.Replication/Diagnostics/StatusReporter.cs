@@ -28,7 +28,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
         : quarantine.Reason is { Length: > 0 } quarantineReason ? quarantineReason
         : node.Engine.WasRemoved ? "this node was removed from the cluster: stop it"
         : node is { Local: { IsAdmitted: false, Members.Version: not MemberListStore.NoVersion } }
-            ? "this node is not a member of the cluster: add it (vectron-pd members add) or stop it"
+            ? "this node is not a member of the cluster: add it with 'vectron-pd members add', or stop it"
         : "";
 
     /// <summary>Why this node is still waiting to join the cluster; empty once it has been admitted.</summary>
@@ -36,7 +36,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
 
     private string AddressMismatchHint => node.Local.FormerAddress is { } formerAddress
         ? $"; the other nodes expect this node at {formerAddress}, but it runs at {node.Local.Identity.Address}: restart it at the old address, "
-            + "or remove it and add it again with the new address (vectron-pd members)"
+            + "or remove it and add it again at the new address with 'vectron-pd members'"
         : "";
 
     /// <summary>The reason to give a caller whose request timed out.</summary>

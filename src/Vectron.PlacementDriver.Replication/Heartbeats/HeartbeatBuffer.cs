@@ -45,7 +45,7 @@ public sealed class HeartbeatBuffer
         Math.Min(state.Settings.UnhealthyAfterMs / IntervalsPerUnhealthyTimeout, MaxIntervalMs);
 
     /// <summary>Whether the command is full, in which case more heartbeats may be waiting to be written.</summary>
-    public static bool IsFull(RecordSteadyHeartbeats heartbeats) =>
+    public static bool IsFull(RecordSteadyBeats heartbeats) =>
         heartbeats.WorkerIds.Length >= MaxWorkersPerCommand || heartbeats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
 
     /// <summary>
@@ -83,7 +83,7 @@ public sealed class HeartbeatBuffer
     /// </summary>
     /// <param name="state">The current state.</param>
     /// <param name="unixMs">The current time of the cluster clock.</param>
-    public RecordSteadyHeartbeats? BuildDueCommand(PlacementSnapshot state, long unixMs)
+    public RecordSteadyBeats? BuildDueCommand(PlacementSnapshot state, long unixMs)
     {
         var intervalMs = GetWriteIntervalMs(state);
         var due = new List<(Worker Stored, Worker Buffered)>();
@@ -112,7 +112,7 @@ public sealed class HeartbeatBuffer
     /// the state machine needs the last reported progress of its replicas.
     /// </summary>
     /// <returns>Null when there is nothing to write.</returns>
-    public RecordSteadyHeartbeats? BuildPrerequisiteCommand(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
+    public RecordSteadyBeats? BuildPrerequisiteCommand(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
         SortedDictionary<ulong, (Worker Stored, Worker Buffered)>? needed = null;
         foreach (var proposal in proposals)
@@ -135,7 +135,7 @@ public sealed class HeartbeatBuffer
         && buffered.RegisteredUnixMs == stored.RegisteredUnixMs && buffered.LastHeartbeatUnixMs > stored.LastHeartbeatUnixMs;
 
     // Adds workers in the given order until the command is full.
-    private RecordSteadyHeartbeats BuildCommand(
+    private RecordSteadyBeats BuildCommand(
         IEnumerable<(Worker Stored, Worker Buffered)> workers, long unixMs, long remainingBytes,
         Func<(Worker Stored, Worker Buffered), bool> shouldIncludeFullLoad)
     {
@@ -152,7 +152,7 @@ public sealed class HeartbeatBuffer
             }
         }
 
-        return new RecordSteadyHeartbeats(
+        return new RecordSteadyBeats(
             unixMs,
             [.. heartbeats.Keys],
             [.. heartbeats.Values.Select(heartbeat => heartbeat.AgeMs)],

@@ -22,11 +22,12 @@ internal static partial class IntegrityLog
     [LoggerMessage(2404, LogLevel.Critical, "Node {NodeId} refuses every call: {Reason}")]
     public static partial void HistoryConflicts(ILogger logger, ulong nodeId, string reason);
 
-    [LoggerMessage(2405, LogLevel.Error, "The history conflict cannot be recorded in {Path}. Do not restart this node until you have run the salvage command on its data directory. Cause: {Reason}")]
+    [LoggerMessage(2405, LogLevel.Error, "The history conflict cannot be recorded in {Path}. Do not restart this node until you have run 'vectron-placementdriver salvage' on its data directory. Cause: {Reason}")]
     public static partial void ConflictNotRecorded(ILogger logger, string path, string reason);
 
+    /// <summary>Reports that this node saved its old state before it installed the leader's snapshot.</summary>
     [LoggerMessage(2406, LogLevel.Warning,
         "The leader's snapshot of index {Index} is from a later term than this node's log, which ends at {LastIndex}. That is normal after a " +
-        "long absence. The replaced state is kept in {Path} in case the other nodes have lost writes. The salvage command can read it")]
+        "long absence. The replaced state is kept in {Path} in case the other nodes have lost writes. To read it, run 'vectron-placementdriver salvage'")]
     public static partial void HistoryKeptAside(ILogger logger, long index, long lastIndex, string path);
 }

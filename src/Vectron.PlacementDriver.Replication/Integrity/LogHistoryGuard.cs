@@ -49,7 +49,7 @@ internal sealed class LogHistoryGuard
         catch (DataDirectoryException e)
         {
             throw new DataDirectoryException(
-                $"{e.MessageWithoutAdvice}. This file recorded a conflict with the leader's history. Keep the data directory and run the salvage command to save its state", e);
+                $"{e.MessageWithoutAdvice}. This file recorded a conflict with the leader's history. Keep the data directory and run 'vectron-placementdriver salvage' to save its state", e);
         }
     }
 
@@ -97,6 +97,7 @@ internal sealed class LogHistoryGuard
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             var reason = $"the log cannot be backed up before the snapshot replaces it: {e.Message}";
+            // Refuse the leader's snapshot.
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
         }

@@ -95,6 +95,7 @@ internal sealed class StateComparison(
             return;
         }
 
+        // If no hash is shared by a majority, it is impossible to tell which nodes are wrong.
         if (groups[0].Count() * 2 <= peers.Length + 1)
         {
             if (Interlocked.Exchange(ref lastNoMajorityIndex, index) != index)

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// </summary>
 /// <param name="machine">The state machine, already restored.</param>
 /// <param name="seal">Records the commit index.</param>
-/// <param name="isReadOnly">Ignores all entries, because the log is open for reading only.</param>
+/// <param name="isReadOnly">Whether the log is open for reading only. If so, all entries are ignored.</param>
 internal sealed class DotNextStateMachineAdapter(ReplicatedStateMachine machine, LogSeal seal, bool isReadOnly = false) : IStateMachine
 {
     private readonly TaskCompletionSource applyingStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -44,6 +44,7 @@ internal static class LogCheck
         }
         else if (last < seal.LastIndex)
         {
+            // The checkpoint is behind the seal. Log the repair, which is written below.
             StorageLog.CheckpointMended(logger, path, last, seal.LastIndex);
         }
 

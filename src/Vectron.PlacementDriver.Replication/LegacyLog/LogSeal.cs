@@ -12,9 +12,9 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <remarks>
 /// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
 /// may be behind the log after a power failure. The seal is a lower bound: log files that are behind it are damaged.
-/// While a new leader replaces entries, however, the seal is exact. Before the replacement starts, the last index to
-/// keep is flushed to both slots, and is not updated until the new entries are on disk. After a power failure in
-/// between, the log is truncated at that index, so that old entries cannot reappear after the new ones.
+/// However, the seal is exact while a new leader is replacing entries. Before the replacement starts, the index of the
+/// last entry to keep is flushed to both slots. That index is not updated until the new entries are on disk. If the
+/// power fails in between, the log is truncated at that index, so that old entries cannot reappear after the new ones.
 /// </remarks>
 internal sealed class LogSeal : IDisposable
 {

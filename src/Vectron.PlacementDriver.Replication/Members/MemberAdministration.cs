@@ -112,7 +112,7 @@ public sealed class MemberAdministration
         }
 
         return dryRun
-            ? new(MemberChangeOutcome.Done, $"{member} would no longer be a member; {servingCount} of the {remaining.Length} other members are serving")
+            ? new(MemberChangeOutcome.Done, $"{member} would no longer be a member; other members serving: {servingCount} of {remaining.Length}")
             : ToResult(await node.Membership.RemoveAsync(nodeId, cancellationToken), member, shouldBeMember: false, "is no longer a member: stop it");
     }
 

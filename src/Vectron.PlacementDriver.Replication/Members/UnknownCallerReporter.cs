@@ -36,6 +36,7 @@ internal sealed class UnknownCallerReporter(LocalPeer local, TimeProvider time, 
         // A member that lost its directory keeps its address. A different address means a different node.
         if (PeerAddress.TryParse(caller.RaftAddress, out var address) && !address.Equals(member.Address))
         {
+            // The caller is a misconfigured node of another cluster.
             TransportLog.StrangerCalls(logger, remoteAddress, caller.NodeId, caller.RaftAddress, member.Address, caller.InitialMembers);
         }
         else

@@ -35,6 +35,7 @@ internal sealed class WipedMemberMonitor(
             catch (Exception failure)
 #pragma warning restore CA1031
             {
+                // Log that this check failed.
                 ConsensusLog.WipedMemberNotLookedFor(logger, failure);
             }
         }

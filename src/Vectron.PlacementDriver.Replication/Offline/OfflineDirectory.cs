@@ -79,7 +79,7 @@ public static class OfflineDirectory
             [var only] => only,
             [] => throw new DataDirectoryException($"{path} is not a node's data directory: {IdentityFileName} is missing"),
             _ => throw new DataDirectoryException(
-                $"{path} holds {nodeDirectories.Length} nodes: name one of {string.Join(", ", nodeDirectories.Order(StringComparer.Ordinal))}"),
+                $"{path} holds {nodeDirectories.Length} nodes: specify one of {string.Join(", ", nodeDirectories.Order(StringComparer.Ordinal))}"),
         };
     }
 

@@ -193,12 +193,12 @@ internal sealed partial class ProposalBatcher(
     }
 
     [LoggerMessage(2301, LogLevel.Warning,
-        "The outcome of {Count} proposals (starting with {ProposalId}) is unknown: leadership changed before their commit was confirmed")]
+        "The outcome of a batch (proposals: {Count}, first: {ProposalId}) is unknown: leadership changed before its commit was confirmed")]
     private static partial void LogOutcomeUnknown(ILogger logger, int count, Guid proposalId);
 
-    [LoggerMessage(2303, LogLevel.Error, "A batch of {Count} proposals failed unexpectedly; its outcome is unknown")]
+    [LoggerMessage(2303, LogLevel.Error, "A batch (proposals: {Count}) failed unexpectedly; its outcome is unknown")]
     private static partial void LogBatchFailed(ILogger logger, Exception failure, int count);
 
-    [LoggerMessage(2302, LogLevel.Warning, "Stopping: {Count} waiting proposals are refused")]
+    [LoggerMessage(2302, LogLevel.Warning, "The node is stopping and refuses all waiting proposals ({Count})")]
     private static partial void LogStoppedWithWaiting(ILogger logger, int count);
 }

@@ -46,7 +46,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
             ReplicationMetrics.QueueFullRejections.Add(1);
             throw new ReplicationException(
                 ReplicationFailure.Overloaded,
-                $"{bulkCapacity} writes are already waiting, and the rest of the queue is reserved for heartbeats and registrations; try again later or raise -max-queue");
+                $"the write queue is half full (queued writes: {bulkCapacity}), and the rest is reserved for heartbeats and registrations; try again later or raise -max-queue");
         }
 
         var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken) { TraceSpan = traceSpan, Deadline = deadline };
@@ -74,7 +74,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         throw new ReplicationException(
             ReplicationFailure.Overloaded,
             isWithinByteCapacity
-                ? $"{capacity} writes are already waiting; try again later or raise -max-queue"
+                ? $"the write queue is full (queued writes: {capacity}); try again later or raise -max-queue"
                 : $"{ByteCapacity >> 20} MiB of writes are already waiting; try again later");
     }
 

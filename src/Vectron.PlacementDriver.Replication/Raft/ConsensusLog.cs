@@ -22,10 +22,10 @@ internal static partial class ConsensusLog
     public static partial void Broken(ILogger logger, Exception exception, ulong nodeId);
 
     /// <summary>Warns that the cluster has an even number of members. "Odd" in the name means unusual.</summary>
-    [LoggerMessage(2205, LogLevel.Warning, "The cluster has {Count} members. An even number should be temporary, because it tolerates no more failures than one member fewer")]
+    [LoggerMessage(2205, LogLevel.Warning, "The cluster has {Count} members. An even size should be temporary, because it tolerates no more failures than the next smaller odd size")]
     public static partial void OddSize(ILogger logger, int count);
 
-    [LoggerMessage(2206, LogLevel.Information, "Node {NodeId} gave up leadership; node {Successor} has every entry")]
+    [LoggerMessage(2206, LogLevel.Information, "Node {NodeId} gave up leadership; its successor, node {Successor}, has every log entry")]
     public static partial void HandedOver(ILogger logger, ulong nodeId, ulong successor);
 
     [LoggerMessage(2207, LogLevel.Information, "Member {Member} was added")]

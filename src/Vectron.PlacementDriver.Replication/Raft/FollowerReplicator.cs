@@ -114,6 +114,7 @@ internal sealed class FollowerReplicator : IDisposable
         catch (Exception failure)
 #pragma warning restore CA1031
         {
+            // Log that sending new entries to the follower failed.
             ConsensusLog.FeedFailed(logger, failure);
         }
     }

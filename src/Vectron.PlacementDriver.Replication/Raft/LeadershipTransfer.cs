@@ -162,6 +162,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         {
             if (!await successor.Channel!.StandForElectionAsync(term, cancellationToken))
             {
+                // The successor declined to start an election.
                 ConsensusLog.SuccessorDoesNotStand(logger, successor.Identity.NodeId, "it is excluded from elections or is in another term");
             }
         }

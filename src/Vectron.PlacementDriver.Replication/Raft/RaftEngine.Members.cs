@@ -61,8 +61,8 @@ internal sealed partial class RaftEngine
     }
 
     // Receiving a new member list implies that the previous list is committed. A node that acknowledges the new list
-    // must already count majorities with the previous list. So adopt the previous list now, instead of waiting for the
-    // state machine.
+    // must already be using the previous list to compute quorums. So adopt the previous list now, instead of waiting
+    // for the state machine.
     private async ValueTask<Result<ReplicationStatus>> AdoptListsAfterAppendAsync(ValueTask<Result<ReplicationStatus>> appendTask)
     {
         var result = await appendTask;
@@ -100,6 +100,7 @@ internal sealed partial class RaftEngine
             catch (Exception failure)
 #pragma warning restore CA1031
             {
+                // Log that Raft could not apply the new member list.
                 ConsensusLog.MembersNotFollowed(Logger, failure, members.Current.Version);
                 _ = completion.TrySetException(failure);
             }

@@ -31,6 +31,7 @@ internal sealed partial class RaftEngine
             Term = term,
             LastIndex = lastIndex,
             LastTerm = lastTerm,
+            // True if the leader asked this node to start the election, in order to hand over its leadership.
             AskedToStand = term - Volatile.Read(ref transferRequestTerm) is 0 or 1, // A pre-vote carries the old term, a vote the new one.
         };
         if (list.Version > 0)

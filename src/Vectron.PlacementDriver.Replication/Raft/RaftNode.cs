@@ -51,6 +51,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         Directory = DataDirectory.Open(options.DataDirectory, options.ClusterNumber, options.NodeId);
         if (Directory.UnusedSiblingNames.Length > 0)
         {
+            // Warn about data directories next to this one: the node id or the volume may be wrong.
             StorageLog.NeighboursFound(logger, Directory.Path, Directory.UnusedSiblingNames);
         }
 

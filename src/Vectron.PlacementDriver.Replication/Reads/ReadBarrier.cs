@@ -34,6 +34,8 @@ internal sealed class ReadBarrier
         this.leaderMonitor = leaderMonitor;
         this.getUnavailableReason = getUnavailableReason;
         this.time = time;
+
+        // "here" is a metrics tag value. It marks reads that arrived at this node rather than at a follower.
         rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(
             RunRoundAsync, callerCount => callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero, time, "here");
     }

@@ -16,7 +16,7 @@ internal sealed class ReadIndexHandler
     public ReadIndexHandler(IConsensus node)
     {
         this.node = node;
-        rounds = new RequestCoalescer<long?>(() => node.ProveLeadershipAsync(witness: default, node.Lifetime).AsTask(), askedByTag: "followers");
+        rounds = new RequestCoalescer<long?>(() => node.ProveLeadershipAsync(witness: default, node.Lifetime).AsTask(), requesterTag: "followers");
     }
 
     /// <summary>

@@ -19,18 +19,18 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// Returns the pause after a round, given the number of callers that it served; null for no pause.
 /// </param>
 /// <param name="time">The clock for the pause.</param>
-/// <param name="askedByTag">
+/// <param name="requesterTag">
 /// The value of the asked_by metrics tag, "here" or "followers"; null to record no metrics.
 /// </param>
 /// <param name="callerThreshold">The number of waiting callers that ends a pause early.</param>
 internal sealed class RequestCoalescer<T>(
-    Func<Task<T>> runRound, Func<int, TimeSpan>? getPause = null, TimeProvider? time = null, string? askedByTag = null, int callerThreshold = int.MaxValue)
+    Func<Task<T>> runRound, Func<int, TimeSpan>? getPause = null, TimeProvider? time = null, string? requesterTag = null, int callerThreshold = int.MaxValue)
 {
     /// <summary>Kept small, so that a slow caller delays only a few others.</summary>
     private const int CallersPerBatch = 16;
 
     private readonly Lock sync = new();
-    private readonly KeyValuePair<string, object?> tag = ReplicationMetrics.Tag("asked_by", askedByTag ?? "");
+    private readonly KeyValuePair<string, object?> tag = ReplicationMetrics.Tag("asked_by", requesterTag ?? "");
     private List<TaskCompletionSource<T>> nextRoundBatches = [];
     private TaskCompletionSource? thresholdReached;
     private int waitingCallerCount;
@@ -112,7 +112,7 @@ internal sealed class RequestCoalescer<T>(
 
     private void RecordMetrics(long startTimestamp)
     {
-        if (askedByTag is not null)
+        if (requesterTag is not null)
         {
             ReplicationMetrics.ReadIndexTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, tag);
             ReplicationMetrics.Reads.Add(servedCallerCount, tag);

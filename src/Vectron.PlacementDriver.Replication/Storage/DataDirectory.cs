@@ -270,5 +270,5 @@ internal sealed class DataDirectory : IDisposable
 
     private DataDirectoryException CreateMissingFileException(string path) => new(
         $"data directory {Path} has lost {path}: starting without it could lose acknowledged writes. Restore it, " +
-        "or, if a majority serves without this node, empty the directory and readmit the node");
+        "or, if the cluster has a majority without this node, empty the directory and readmit the node");
 }

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <remarks>
 /// <para>
 /// Counting entries is not enough, because under load one entry holds thousands of commands. A snapshot is due once the
-/// log exceeds the size of the last snapshot by <see cref="LogSizeThresholdBytes"/>, even if the log has only a few entries. A
+/// log is <see cref="LogSizeThresholdBytes"/> larger than the last snapshot, even if the log has only a few entries. A
 /// large snapshot is not rewritten until the log has grown by a quarter of the snapshot's size. As a result, the data
 /// directory stays below four times the snapshot size plus 64 MiB, and writing snapshots costs at most four times as
 /// much as writing the log.

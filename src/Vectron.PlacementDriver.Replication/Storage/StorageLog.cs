@@ -19,9 +19,11 @@ internal static partial class StorageLog
     [LoggerMessage(2103, LogLevel.Information, "Installed the leader's snapshot: index {Index}, term {Term}")]
     public static partial void SnapshotInstalled(ILogger logger, long index, long term);
 
+    /// <summary>Reports that a damaged checkpoint file was repaired.</summary>
     [LoggerMessage(2105, LogLevel.Error, "{Path} was damaged and has been repaired: it recorded entry {Found} as the end of the log, but entries up to {Known} were stored")]
     public static partial void CheckpointMended(ILogger logger, string path, long found, long known);
 
+    /// <summary>Warns that a new data directory is next to the data directories of other nodes.</summary>
     [LoggerMessage(2106, LogLevel.Warning,
         "{Path} is new: this node starts without any data. The same folder holds the data of {Neighbours}. If this is another node's volume, " +
         "stop this node and correct -node-id or the volume")]
@@ -41,7 +43,7 @@ internal static partial class StorageLog
         "{Path} was not converted to the new format: that needs up to {Bytes} free bytes plus the log's reserve of 16 MiB. The next start will try again")]
     public static partial void LogNotConverted(ILogger logger, string path, long bytes);
 
-    [LoggerMessage(2109, LogLevel.Information, "The log was converted to the new format: {Count} entries after index {Index}")]
+    [LoggerMessage(2109, LogLevel.Information, "The log was converted to the new format (entries: {Count}, starting after index {Index})")]
     public static partial void LogConverted(ILogger logger, long count, long index);
 
     [LoggerMessage(2111, LogLevel.Warning,

@@ -81,11 +81,11 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
 
         if (caller.ToNodeId != local.Identity.NodeId)
         {
-            throw Refuse($"this is {LocalNodeName}, but calling node {caller.FromNodeId} wants node {caller.ToNodeId}: correct the addresses");
+            throw Refuse($"this is {LocalNodeName}, but the caller, node {caller.FromNodeId}, wants node {caller.ToNodeId}: correct the addresses");
         }
 
         return caller.ToIncarnation == local.Identity.Incarnation ? caller : throw RefuseDirectoryMismatch(
-            $"this is {LocalNodeName}, but calling node {caller.FromNodeId} knows it as {caller.ToIncarnation:N}: its data directory is " +
+            $"this is {LocalNodeName}, but the caller, node {caller.FromNodeId}, knows it as {caller.ToIncarnation:N}: its data directory is " +
             $"not the one that was admitted. Restore that directory, or readmit node {local.Identity.NodeId} " +
             $"with incarnation {local.Identity.Incarnation:N}");
     }
@@ -94,7 +94,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
         ? $"{LocalNodeName} knows node {caller.FromNodeId} as {member.Incarnation:N}, not as {caller.FromIncarnation:N}: its data directory is " +
           $"not the one that was admitted. Restore that directory, or readmit node {caller.FromNodeId} " +
           $"with incarnation {caller.FromIncarnation:N}"
-        : $"node {caller.FromNodeId} ({caller.FromIncarnation:N}) is not a member of the cluster that {LocalNodeName} knows";
+        : $"node {caller.FromNodeId} ({caller.FromIncarnation:N}) is not a member of the cluster, according to {LocalNodeName}";
 
     /// <summary>
     /// Whether a node refused a call because the caller expected another incarnation of the node's data directory.

@@ -55,7 +55,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             appendSender.RequestCompleted += engine.Pipeline.AdvanceCommitIndex;
             appendSender.RequestCompleted += Replicator.Wake;
             snapshotSender = new SnapshotSender(identity, Channel, appendSender, snapshots, timings, logger);
-            termRequests = new RequestCoalescer<long?>(AskTermOnceAsync);
+            termRequests = new RequestCoalescer<long?>(SendTermRequestAsync);
         }
     }
 
@@ -230,7 +230,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         base.Dispose(disposing);
     }
 
-    private async Task<long?> AskTermOnceAsync()
+    private async Task<long?> SendTermRequestAsync()
     {
         try
         {

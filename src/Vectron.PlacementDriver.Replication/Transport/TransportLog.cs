@@ -34,9 +34,10 @@ internal static partial class TransportLog
         "It is not a member until it is readmitted with incarnation {Found}")]
     public static partial void PeerReplaced(ILogger logger, ulong nodeId, Guid known, string found);
 
+    // A node of another cluster is calling with the node id of a member of this cluster.
     [LoggerMessage(2009, LogLevel.Warning,
         "A caller from {From} claims to be node {NodeId} at {Claimed}, but node {NodeId} of this cluster is at {Address}, so the caller is ignored. " +
-        "The caller belongs to another cluster: correct its -initial-members, {InitialMembers}")]
+        "The caller belongs to another cluster: correct its -initial-members setting, which is currently {InitialMembers}")]
     public static partial void StrangerCalls(
         ILogger logger, string from, ulong nodeId, string claimed, PeerAddress address, string initialMembers);
 
@@ -48,7 +49,7 @@ internal static partial class TransportLog
 
     [LoggerMessage(2012, LogLevel.Warning,
         "-initial-members {Given} differs from the members of this node's cluster, {Members}. Once a cluster exists, the setting " +
-        "only supplies this node's address: correct the setting, and change members with vectron-pd members")]
+        "only supplies this node's address: correct the setting, and change members with 'vectron-pd members'")]
     public static partial void InitialMembersIgnored(ILogger logger, string given, string members);
 
     [LoggerMessage(2013, LogLevel.Error, "The leader's snapshot of index {Index} cannot be received: {Reason}")]

@@ -57,8 +57,8 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // Skip an empty cluster; FindObstacle returns null only for such a cluster. The cluster may be waiting for a
-        // restore, and its empty backup would become the newest file in the folder.
+        // Skip an empty cluster, which is the only kind that has no obstacle to a restore. The cluster may be waiting
+        // for a restore, and its empty backup would become the newest file in the folder.
         if (RestoreRule.FindObstacle(replication.Current) is null)
         {
             SetAgeOrigin(time.GetUtcNow());

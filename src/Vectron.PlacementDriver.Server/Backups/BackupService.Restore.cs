@@ -83,8 +83,8 @@ internal sealed partial class BackupService
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, string.Create(
                 CultureInfo.InvariantCulture,
-                $"the backup was made at feature level {request.Version}, and this cluster is at level {clusterLevel}: node {string.Join(", ", outdatedNodeIds)} "
-                + $"does not support level {request.Version}, or does not answer. Run a version that supports it on every node, without -max-feature-level, and restore again")));
+                $"the backup was made at feature level {request.Version}, and this cluster is at level {clusterLevel}. These nodes do not support "
+                + $"level {request.Version} or do not answer: {string.Join(", ", outdatedNodeIds)}. Run a version that supports it on every node, without -max-feature-level, and restore again")));
         }
 
         if (!request.DryRun)
@@ -99,6 +99,8 @@ internal sealed partial class BackupService
         RestoreId = restoreId,
         ClusterNumber = snapshot.Identity?.Number ?? 0,
         ClusterUid = snapshot.Identity?.Uid ?? "",
+
+        // The maximum size of one part, and of all parts together.
         MostPartBytes = RestoreRule.MaxPartBytes,
         MostBytes = RestoreRule.MaxBytes,
     };

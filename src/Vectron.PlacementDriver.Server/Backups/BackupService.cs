@@ -18,7 +18,7 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
     public override async Task TakeBackup(
         TakeBackupRequest request, IServerStreamWriter<TakeBackupResponse> responseStream, ServerCallContext context)
     {
-        // The state is immutable: even a slow reader gets the state of a single log index.
+        // The state is immutable: even a slow reader gets a consistent state, as of one log index.
         var snapshot = await calls.ReadAsync(context);
         var cancellationToken = context.CancellationToken;
         await responseStream.WriteAsync(new TakeBackupResponse { Description = CreateDescription(snapshot) }, cancellationToken);

@@ -39,7 +39,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     {
         WorkerHealth.Silent or WorkerHealth.Down => $"no heartbeat for {Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs) / 1000} s",
         WorkerHealth.Retired => "its disk was lost or replaced",
-        WorkerHealth.Impaired when worker.HungShards is { } hungShards => $"{hungShards.Count} of its {worker.Shards.Count} replicas are hung",
+        WorkerHealth.Impaired when worker.HungShards is { } hungShards => $"it has hung replicas ({hungShards.Count} of {worker.Shards.Count})",
         WorkerHealth.Impaired => "its data does not match the driver's state, so it gets empty assignment lists",
         _ => "",
     };
@@ -124,7 +124,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         [LoggerMessage(3231, LogLevel.Information, "Worker {WorkerId} at {GrpcAddress} (raft {RaftAddress}) is up again")]
         public static partial void WorkerBack(ILogger logger, ulong workerId, string grpcAddress, string raftAddress);
 
-        [LoggerMessage(EventId = 3232, Message = "{Count} more workers are {Status}: see vectron-pd workers")]
+        [LoggerMessage(EventId = 3232, Message = "{Count} more worker(s) changed to {Status}: see 'vectron-pd workers'")]
         public static partial void MoreWorkers(ILogger logger, LogLevel level, int count, string status);
     }
 }

@@ -29,7 +29,7 @@ internal sealed partial class CallDrain(
         if (await Task.WhenAny(timeout, drained) == timeout)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new TimeoutException($"{gate.InFlightCount} calls were still in flight after half of -shutdown-timeout");
+            throw new TimeoutException($"half of -shutdown-timeout has passed; calls still in flight: {gate.InFlightCount}");
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed partial class CallDrain(
 
     private static partial class Log
     {
-        [LoggerMessage(3010, LogLevel.Information, "Stopping: refusing new calls, waiting for {InFlight} calls in flight")]
+        [LoggerMessage(3010, LogLevel.Information, "Stopping: refusing new calls, waiting for {InFlight} call(s) in flight")]
         public static partial void Draining(ILogger logger, int inFlight);
 
         [LoggerMessage(3011, LogLevel.Information, "Stopped")]

@@ -17,7 +17,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
 
     private string? TokenFile { get; init; }
 
-    /// <summary>Reads the settings that commands need from flags and environment. Errors in other settings do not matter.</summary>
+    /// <summary>Reads the connection settings from the flags and the environment. Errors in other settings are ignored.</summary>
     public static CommandTarget Read(CommandLine commandLine, SettingErrors errors)
     {
         var values = SettingValues.Merge(

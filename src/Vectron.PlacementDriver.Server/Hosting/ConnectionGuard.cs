@@ -67,12 +67,12 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 
     /// <summary>
     /// Middleware that adds to a connection's frame budget for each answered call. Skips calls to the placement service:
-    /// <see cref="RpcInterceptor"/> credits those, because it already runs code when they end.
+    /// <see cref="RpcInterceptor"/> adds their budget, because it already runs code when they end.
     /// </summary>
-    public static Task CreditCallAsync(HttpContext context, RequestDelegate next) =>
-        context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : InvokeAndCreditAsync(context, next);
+    public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next) =>
+        context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : InvokeAndAddBudgetAsync(context, next);
 
-    private static async Task InvokeAndCreditAsync(HttpContext context, RequestDelegate next)
+    private static async Task InvokeAndAddBudgetAsync(HttpContext context, RequestDelegate next)
     {
         await next(context);
         context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
@@ -104,6 +104,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
             return true;
         }
 
+        // Log that this connection is being delayed.
         refusalLog.Tarpit(connection.RemoteEndPoint);
         if (!record.TryStartWaiting())
         {

@@ -46,7 +46,7 @@ internal sealed class ConnectionLimiter(RefusalLog refusalLog)
                 return;
             }
 
-            // Kestrel closes a connection that is not passed on.
+            // Only log the refusal. Kestrel closes any connection that is not passed to the next handler.
             refusalLog.TooMany(limit);
         }
         finally

@@ -31,7 +31,7 @@ internal static partial class EntryPoint
         var commandLine = CommandLine.Parse(isHealthCheck || isReadmit ? args[1..] : args, takesOperands: isReadmit);
         if (commandLine.Error is { } parseError)
         {
-            await error.WriteLineAsync($"{ProgramName}: {parseError}; {ProgramName} -help lists every flag");
+            await error.WriteLineAsync($"{ProgramName}: {parseError}; '{ProgramName} -help' lists every flag");
             return ServerExitCode.WrongSettings;
         }
 

@@ -26,6 +26,8 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private readonly byte[] header = new byte[FrameHeaderBytes];
     private int headerBytesRead;
     private int newestStreamId;
+
+    // Streams up to this id are old enough that resetting them is not charged to the budget.
     private int maxFreeResetStreamId;
     private long bytesToSkip = PrefaceBytes;
     private long countedBytes;

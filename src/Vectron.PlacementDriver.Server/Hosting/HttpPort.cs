@@ -20,6 +20,7 @@ internal sealed partial class HttpPort : IDisposable
         if (options is { HttpIsOptional: true, HttpListen: { } http }
             && (http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen) || !TryReserve(http.Port)))
         {
+            // The default port is already in use.
             Log.Taken(logger, http);
             Address = null;
             Dispose();

@@ -67,6 +67,7 @@ internal static class Listeners
             {
                 listener.Use(next => connection =>
                 {
+                    // Log any client that starts a TLS handshake on this plain-text listener.
                     connection.Transport = new PlainTextPipe(connection.Transport, () => refusalLog.Handshake(connection.RemoteEndPoint, kind));
                     return next(connection);
                 });

@@ -59,7 +59,7 @@ internal static class PlacementDriverApp
             ListenerKind.Clients,
             endpoints => endpoints.MapPlacementRpc(),
             app.Services.GetRequiredService<LoadSheddingMiddleware>().InvokeAsync,
-            ConnectionGuard.CreditCallAsync);
+            ConnectionGuard.AddFrameBudgetForCallAsync);
         MapListener(ListenerKind.Peers, mapPeers, Listeners.RemoveBodySizeLimit);
         MapListener(
             ListenerKind.Http,

@@ -43,7 +43,7 @@ internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, 
 
     private static partial class Log
     {
-        [LoggerMessage(3020, LogLevel.Information, "{Signal}: stopping gracefully, a second signal stops at once")]
+        [LoggerMessage(3020, LogLevel.Information, "{Signal}: stopping gracefully; a second signal stops the node at once")]
         public static partial void Stopping(ILogger logger, PosixSignal signal);
 
         [LoggerMessage(3021, LogLevel.Warning, "{Signal} again: stopping at once")]

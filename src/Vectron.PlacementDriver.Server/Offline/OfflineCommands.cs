@@ -141,13 +141,13 @@ internal static class OfflineCommands
         await error.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture,
             $"""
-             Node {loaded.NodeId} has the log up to index {loaded.LastIndex}: {state.Workers.Count} workers, {state.Collections.Count} collections, {state.Shards.Count} shards.
-             {loaded.LastIndex - loaded.CommitIndex} of its entries may not have been committed; they are included.
+             Node {loaded.NodeId} has the log up to index {loaded.LastIndex} (workers: {state.Workers.Count}, collections: {state.Collections.Count}, shards: {state.Shards.Count}).
+             Entries that are included but may not have been committed: {loaded.LastIndex - loaded.CommitIndex}.
              Anything that the lost nodes acknowledged after index {loaded.LastIndex} is lost for good: workers that
              registered, collections that were created or deleted, replicas that moved.
              Salvage every surviving node, and restore the backup with the highest index into a new cluster with empty data
              directories. The new cluster may use the same -cluster-id. Never start the nodes of the old cluster again.
-             {(isLossAccepted ? $"Wrote {file}. Next: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}")}
+             {(isLossAccepted ? $"Wrote {file}. Next, run 'vectron-pd restore {file}'." : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}")}
              """));
         return isLossAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
     }

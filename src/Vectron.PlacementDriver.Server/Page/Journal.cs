@@ -77,7 +77,7 @@ internal sealed class Journal
         foreach (var collection in changed.Where(collection => !before.Collections.ContainsKey(collection.Name)))
         {
             var reason = after.Shards.GetValueOrDefault(collection.Routes.ShardIds.FirstOrDefault())?.PlacementReason ?? "";
-            Add(after.ClockUnixMs, "collection", collection.Name, $"created with {collection.Routes.ShardIds.Length} shards of {collection.ReplicationFactor} replicas", reason);
+            Add(after.ClockUnixMs, "collection", collection.Name, $"created with {collection.Routes.ShardIds.Length} shard(s), replication factor {collection.ReplicationFactor}", reason);
         }
 
         foreach (var name in removed)

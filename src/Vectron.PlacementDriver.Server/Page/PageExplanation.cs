@@ -24,7 +24,7 @@ internal sealed record PageExplanation(
     /// <summary>Builds the explanation of a shard.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
-    /// <param name="candidate">A worker, to explain why the shard is or is not on that worker; null for none.</param>
+    /// <param name="candidate">If not null, the explanation also says why the shard is or is not on this worker.</param>
     public static PageExplanation Of(PlacementSnapshot state, Shard shard, Worker? candidate)
     {
         var explanation = ShardExplainer.Explain(state, shard, candidate);
@@ -38,12 +38,12 @@ internal sealed record PageExplanation(
     }
 
     private static string Summarize(Shard shard, ShardTally replicaCounts) => shard.Retiring
-        ? $"Retiring: {shard.ReleasedBy.Length} of {shard.Replicas.Length} workers have dropped it."
+        ? $"Retiring: dropped by {shard.ReleasedBy.Length} of {shard.Replicas.Length} workers."
         : replicaCounts.Health switch
         {
             ShardHealth.Full => $"Serving with full redundancy: {replicaCounts.Describe()}.",
             ShardHealth.Reduced => $"Serving with reduced redundancy: {replicaCounts.Describe()}.",
-            ShardHealth.NoMajority => $"Writes fail: only {replicaCounts.LiveCount} of {shard.Replicas.Length} replicas are live.",
+            ShardHealth.NoMajority => $"Writes fail: too few replicas are live ({replicaCounts.LiveCount} of {shard.Replicas.Length}).",
             _ => "Unavailable: no replica is live.",
         };
 

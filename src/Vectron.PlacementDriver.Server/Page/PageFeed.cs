@@ -28,8 +28,8 @@ internal sealed class PageFeed(
 
     private static readonly TimeSpan MinEventInterval = TimeSpan.FromSeconds(1);
 
-    // Comparing large states takes time. The pause until the next event is at least this multiple of the time that the
-    // comparison took.
+    // Comparing large states takes time. The pause before the next event is at least the comparison's duration
+    // multiplied by this factor.
     private const int PauseFactor = 20;
 
     private readonly Lock sync = new();

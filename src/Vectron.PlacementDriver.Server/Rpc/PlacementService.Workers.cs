@@ -99,7 +99,7 @@ internal sealed partial class PlacementService
 
     private static partial class Log
     {
-        [LoggerMessage(3112, LogLevel.Error, "Worker {WorkerId} at {RaftAddress} reports a worker, shard or epoch that this state has not reached: either its data directory belongs to another cluster, or this state is an old copy. It gets empty lists, and the cluster freezes if a second worker reports the same problem")]
+        [LoggerMessage(3112, LogLevel.Error, "Worker {WorkerId} at {RaftAddress} reports a worker id, shard id or epoch that is newer than the driver's state: either its data directory belongs to another cluster, or the driver's state is an old copy. The worker gets empty assignment lists, and the cluster freezes if a second worker reports the same problem")]
         public static partial void LaterState(ILogger logger, ulong workerId, string raftAddress);
 
         [LoggerMessage(3110, LogLevel.Error, "Worker {WorkerId} at {RaftAddress} runs shard {ShardId}, which was never assigned to it: it is refused until its data directory is corrected")]

@@ -42,7 +42,7 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
 
     private static partial class Log
     {
-        [LoggerMessage(3210, LogLevel.Error, "The cluster is frozen: {Reason}. Workers get empty lists and nothing is placed or moved until an operator ends the freeze")]
+        [LoggerMessage(3210, LogLevel.Error, "The cluster is frozen: {Reason}. Workers get empty assignment lists, and nothing is placed or moved until an operator ends the freeze")]
         public static partial void Frozen(ILogger logger, string reason);
 
         [LoggerMessage(3211, LogLevel.Information, "The cluster is no longer frozen")]

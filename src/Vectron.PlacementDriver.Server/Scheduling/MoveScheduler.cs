@@ -68,7 +68,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         }
 
         var replaceableShards = ShardBootstrap.FindReplaceableShards(snapshot);
-        return replaceableShards.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceLeaderlessShards(replaceableShards);
+        return replaceableShards.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(replaceableShards);
     }
 
     private Command? Plan(PlacementSnapshot snapshot)

@@ -88,7 +88,7 @@ internal sealed partial class SchedulerLoop(
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
         }
-        else if (command is not RecordSteadyHeartbeats)
+        else if (command is not RecordSteadyBeats)
         {
             // Batches of heartbeats are too frequent to log.
             Log.CarriedOut(logger, command.GetType().Name);

@@ -22,6 +22,6 @@ internal static class DnsRebindingGuard
         context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
         context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync(
-            "without TLS, a node on loopback answers requests to localhost or an IP address only, not to another name\n");
+            "without TLS, a node on loopback answers only requests that are addressed to localhost or an IP address\n");
     }
 }

@@ -32,7 +32,7 @@ internal static partial class IgnoredSettings
             }
             else if (name.StartsWith(NodeSettings.VariablePrefix, StringComparison.OrdinalIgnoreCase))
             {
-                yield return $"variable {SettingErrors.Quote(name)} is not a setting and is ignored; -help lists every setting";
+                yield return $"variable {SettingErrors.Quote(name)} is not a setting and is ignored; 'vectron-placementdriver -help' lists every setting";
             }
         }
     }

@@ -105,7 +105,7 @@ internal sealed record PlacementDriverOptions
     public int BackupKeep { get; init; } = 24;
 
     /// <summary>The initial replicated settings of a new cluster.</summary>
-    public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
+    public ClusterSettings InitialClusterSettings { get; init; } = ClusterSettings.Default;
 
     /// <summary>The directory that only this node uses.</summary>
     public string NodeDirectory =>

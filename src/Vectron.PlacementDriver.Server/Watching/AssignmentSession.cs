@@ -60,6 +60,7 @@ internal sealed class AssignmentSession(
     private WatchResponse CreateListResponse(PlacementSnapshot snapshot, Worker worker, long sentRevision, bool needsSnapshot)
     {
         var response = CreateProgressResponse(snapshot, TimeSpan.Zero);
+        // Picture is the protocol's name for a full snapshot.
         response.Step = needsSnapshot ? WatchStep.Picture : WatchStep.Changes;
         (response.First, response.Last) = (needsSnapshot, needsSnapshot);
         response.FromRevision = needsSnapshot ? 0 : sentRevision;

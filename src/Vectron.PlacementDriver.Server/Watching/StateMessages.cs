@@ -41,7 +41,11 @@ internal static class StateMessages
         view.RegisteredUnixMs = worker.RegisteredUnixMs;
         view.Replicas = worker.Shards.Count;
         view.RetiringReplicas = worker.RetiringShards.Count;
+
+        // A shard that the worker runs but was never assigned; 0 for none.
         view.StrangeShardId = worker.StrangeShardId;
+
+        // Whether the worker reports a state newer than the driver's.
         view.ShowsLaterState = worker.ShowsLaterState == true;
         view.HungShards.AddRange(worker.HungShards ?? []);
         view.LastHeartbeatUnixMs = worker.LastHeartbeatUnixMs;

@@ -66,6 +66,7 @@ internal sealed class WatchSession(
 
             part = new WatchResponse
             {
+                // A Picture message is one part of a full snapshot.
                 Step = WatchStep.Picture,
                 Revision = snapshot.Revision,
                 First = part is null,

@@ -61,7 +61,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
         var listedReplicas = string.Join(", ", shard.Replicas.Order());
         if (shard.Replicas.Count != expectedReplicas)
         {
-            return $"has replicas [{listedReplicas}], expected {expectedReplicas}";
+            return $"has replicas [{listedReplicas}], but the expected count is {expectedReplicas}";
         }
 
         if (shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id)) is > 0 and var unusable)

@@ -30,7 +30,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
     });
 
     /// <inheritdoc/>
-    public void ChangeSetting(string setting, long value) => promptUser(FormattableString.Invariant($"now run: vectron-pd settings set {setting}={value}"));
+    public void ChangeSetting(string setting, long value) => promptUser(FormattableString.Invariant($"now run 'vectron-pd settings set {setting}={value}'"));
 
     private async Task SendAsync(IMessage request, Action<DriverCallResult> onCompleted)
     {

@@ -94,7 +94,7 @@ internal sealed class SimulatedCluster
 
     private void CollectProblems(WorkerProcess process)
     {
-        foreach (var problem in process.Worker.TakeProblems())
+        foreach (var problem in process.Worker.DrainProblems())
         {
             problems.Add(WithTimestamp(problem));
         }

@@ -24,7 +24,7 @@ internal static class ReplaySummary
         var seconds = report.Duration.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         var result = report.Breaches.IsEmpty ? "no contract breaches" : $"{report.Breaches.Length} contract breach(es)";
         Terminal.StandardOutput.MarkupLineInterpolated(
-            $"{report.PlayedCalls} recorded calls in {seconds} s, {report.Retries} retried: {result}");
+            $"replayed {report.PlayedCalls} call(s) in {seconds} s, {report.Retries} retried: {result}");
     }
 
     private static void PrintCalls(ReplayReport report)

@@ -34,6 +34,7 @@ internal static class ScenarioSummary
         ("seconds", report.Duration.TotalSeconds),
         ("healed_after_s", report.TimeToHeal?.TotalSeconds),
         ("shards", report.Shards),
+        // The number of replicas that were added, and the minimum number that would have been enough.
         ("replicas_made_anew", report.Moves),
         ("least_possible", report.MinimumMoves),
         ("needed_data_deleted", report.Tally.UnsafeDeletions),
@@ -46,6 +47,7 @@ internal static class ScenarioSummary
         ("requests_refused_for_a_stale_epoch", report.Requests.GetCount(RequestOutcome.StaleEpoch)),
         ("requests_without_a_leader", report.Requests.GetCount(RequestOutcome.NoLeader)),
         ("requests_to_a_worker_without_the_shard", report.Requests.GetCount(RequestOutcome.NotHere)),
+        // Requests that reached no worker.
         ("requests_to_nobody", report.Requests.UnreachableCount),
         ("searches_served", report.Searches.GetCount(RequestOutcome.Served)),
         ("searches_failed_or_incomplete", report.Searches.FailedCount),
@@ -59,6 +61,7 @@ internal static class ScenarioSummary
         json.WriteNumber("seed", report.Scenario.Seed);
         SummaryWriter.WriteFigures(json, GetFigures(report));
         SummaryWriter.WriteStringArray(json, "missed", report.MissedGoals);
+        // "wrong_orders" lists the invalid instructions that the driver gave to workers.
         SummaryWriter.WriteStringArray(json, "wrong_orders", report.InvalidInstructions);
         SummaryWriter.WriteBreaches(json, report.Breaches);
     }

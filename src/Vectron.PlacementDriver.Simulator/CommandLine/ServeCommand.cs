@@ -119,6 +119,6 @@ internal sealed class ServeCommand
             await output.WriteLineAsync($"worker {worker.Id} at {worker.Address} holds {worker.GetVectorIds(liveCollection.Name).Length} vectors");
         }
 
-        await output.WriteLineAsync($"'{liveCollection.Name}' has {vectorCount} vectors. Serving for {parsed.GetValue(duration)}, or until Ctrl+C. Try: vectron-pd scrub {liveCollection.Name}");
+        await output.WriteLineAsync($"'{liveCollection.Name}' has {vectorCount} vectors. Serving for {parsed.GetValue(duration)}, or until Ctrl+C. Try 'vectron-pd scrub {liveCollection.Name}'.");
     }
 }

@@ -188,7 +188,7 @@ internal sealed partial class ShardGroup(
         Members = Members.Remove(workerId);
         var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
         var problem = wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas
-            ? $"shard {shardId} lost its replica {workerId} and has only {remainingComplete} complete replicas left instead of {redundancyFloor.MinCompleteReplicas}"
+            ? $"shard {shardId} lost its replica {workerId} and has only {remainingComplete} complete replica(s) left instead of {redundancyFloor.MinCompleteReplicas}"
             : remainingComplete < InitialMembers.Count && IsIrreplaceableCopy(workerId) ? $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member" : null;
         redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
         OnMembershipChanged(now);

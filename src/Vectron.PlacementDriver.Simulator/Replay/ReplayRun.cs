@@ -50,8 +50,8 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         if (workers?.Workers.Count > 0 || collections?.Collections.Count > 0)
         {
             throw new DriverNotEmptyException(
-                $"the driver already has {workers?.Workers.Count ?? 0} workers and "
-                + $"{collections?.Collections.Count ?? 0} collections; a replay needs an empty driver");
+                $"the driver already has {workers?.Workers.Count ?? 0} worker(s) and "
+                + $"{collections?.Collections.Count ?? 0} collection(s); a replay needs an empty driver");
         }
 
         async Task<T?> QueryAsync<T>(string method, Google.Protobuf.IMessage request)

@@ -51,7 +51,10 @@ internal sealed record Scenario
     /// </summary>
     public bool SpecificationOnly { get; init; }
 
-    /// <summary>The kind of the scenario's workers. Search-only workers always use <see cref="WorkerKind.Today"/>.</summary>
+    /// <summary>
+    /// The kind of the scenario's workers. Search-only workers always use <see cref="WorkerKind.Today"/>, which
+    /// simulates current Vectron workers.
+    /// </summary>
     public WorkerKind Kind => SpecificationOnly ? WorkerKind.Specification : FullSnapshots ? WorkerKind.FullSnapshots : WorkerKind.Today;
 
     /// <summary>The number of vectors written to each initial shard before the steps begin, 0 to 10,000.</summary>

@@ -53,7 +53,7 @@ internal sealed class ScenarioRun
 
     private void Begin()
     {
-        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"starting {scenario.Workers} workers"));
+        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"workers to start: {scenario.Workers}"));
         foreach (var process in InitialWorkers)
         {
             process.Start(HeartbeatInterval * process.Number / (scenario.Workers + scenario.SearchOnly));
@@ -106,7 +106,7 @@ internal sealed class ScenarioRun
         readyAt = timeline.Elapsed;
         initialReplicas = result.ReplicaCountsByWorker;
         membersAddedBeforeSteps = Cluster.Tally.AddedMembers;
-        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{result.ShardCount} shards are ready"));
+        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"shards ready: {result.ShardCount}"));
         foreach (var step in scenario.Steps)
         {
             for (var i = 0; i < step.Times; i++)
@@ -195,7 +195,7 @@ internal sealed class ScenarioRun
 
     private string? FindShardCountProblem(ClusterCheckResult result) =>
         result.ShardCount < scenario.End.LeastShards || result.ShardCount > scenario.End.MostShards
-            ? string.Create(CultureInfo.InvariantCulture, $"there are {result.ShardCount} shards, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")
+            ? string.Create(CultureInfo.InvariantCulture, $"the shard count is {result.ShardCount}, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")
             : null;
 
     private string? FindSafetyViolation() => Cluster switch
@@ -221,14 +221,14 @@ internal sealed class ScenarioRun
         if (scenario.End.Moves is { } maxMoves && moves > maxMoves)
         {
             missedGoals = missedGoals.Add(string.Create(
-                CultureInfo.InvariantCulture, $"{moves} replicas were added, expected at most {maxMoves}"));
+                CultureInfo.InvariantCulture, $"replicas added: {moves}, expected at most {maxMoves}"));
         }
 
         if (missedGoals.IsEmpty && scenario.End.Refusals is { } refusals && Cluster.RefusalCount != refusals)
         {
             missedGoals = [string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Cluster.RefusalCount} requests were refused as impossible, expected {refusals}")];
+                $"requests refused as impossible: {Cluster.RefusalCount}, expected {refusals}")];
         }
 
         Report = new ScenarioReport

@@ -23,7 +23,7 @@ internal static class WorkerSelection
         };
         return selected.IsEmpty || selected[0] < 1 || selected[^1] > allNumbers.Count()
             ? throw new FormatException(
-                $"workers is '{text}', must be numbers from 1 to {allNumbers.Count()}, a zone, all or spare")
+                $"workers is '{text}', must be numbers from 1 to {allNumbers.Count()}, 'zone:NAME', 'all' or 'spare'")
             : selected;
     }
 

@@ -39,6 +39,7 @@ public sealed class LiveWorkers : IAsyncDisposable
     public LiveWorker this[int index] => workers[index];
 
     /// <summary>Starts workers that host replicas.</summary>
+    /// <remarks>The default kind, <see cref="WorkerKind.Today"/>, simulates the current Vectron worker.</remarks>
     public async Task<ImmutableArray<LiveWorker>> AddAsync(int count, WorkerKind kind = WorkerKind.Today, CancellationToken cancellationToken = default)
     {
         for (var i = 0; i < count; i++)

@@ -114,7 +114,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         Require(index is not null, worker.Profile.IsSearchOnly ? StatusCode.Unavailable : StatusCode.Unknown, $"shard {shardId} is not ready");
         Require(!request.Linearizable || groups.CanServe(shardId, worker.Id), StatusCode.Unknown, $"the read from shard {shardId} timed out");
         var shard = worker.FindAssignment(shardId)!;
-        Require(request.Vector.Count == shard.Dimension, StatusCode.Unknown, $"the query has {request.Vector.Count} components, but the index has {shard.Dimension}");
+        Require(request.Vector.Count == shard.Dimension, StatusCode.Unknown, $"the query has dimension {request.Vector.Count}, but the index has dimension {shard.Dimension}");
         return VectorSearch.FindNearest(index!, [.. request.Vector], shard.Distance, worker.Id);
     }
 }

@@ -41,12 +41,12 @@ internal sealed record SimulationReport
         {
             var missed = ImmutableArray.CreateBuilder<string>();
             var expectedShards = (Options.Collections - CollectionsDeleted) * Options.ExpectedShardsPerCollection;
-            Expect(Counters.RegisteredWorkers >= Options.Workers, $"only {Counters.RegisteredWorkers} workers registered");
-            Expect(Counters.CreatedCollections == Options.Collections, $"only {Counters.CreatedCollections} collections created");
-            Expect(Shards == expectedShards, $"there are {Shards} shards, expected {expectedShards}");
-            Expect(ShardsWithLeader == Shards, $"only {ShardsWithLeader} of {Shards} shards have a leader");
+            Expect(Counters.RegisteredWorkers >= Options.Workers, $"only {Counters.RegisteredWorkers} worker(s) registered");
+            Expect(Counters.CreatedCollections == Options.Collections, $"only {Counters.CreatedCollections} collection(s) created");
+            Expect(Shards == expectedShards, $"found {Shards} shard(s), expected {expectedShards}");
+            Expect(ShardsWithLeader == Shards, $"shards with a leader: only {ShardsWithLeader} of {Shards}");
             Expect(Counters.Lookups > 0 || Options.LookupsPerSecond == 0, "no lookup was answered");
-            Expect(Counters.WrongLookups == 0, $"{Counters.WrongLookups} lookups returned a wrong route");
+            Expect(Counters.WrongLookups == 0, $"{Counters.WrongLookups} lookup(s) returned a wrong route");
             Expect(Breaches.IsEmpty, $"the driver violated its contract {Breaches.Length} time(s)");
             return missed.ToImmutable();
 

@@ -146,14 +146,14 @@ internal sealed class SimulationRun : IAsyncDisposable
         }
     }
 
-    private async Task RunWorkerAsync(SimulatedWorker worker, int number, CancellationToken stopToken)
+    private async Task RunWorkerAsync(SimulatedWorker worker, int workerIndex, CancellationToken stopToken)
     {
-        var driver = CreateCheckedClient(worker.Profile.RaftAddress, number);
+        var driver = CreateCheckedClient(worker.Profile.RaftAddress, workerIndex);
         var loop = new WorkerLoop(worker, driver, options, Counters, inspector, CreateCollectionVerifier(driver), time);
         // Stagger the starts over one heartbeat interval, so that heartbeats are not in sync.
-        var delay = options.HeartbeatInterval * number / options.Workers;
+        var delay = options.HeartbeatInterval * workerIndex / options.Workers;
         using var workerLifetime = CancellationTokenSource.CreateLinkedTokenSource(stopToken);
-        if (options.KillWorkerAt is { } killAt && number == options.Seed % options.Workers)
+        if (options.KillWorkerAt is { } killAt && workerIndex == options.Seed % options.Workers)
         {
             workerLifetime.CancelAfter(killAt > Elapsed ? killAt - Elapsed : TimeSpan.Zero);
         }

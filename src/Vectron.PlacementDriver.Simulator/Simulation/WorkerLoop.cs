@@ -100,7 +100,7 @@ internal sealed class WorkerLoop(
             await Task.Delay(busyTime, time, cancellationToken);
         }
 
-        foreach (var problem in worker.TakeProblems())
+        foreach (var problem in worker.DrainProblems())
         {
             inspector.Report(new ContractBreach(
                 "worker-orders",

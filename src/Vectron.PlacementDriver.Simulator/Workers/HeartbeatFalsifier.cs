@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>Falsifies a heartbeat, to simulate a misbehaving worker.</summary>
 internal static class HeartbeatFalsifier
 {
-    // The worker falsely claims to run the shards with ids from 1 to this number. These shards exist in every test
-    // cluster. The driver would treat an unknown shard id as a sign that its own state is outdated.
+    // The worker falsely claims to run the shards with ids from 1 to this number, which exist in every test cluster.
+    // Unknown ids are avoided, because the driver would treat them as a sign that its own state is outdated.
     private const ulong ForeignShardCount = 6;
     private const ulong NonMemberLeaderId = 1_000_000;
 
@@ -18,6 +18,7 @@ internal static class HeartbeatFalsifier
             case WorkerLie.RunsForeignShards:
                 AddForeignShards(heartbeat);
                 break;
+            // Reports a leader that is not a member of the shard's group.
             case WorkerLie.NamesStrangeLeader:
                 foreach (var leaderInfo in heartbeat.ShardLeaderInfo)
                 {

@@ -9,7 +9,7 @@ internal sealed partial class SimulatedWorker
     /// <summary>Whether the worker accepts calls. It opens its gRPC port only after registering.</summary>
     public bool IsListening => Id != 0;
 
-    /// <summary>Whether an epoch equals the latest one that this worker knows for a shard. Basic workers accept any.</summary>
+    /// <summary>Whether an epoch equals the latest one that this worker knows for a shard. Basic workers accept any epoch.</summary>
     public bool AcceptsEpoch(ulong shardId, ulong epoch) => !Profile.SupportsNewerFields || (epoch != 0 && epochsByShardId.GetValueOrDefault(shardId) == epoch);
 
     /// <summary>The latest assignment for a shard, or null if the worker does not run the shard.</summary>

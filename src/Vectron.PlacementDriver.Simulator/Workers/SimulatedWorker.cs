@@ -147,7 +147,7 @@ internal sealed partial class SimulatedWorker(
     }
 
     /// <summary>Returns and clears the descriptions of invalid instructions from the driver.</summary>
-    public ImmutableArray<string> TakeProblems()
+    public ImmutableArray<string> DrainProblems()
     {
         if (problems.Count == 0)
         {

@@ -13,7 +13,9 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>The capabilities that the worker registers with.</summary>
     public ImmutableArray<string> Capabilities => IsSearchOnly ? ["search_only"] : Kind switch
     {
+        // A worker that implements only the original specification.
         WorkerKind.Specification => [],
+        // The current Vectron worker, which does not support full snapshots.
         WorkerKind.Today => SupportsSplits ? ["split", "write"] : ["write"],
         _ => SupportsSplits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"],
     };

@@ -77,7 +77,7 @@ public sealed class ExplainerTests
         cluster.SendHeartbeat(4);
         cluster.Apply(new PauseScheduling(SchedulingKind.Repair, ""));
 
-        Explain()[^1].Should().Be("It waits: an operator has paused repair.");
+        Explain()[^1].Should().Be("It is waiting because an operator has paused repair.");
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class ExplainerTests
         cluster.UnixMs += 10_000;
         cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
 
-        Explain()[^1].Should().StartWith("Its collection was deleted 10 s ago. It waits for workers ").And.EndWith(" to acknowledge that.");
+        Explain()[^1].Should().StartWith("Its collection was deleted 10 s ago. It is waiting for workers ").And.EndWith(" to acknowledge that.");
     }
 
     [Fact]

@@ -24,8 +24,8 @@ public sealed class StopForecasterTests
             $"If worker 1 stopped now, {replicaCount} of 4 shards would lose at least one replica.",
             "No shard would lose its quorum.",
             $"{replicaCount} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
-            $"Gateways send requests to these workers for {replicaCount} shards. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.",
-            "If they did not return, the 3 other eligible workers could take over every lost replica.",
+            $"Gateways send requests to these workers for {replicaCount} shards. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.",
+            "If they did not return, the other eligible workers (3) could take over every lost replica.",
             "They may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
     }
 

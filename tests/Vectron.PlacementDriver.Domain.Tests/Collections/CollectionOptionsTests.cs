@@ -43,7 +43,7 @@ public sealed class CollectionOptionsTests
     public void Create_WithFewerSuitableWorkersThanReplicas_NeedsForceAndAtLeastOneWorker()
     {
         Create(NoOptions with { Placement = InZones("west") }).Message.ToString().Should()
-            .Be("collection 'docs' needs 3 replicas of each shard, but only 2 of the 6 eligible workers satisfy its rules");
+            .Be("collection 'docs' needs 3 replica(s) of each shard, but its rules allow only 2 of the 6 eligible worker(s)");
         Create(NoOptions with { Placement = InZones("wset"), Forced = true }).Reason.Should().Be(RejectionReason.FailedPrecondition);
 
         Create(NoOptions with { Placement = InZones("west"), Forced = true }).IsAccepted.Should().BeTrue();
@@ -70,7 +70,7 @@ public sealed class CollectionOptionsTests
         Create(NoOptions with { Shards = 1, ReplicationFactor = 1, Placement = InZones("west") });
         cluster.MarkDown(5);
 
-        cluster.Apply(new ReplaceLeaderlessShards([1]));
+        cluster.Apply(new ReplaceUnledShards([1]));
 
         cluster.Shard(2).Replicas.Should().Equal(6);
     }
@@ -81,7 +81,7 @@ public sealed class CollectionOptionsTests
         Create(NoOptions with { DeleteProtected = true });
         cluster.CreateCollection("other");
 
-        cluster.DeleteCollection("docs").Message.ToString().Should().EndWith("vectron-pd collections unprotect 'docs'");
+        cluster.DeleteCollection("docs").Message.ToString().Should().EndWith("run 'vectron-pd collections unprotect' on it");
         cluster.DeleteCollection("other").IsAccepted.Should().BeTrue("protection is off by default");
         cluster.Apply(new SetDeleteProtection("other", IsProtected: true)).Reason.Should().Be(RejectionReason.NotFound);
 

@@ -50,7 +50,7 @@ public sealed class CreateCollectionTests
         cluster.Current.Collections["docs"].ReplicationFactor.Should().Be(3);
         cluster.Shard(1).Replicas.Should().Equal(1, 2);
         cluster.Shard(1).PlacementReason.Should()
-            .Be("2 of 3 replicas: only 2 workers are eligible");
+            .Be("2 of 3 replicas: too few workers are eligible (2)");
     }
 
     [Fact]
@@ -91,12 +91,12 @@ public sealed class CreateCollectionTests
         cluster.CreateCollection("b");
 
         cluster.CreateCollection("c").ShouldBeRejected(
-            RejectionReason.LimitReached, "the cluster has 2 collections, at most 2 are allowed");
+            RejectionReason.LimitReached, "the cluster has 2 collection(s), and the limit is 2");
 
         cluster.Apply(UpdateSettings.ForAll(cluster.Current.Settings with { MaxCollections = 3 }));
         cluster.CreateCollection("c").ShouldBeRejected(
             RejectionReason.LimitReached,
-            "the cluster has 8 shards and a collection needs 4, at most 10 are allowed");
+            "the cluster has 8 shard(s) and a collection needs 4, but the limit is 10");
     }
 
     [Fact]

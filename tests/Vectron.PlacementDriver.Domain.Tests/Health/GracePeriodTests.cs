@@ -93,7 +93,7 @@ public sealed class GracePeriodTests
 
         var warnings = fleet.ApplyAndGetWarnings(new DrainWorker(1));
 
-        const string WaitMessage = "Worker 1 is silent. Unless it returns, repair starts in 20 s. If it is gone for good, run vectron-pd worker disk-lost 1 to start the repair now.";
+        const string WaitMessage = "Worker 1 is silent. Unless it returns, repair starts in 20 s. If it is gone for good, run 'vectron-pd worker disk-lost 1' to start the repair now.";
         warnings.Should().ContainMatch("*" + WaitMessage);
         fleet.DescribeMoveProgress().Should().Contain(WaitMessage);
         fleet.Workers.RunFor(20_000);

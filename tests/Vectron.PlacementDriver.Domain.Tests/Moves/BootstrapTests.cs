@@ -73,7 +73,7 @@ public sealed class BootstrapTests
             cluster.SendHeartbeat(5);
         }
 
-        cluster.Apply(new ReplaceLeaderlessShards([3])).IsAccepted.Should().BeTrue();
+        cluster.Apply(new ReplaceUnledShards([3])).IsAccepted.Should().BeTrue();
 
         cluster.Shard(4).Replicas.Should().NotContain([4ul, 5ul]);
     }

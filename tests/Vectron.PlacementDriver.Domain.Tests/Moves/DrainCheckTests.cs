@@ -68,7 +68,7 @@ public sealed class DrainCheckTests
         var outcome = cluster.Apply(new DrainWorker(worker));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
-        outcome.Message.Should().Contain("of its 1 replicas have nowhere to go").And.Contain("add a worker");
+        outcome.Message.Should().Contain("replicas have nowhere to go (1 of 1)").And.Contain("add a worker");
         cluster.Worker(worker).IsDraining.Should().BeFalse();
         return outcome.Message;
     }

@@ -12,11 +12,11 @@ public sealed class MoveLimitTests
     // Shards 1 to 3 are on workers 1 to 3, and worker 2 leads shard 1. Workers 4 and 5 are empty and in zone "z". Shard
     // 1 is already moving from worker 1 to worker 4.
     [Theory]
-    [InlineData("max_moves", 3UL, 2UL, 5UL, "the limit of 1 concurrent moves is reached")]
-    [InlineData("max_moves_per_leader", 2UL, 3UL, 5UL, "the shards that worker 2 leads have reached the limit of 1 concurrent moves")]
-    [InlineData("max_moves_per_worker", 3UL, 1UL, 5UL, "worker 1 has reached the limit of 1 concurrent moves")]
-    [InlineData("max_moves_per_worker", 3UL, 2UL, 4UL, "worker 4 has reached the limit of 1 concurrent moves")]
-    [InlineData("max_moves_per_zone", 3UL, 2UL, 5UL, "zone 'z' has reached the limit of 1 concurrent moves")]
+    [InlineData("max_moves", 3UL, 2UL, 5UL, "the cluster has reached its limit on concurrent moves (1)")]
+    [InlineData("max_moves_per_leader", 2UL, 3UL, 5UL, "the shards that worker 2 leads have reached their limit on concurrent moves (1)")]
+    [InlineData("max_moves_per_worker", 3UL, 1UL, 5UL, "worker 1 has reached its limit on concurrent moves (1)")]
+    [InlineData("max_moves_per_worker", 3UL, 2UL, 4UL, "worker 4 has reached its limit on concurrent moves (1)")]
+    [InlineData("max_moves_per_zone", 3UL, 2UL, 5UL, "zone 'z' has reached its limit on concurrent moves (1)")]
     public void StartMoves_BeyondALimit_IsRefusedAndNamesTheLimit(string setting, ulong leader, ulong source, ulong target, string expectedError)
     {
         var secondMove = new MoveStart(2, MoveKind.Drain, source, target, 1, CodedMessage.FromText("second"));
@@ -59,7 +59,7 @@ public sealed class MoveLimitTests
 
         cluster.Current.Shards.Values.Count(shard => shard.Move!.Phase == MovePhase.Adding).Should().Be(2);
         MoveObstacle.Find(cluster.Current, cluster.Shard(3)).Should()
-            .Be("the leader, worker 2, has reached the limit of 2 concurrent membership changes");
+            .Be("the leader, worker 2, has reached its limit on concurrent membership changes (2)");
     }
 
     [Fact]

@@ -122,7 +122,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
         cluster.Apply(new MarkWorkersDown(LivenessCheck.FindDown(state, cluster.UnixMs, 0)));
         if (ShardBootstrap.FindReplaceableShards(cluster.Current) is { IsEmpty: false } replaceableShards)
         {
-            cluster.Apply(new ReplaceLeaderlessShards(replaceableShards));
+            cluster.Apply(new ReplaceUnledShards(replaceableShards));
         }
 
         if (MoveTimeouts.FindShardsToReview(cluster.Current, cluster.UnixMs) is { IsEmpty: false } dueShards)

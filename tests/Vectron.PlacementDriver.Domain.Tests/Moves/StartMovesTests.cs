@@ -20,7 +20,7 @@ public sealed class StartMovesTests
     }
 
     [Theory]
-    [InlineData(2UL, 4UL, 2UL, "is at epoch 1, the plan assumes 2")]
+    [InlineData(2UL, 4UL, 2UL, "is at epoch 1, but the plan assumes epoch 2")]
     [InlineData(4UL, 4UL, 1UL, "worker 4 has no replica of shard 1")]
     [InlineData(1UL, 3UL, 1UL, "worker 3 already holds shard 1")]
     [InlineData(1UL, 9UL, 1UL, "worker 9 is gone")]

@@ -88,7 +88,7 @@ public sealed class DeciderTests
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "elsewhere:1", true, 1)] };
 
-        AssertRefused(5, "former-member", "worker 5 at worker-5:9191 was a member of shard 1 before, and a removed member cannot rejoin. It could join with an empty disk and a new id: vectron-pd worker disk-lost 5", shard);
+        AssertRefused(5, "former-member", "worker 5 at worker-5:9191 was a member of shard 1 before, and a removed member cannot rejoin. To let it join with an empty disk and a new id, run 'vectron-pd worker disk-lost 5'", shard);
     }
 
     [Fact]
@@ -137,11 +137,11 @@ public sealed class DeciderTests
         cluster.SendHeartbeat(5);
 
         GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
-            .Should().Be(new Decision("spread", Verdict.Yes, "worker 5 would share its zone with 1 other replicas and its rack with 1"));
+            .Should().Be(new Decision("spread", Verdict.Yes, "other replicas of the shard near worker 5: 1 in its zone, 1 in its rack"));
         cluster.Register(1, "a");
         cluster.SendHeartbeat(1);
         GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
-            .Should().Be(new Decision("spread", Verdict.No, "worker 5 would share its zone with 1 other replicas and its rack with 1, which is too crowded"));
+            .Should().Be(new Decision("spread", Verdict.No, "worker 5 is too close to the shard's other replicas: 1 in its zone, 1 in its rack"));
         GetDecisions(5, cluster.Shard(1), MoveKind.Drain, 1).Single(decision => decision.Decider == "spread").Verdict.Should().Be(Verdict.Yes);
     }
 
@@ -167,7 +167,7 @@ public sealed class DeciderTests
 
         var otherShard = cluster.Shard(2) with { Replicas = [2, 3, 4], LeaderId = 2 };
         GetDecisions(5, otherShard, MoveKind.Drain, 2).Single(decision => decision.Decider == "move-limits")
-            .Should().Be(new Decision("move-limits", Verdict.Throttle, "worker 5 has reached the limit of 1 concurrent moves"));
+            .Should().Be(new Decision("move-limits", Verdict.Throttle, "worker 5 has reached its limit on concurrent moves (1)"));
     }
 
     [Fact]

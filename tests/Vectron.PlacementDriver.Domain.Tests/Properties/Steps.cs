@@ -105,7 +105,7 @@ internal static class Steps
             0 or 1 or 2 => new StartMoves(MovePlanner.Plan(state)),
             3 => new StartMoves([new MoveStart(shard, (MoveKind)(source % 6), source, target, state.FindShard(shard)?.Epoch ?? 1, CodedMessage.Empty)]),
             4 => new ReviewMoves([.. state.MovingShards, shard]),
-            _ => new ReplaceLeaderlessShards([.. ShardBootstrap.FindReplaceableShards(state), shard]),
+            _ => new ReplaceUnledShards([.. ShardBootstrap.FindReplaceableShards(state), shard]),
         }));
 
     public static Gen<Step> Any { get; } = Gen.Frequency(

@@ -50,7 +50,7 @@ internal static class SampleCommands
             ShardLoads = [new ShardLoad(1, 1_000_000, 12_500)],
             Origins = [new OriginReport(1, 9, true, 4)],
         },
-        ["RecordSteadyBeats"] = new RecordSteadyHeartbeats(
+        ["RecordSteadyBeats"] = new RecordSteadyBeats(
             1_795_424_869_000,
             [1, 2],
             [0, 4_870],
@@ -99,7 +99,7 @@ internal static class SampleCommands
         ["StartMoves"] = new StartMoves(
             [new MoveStart(9, MoveKind.Rebalance, 1, 2, 3, CodedMessage.FromText("worker 1 has 7 replicas"))]),
         ["ReviewMoves"] = new ReviewMoves([8, 9]),
-        ["ReplaceUnledShards"] = new ReplaceLeaderlessShards([8, 9]),
+        ["ReplaceUnledShards"] = new ReplaceUnledShards([8, 9]),
         ["PreferLeaders"] = new PreferLeaders([new LeaderPreference(9, 3, 2)]),
         ["StartReshapes"] = new StartReshapes(
             [new ReshapeStart(ReshapeKind.Merge, [8, 9], [1, 3], 9, CodedMessage.FromText("shards 8 and 9 hold 12 vectors together"))]),

@@ -52,7 +52,7 @@ public sealed class SplitTests
         cluster.Current.Shards.Keys.Should().NotContain(1UL, "all replicas have reported the epoch that retired the old shard");
         cluster.Current.NextShardId.Should().Be(4, "shard ids are never reused");
         cluster.Current.History.Entries.Select(entry => entry.Text.ToString()).Should()
-            .Contain("split of shard 1 into 2 and 3 begun: shard 1 holds 5000 vectors, the limit is 1000")
+            .Contain("split of shard 1 into 2 and 3 begun: shard 1 holds 5000 vectors, but the limit is 1000")
             .And.ContainMatch("split of shard 1 into 2 and 3 completed after * s: the new shards have all its data and serve its keys");
     }
 

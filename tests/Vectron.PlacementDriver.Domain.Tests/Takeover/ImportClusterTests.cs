@@ -78,7 +78,7 @@ public sealed class ImportClusterTests
         state.AssignmentsEpoch.Should().BeGreaterThan(1UL << 40);
         state.Freeze.Should().BeNull();
         Enum.GetValues<SchedulingKind>().Should().OnlyContain(kind => !state.MaySchedule(kind));
-        state.History.Entries.Last().Text.Should().StartWith("imported from old:6001: 4 workers, 1 rerankers, 1 collections, 2 shards");
+        state.History.Entries.Last().Text.Should().StartWith("imported from old:6001 (workers: 4, rerankers: 1, collections: 1, shards: 2)");
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class ImportClusterTests
 
         usedCluster.Apply(ValidImport).ShouldBeRejected(
             RejectionReason.FailedPrecondition,
-            "the cluster is not empty: it has 1 workers and 0 collections, and has assigned ids up to worker 1 and shard 0; import into a cluster with empty data directories");
+            "the cluster is not empty: it has assigned ids up to worker 1 and shard 0 (workers: 1, collections: 0); import into a cluster with empty data directories");
         cluster.Apply(ValidImport);
         cluster.Apply(ValidImport with { ImportId = new string('b', 32) }).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }
@@ -180,7 +180,7 @@ public sealed class ImportClusterTests
         var outcome = cluster.Apply(ValidImport);
 
         outcome.ShouldBeRejected(
-            RejectionReason.LimitReached, "the cluster would have 4 workers, at most 3 are allowed: raise max_workers");
+            RejectionReason.LimitReached, "the cluster would have 4 workers, but the limit is 3: raise max_workers");
     }
 
     [Theory]

@@ -115,7 +115,7 @@ public sealed class RegisterWorkerTests
         var outcome = cluster.Register(2);
 
         outcome.Reason.Should().Be(RejectionReason.LimitReached);
-        outcome.Message.Should().Be("the cluster has 1 workers, at most 1 are allowed");
+        outcome.Message.Should().Be("the cluster has 1 worker(s), and the limit is 1");
         cluster.Register(1).Id.Should().Be(1);
     }
 

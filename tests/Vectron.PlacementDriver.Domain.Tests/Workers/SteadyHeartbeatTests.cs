@@ -102,7 +102,7 @@ public sealed class SteadyHeartbeatTests
         cluster.Apply(CreateHeartbeat() with { WorkerId = 3 });
         var worker3Before = cluster.Worker(3);
 
-        cluster.Apply(new RecordSteadyHeartbeats(
+        cluster.Apply(new RecordSteadyBeats(
             cluster.UnixMs,
             [SenderId, 3],
             [5_000, 5_000],
@@ -121,7 +121,7 @@ public sealed class SteadyHeartbeatTests
         var cluster = CreateClusterWithShardLeader();
         cluster.MarkUnhealthy(SenderId);
 
-        cluster.Apply(new RecordSteadyHeartbeats(cluster.UnixMs, [SenderId], [0], []));
+        cluster.Apply(new RecordSteadyBeats(cluster.UnixMs, [SenderId], [0], []));
 
         cluster.Worker(SenderId).Healthy.Should().BeFalse();
         cluster.Worker(SenderId).LastHeartbeatUnixMs.Should().BeLessThan(cluster.UnixMs);

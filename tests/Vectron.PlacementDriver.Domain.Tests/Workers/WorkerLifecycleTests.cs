@@ -173,7 +173,7 @@ public sealed class WorkerLifecycleTests
         var outcome = cluster.Apply(new DrainWorker(1));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
-        outcome.Message.Should().Contain($"{unmovableReplicaCount} of its {cluster.Worker(1).Shards.Count} replicas have nowhere to go")
+        outcome.Message.Should().Contain($"replicas have nowhere to go ({unmovableReplicaCount} of {cluster.Worker(1).Shards.Count})")
             .And.Contain("1 unhealthy").And.Contain("add a worker");
         cluster.Worker(1).IsDraining.Should().BeFalse();
     }
@@ -186,7 +186,7 @@ public sealed class WorkerLifecycleTests
         var outcome = cluster.Apply(new RemoveWorker(1));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
-        outcome.Message.Should().StartWith($"worker '1' still holds {cluster.Worker(1).Shards.Count} replicas").And.EndWith("drain it first");
+        outcome.Message.Should().StartWith($"worker '1' still holds {cluster.Worker(1).Shards.Count} replica(s)").And.EndWith("drain it first");
     }
 
     [Fact]
@@ -274,9 +274,9 @@ public sealed class WorkerLifecycleTests
         cluster.Current.History.Entries.Where(entry => entry.WorkerId == 2).Select(entry => entry.Text.ToString()).Should().Equal(
             "worker 2 registered: gRPC worker-2:9190, raft worker-2:9191",
             "worker 2 is unhealthy: silent for 30 s",
-            "worker 2 is down: silent for 630 s, its 0 replicas will be replaced unless new ones might be empty",
+            "worker 2 is down: silent for 630 s; its 0 replica(s) will be replaced unless new ones might be empty",
             "worker 2 is back after 630 s and is no longer down",
-            "worker 2 is draining: its 0 replicas will be moved away");
+            "worker 2 is draining: its 0 replica(s) will be moved away");
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class WorkerHealthLogTests
             (LogLevel.Warning, MessagePrefix + "silent: no heartbeat for 30 s"),
             (LogLevel.Warning, MessagePrefix + "down: no heartbeat for 30 s"),
             (LogLevel.Information, MessagePrefix + "up again"),
-            (LogLevel.Warning, MessagePrefix + "impaired: 1 of its 2 replicas are hung"),
+            (LogLevel.Warning, MessagePrefix + "impaired: it has hung replicas (1 of 2)"),
             (LogLevel.Warning, MessagePrefix + "retired: its disk was lost or replaced"));
     }
 
@@ -66,7 +66,7 @@ public sealed class WorkerHealthLogTests
         healthLog.Update(silent);
 
         logger.Lines.Should().HaveCount(WorkerHealthLog.MaxNamedWorkersPerMinute + 1)
-            .And.EndWith((LogLevel.Warning, "4980 more workers are silent: see vectron-pd workers"));
+            .And.EndWith((LogLevel.Warning, "4980 more worker(s) changed to silent: see 'vectron-pd workers'"));
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class EntryPointTests
 
         exitCode.Should().Be(ServerExitCode.WrongSettings);
         output.Should().BeEmpty();
-        error.Should().Be("vectron-placementdriver: unknown flag -nope; vectron-placementdriver -help lists every flag\n");
+        error.Should().Be("vectron-placementdriver: unknown flag -nope; 'vectron-placementdriver -help' lists every flag\n");
     }
 
     [Fact]

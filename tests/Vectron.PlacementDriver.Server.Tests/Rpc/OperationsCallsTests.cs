@@ -170,7 +170,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         fullHistory.More.Should().BeFalse();
         newestWorkerHistory.Entries.Should().ContainSingle().Which.Subject.Should().Be("worker");
         newestWorkerHistory.More.Should().BeTrue();
-        collectionHistory.Entries.Should().ContainSingle().Which.Text.Should().StartWith("collection 'docs' was created with 16 shards, 1 to 16");
+        collectionHistory.Entries.Should().ContainSingle().Which.Text.Should().StartWith("collection 'docs' was created with 16 shard");
         laterHistory.Entries.Should().BeEmpty();
         (await GetFailureStatusAsync(CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Subject = "x" }))).Detail
             .Should().Be("subject 'x' must be one of worker, collection, move, scheduling, cluster");
@@ -212,7 +212,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         afterFirstReport.Freeze.Should().BeNull("a report from a single worker does not freeze the cluster");
         afterSecondReport.Freeze.Reason.Should().Contain("worker 2").And.Contain("epoch 99");
         afterSecondReport.Freeze.UnheardShards.Should().Be(16);
-        afterSecondReport.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("leaders of 16 shards have not reported their members since the freeze");
+        afterSecondReport.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("the leaders of some shards (16 in total) have not reported their members since the freeze");
         earlyLeaveFailure.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         (afterMemberReports.Freeze.UnheardShards, afterMemberReports.Freeze.Obstacles.Count).Should().Be((0, 0));
         (responseWhileFrozen.Ok, responseWhileFrozen.Message).Should().Be((true, "[]"));

@@ -32,7 +32,7 @@ public sealed class WorkerLifecycleCallsTests : ServiceFixture
         var status = await GetFailureStatusAsync(Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" }));
 
         status.StatusCode.Should().Be(StatusCode.FailedPrecondition);
-        status.Detail.Should().Contain("16 of its 16 replicas have nowhere to go").And.Contain("add a worker");
+        status.Detail.Should().Contain("replicas have nowhere to go (16 of 16)").And.Contain("add a worker");
     }
 
     [Fact]

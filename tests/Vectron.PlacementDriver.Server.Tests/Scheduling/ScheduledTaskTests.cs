@@ -82,7 +82,7 @@ public sealed class ScheduledTaskTests
         var writer = new HeartbeatWriter(replication, time);
 
         var writtenCount = 0;
-        while (writer.GetNextCommand() is RecordSteadyHeartbeats batch)
+        while (writer.GetNextCommand() is RecordSteadyBeats batch)
         {
             writtenCount += batch.WorkerIds.Length;
             replication.Apply(batch);

@@ -49,7 +49,7 @@ public sealed class RefusalLogTests : IDisposable
         time.Advance(TimeSpan.FromMinutes(1));
 
         log.Lines.Skip(loggedCount).Should().ContainSingle().Which.Message.Should().Be(
-            $"{30 - loggedCount} more refusals of 192.0.2.1 in the last minute were not logged");
+            $"Suppressed {30 - loggedCount} more refusal(s) for 192.0.2.1 in the last minute");
     }
 
     [Fact]

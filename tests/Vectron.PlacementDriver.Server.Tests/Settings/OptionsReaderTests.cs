@@ -90,7 +90,7 @@ public sealed class OptionsReaderTests
             OtlpEndpoint = new Uri("http://collector:4317"),
             TracePercent = 20,
         });
-        options.Seed.Should().Be(new ClusterSettings
+        options.InitialClusterSettings.Should().Be(new ClusterSettings
         {
             ShardsPerCollection = 4,
             ReplicationFactor = 5,
@@ -143,7 +143,7 @@ public sealed class OptionsReaderTests
     [InlineData("-initial-members 1:localhost:7001,1:localhost:7002,3:localhost:7003", "has 2 entries with id 1")]
     [InlineData("-initial-members 1:localhost:7001,2:localhost:7001,3:localhost:7003", "has 2 entries with address localhost:7001")]
     [InlineData("-initial-members 1:0.0.0.0:7001", "is a wildcard, which other nodes cannot dial")]
-    [InlineData("-node-id 2", "-node-id = \"2\": is not in -initial-members, which has 1")]
+    [InlineData("-node-id 2", "-node-id = \"2\": is not in -initial-members, whose node ids are: 1")]
     [InlineData("-raft-addr localhost:7009 -initial-members 1:localhost:7001", "listens on a different port than this node's entry")]
     [InlineData("-advertise-raft-addr localhost:7009", "must equal this node's entry in -initial-members (localhost:7001)")]
     [InlineData("-advertise-raft-addr 0.0.0.0:7001", "is a wildcard")]
@@ -241,5 +241,5 @@ public sealed class OptionsReaderTests
 
     [Fact]
     public void Read_UnhealthyAfterLongerThanTheDefaultDownAfter_IsAccepted() =>
-        TestSettingsReader.Read("-unhealthy-after 1h").Options.Seed.UnhealthyAfterMs.Should().Be(3_600_000);
+        TestSettingsReader.Read("-unhealthy-after 1h").Options.InitialClusterSettings.UnhealthyAfterMs.Should().Be(3_600_000);
 }

@@ -243,7 +243,7 @@ public sealed partial class SimulatedWorkerTests
             now += busyTime;
         }
 
-        return workers[workerId - 1].TakeProblems();
+        return workers[workerId - 1].DrainProblems();
     }
 
     private void Bootstrap(params int[] members)

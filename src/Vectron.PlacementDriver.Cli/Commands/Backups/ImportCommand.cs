@@ -130,7 +130,7 @@ internal static class ImportCommand
             revision = response.Value.Revision;
             if (parts.Length > 1)
             {
-                Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"part {part.Part + 1} of {parts.Length} is imported"));
+                Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"part {part.Part + 1} of {parts.Length} was imported"));
             }
         }
 

@@ -88,7 +88,7 @@ internal static class MembersCommand
         if (existingMember is not null && !isInterruptedReplacement)
         {
             throw new UsageException(
-                $"node {newId} is already a member, and nothing was changed: a replacement needs a new id. To readmit a node that lost its directory, use members readmit. To remove a node, use members remove");
+                $"node {newId} is already a member, and nothing was changed: a replacement needs a new id. To readmit a node that lost its directory, run 'vectron-pd members readmit'. To remove a node, run 'vectron-pd members remove'");
         }
     }
 
@@ -144,7 +144,7 @@ internal static class MembersCommand
         }
         catch (Exception failure) when (failure is OperationCanceledException or PlacementDriverException && !cancellationToken.IsCancellationRequested)
         {
-            CommandOutput.WriteNote($"node {nodeId} is not serving yet: see vectron-pd members");
+            CommandOutput.WriteNote($"node {nodeId} is not serving yet: see 'vectron-pd members'");
         }
     }
 

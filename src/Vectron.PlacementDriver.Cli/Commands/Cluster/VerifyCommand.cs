@@ -85,8 +85,8 @@ internal static class VerifyCommand
                 "node-silent",
                 $"{DescribeNode(node)} was not compared: {reason}",
                 node.WaitingFor.Length > 0
-                    ? "see its log, and vectron-pd doctor"
-                    : "run verify from a host that can reach the nodes' advertised addresses, for example from a container; see also: vectron-pd doctor"));
+                    ? "see its log, and run 'vectron-pd doctor'"
+                    : "run 'vectron-pd verify' from a host that can reach the nodes' advertised addresses, for example from a container; see also 'vectron-pd doctor'"));
         }
     }
 
@@ -98,7 +98,7 @@ internal static class VerifyCommand
             node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
             "node-silent",
             $"node {node.NodeId} at {node.RaftAddress} was not compared: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}",
-            "see its log, and vectron-pd doctor"));
+            "see its log, and run 'vectron-pd doctor'"));
 
     private static bool HaveSameRevision(List<(NodeStatus Node, ClusterPicture Picture)> pictures) =>
         pictures.Select(item => item.Picture.Revision).Distinct().Count() <= 1;

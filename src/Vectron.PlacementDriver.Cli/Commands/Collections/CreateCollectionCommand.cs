@@ -64,7 +64,7 @@ internal static class CreateCollectionCommand
             : session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken));
         var collectionName = session.GetRequired(Name);
         return new ChangeCommand.Result(
-            $"{collectionName} is created; to see its shards, run vectron-pd shards {collectionName}",
+            $"{collectionName} is created; to see its shards, run 'vectron-pd shards {collectionName}'",
             $"shards of {collectionName} without a leader",
             picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && !shard.Retiring && shard.LeaderId == 0),
             $"{collectionName} is created, and all its shards have a leader");

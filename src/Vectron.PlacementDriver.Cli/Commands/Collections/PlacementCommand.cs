@@ -64,7 +64,7 @@ internal static class PlacementCommand
             }
 
             var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-            return PlacementReport.Of(name, "changed; to see the moves, run vectron-pd moves", rules) with { Warnings = [.. response.Warnings] };
+            return PlacementReport.Of(name, "changed; to see the moves, run 'vectron-pd moves'", rules) with { Warnings = [.. response.Warnings] };
         });
     }
 

@@ -16,7 +16,7 @@ internal static class ExplainCommand
         var shard = new Argument<ulong>("shard") { Description = "The shard's id" };
         var worker = new Option<string>("--worker") { Description = "Explain why the shard is not on this worker" };
         var revision = new Option<long>("--revision") { Description = "Explain the state at this revision, if the node still has that revision" };
-        return new Command("explain", "Explains why a shard is where it is, and what it waits for") { shard, worker, revision }.WithReport(
+        return new Command("explain", "Explains why a shard is where it is, and what it is waiting for") { shard, worker, revision }.WithReport(
             async (session, cancellationToken) => SentencesReport.Of((await session.Admin.ExplainShardAsync(
                 new ExplainShardRequest
                 {

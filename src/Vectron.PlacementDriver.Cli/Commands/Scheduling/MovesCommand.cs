@@ -40,7 +40,7 @@ internal static class MovesCommand
                     picture => HasMoved(picture.Shards.GetValueOrDefault(id), source, target) ? 0 : 1,
                     $"shard {id} has moved from worker {source} to worker {target}{warning}")
                 {
-                    FindAbortReason = picture => FindMove(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see history --shard {id}" : null,
+                    FindAbortReason = picture => FindMove(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see 'vectron-pd history --shard {id}'" : null,
                 };
             },
             IsLongRunning = true,
@@ -65,7 +65,7 @@ internal static class MovesCommand
                         $"the move of shard {id} is being rolled back{FormatWarningSuffix(warning)}",
                         "rollbacks",
                         picture => FindMove(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
-                        $"the move of shard {id} is rolled back");
+                        $"the move of shard {id} has been rolled back");
             },
             IsLongRunning = true,
         }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once the removal of the old replica has started") { shard });

@@ -40,7 +40,7 @@ internal static class RebalanceCommand
 
     /// <summary>Explains why no round was started.</summary>
     internal static string ExplainNotStarted(RebalanceResponse response) =>
-        $"nothing was moved: {(response.Message.Length > 0 ? response.Message : "this version of the driver does not say why; see vectron-pd plan")}";
+        $"nothing was moved: {(response.Message.Length > 0 ? response.Message : "this version of the driver does not say why; see 'vectron-pd plan'")}";
 
     /// <summary>
     /// Whether a plan still has balancing moves. Only a few moves run at once, so more may start after the current

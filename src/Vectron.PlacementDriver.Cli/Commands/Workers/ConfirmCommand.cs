@@ -56,7 +56,7 @@ internal static class ConfirmCommand
             Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
         };
         var sampledCount = scrubReport.Copies.Where(copy => copy.WorkerId == workerId).Sum(copy => (long)copy.Sampled);
-        var scrubSummary = $"Worker {workerId} has all {sampledCount} sampled vectors of its {listing.Shards.Length} shards. {SamplingCaveat}";
+        var scrubSummary = $"Worker {workerId} has every sampled vector (vectors: {sampledCount}, shards: {listing.Shards.Length}). {SamplingCaveat}";
         CommandOutput.Show(
             dryRun
                 ? DryRunReport.Of([await ChangeCommand.DryRunAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [scrubSummary + "."])
@@ -69,7 +69,7 @@ internal static class ConfirmCommand
     {
         Confirmation.Require(session, $"{scrubSummary}. After you confirm, gateways will search these copies, and the driver may remove other copies.");
         var response = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
-        return new MessageReport($"the {response.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {scrubSummary}");
+        return new MessageReport($"the copies on worker {request.WorkerId} ({response.Value.Confirmed} in total) count as complete. {scrubSummary}");
     }
 
     // Leaves out the copies of other search-only workers. No copy is ever compared against those copies, so an

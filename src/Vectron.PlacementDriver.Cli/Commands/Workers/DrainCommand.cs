@@ -31,7 +31,7 @@ internal static class DrainCommand
 
                 var worker = ulong.Parse(id, CultureInfo.InvariantCulture);
                 return new ChangeCommand.Result(
-                    $"worker {id} is draining, {replicaCount} replicas to move",
+                    $"worker {id} is draining (replicas to move: {replicaCount})",
                     $"replicas on worker {id}",
                     picture => CountHeldReplicas(picture, worker),
                     $"worker {id} no longer holds replicas: it may be stopped and removed")
@@ -51,7 +51,7 @@ internal static class DrainCommand
         var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
         if (scheduling.Value.Pauses.FirstOrDefault(paused => paused.Kind == "drain") is { } pause)
         {
-            CommandOutput.WriteNote($"draining has been paused since {Display.FormatTime(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run scheduling resume drain");
+            CommandOutput.WriteNote($"draining has been paused since {Display.FormatTime(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run 'vectron-pd scheduling resume drain'");
         }
     }
 
@@ -62,7 +62,7 @@ internal static class DrainCommand
         var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
         if (progress.Moves.Where(move => move.SourceWorkerId == worker).Take(MaxExplainedMoves).ToArray() is [_, ..] moves)
         {
-            return moves.Select(move => $"shard {move.ShardId} waits: {move.WaitsFor}");
+            return moves.Select(move => $"shard {move.ShardId} is waiting: {move.WaitsFor}");
         }
 
         var health = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.Health;
@@ -88,7 +88,7 @@ internal static class DrainCommand
 
             wasDraining |= view.Draining || view.State == "draining";
             return wasDraining && (view.Health.Length > 0 ? !view.Draining : view.State is "ready" or "joining")
-                ? $"worker {worker} is no longer draining: the drain was cancelled, and {view.Replicas} replicas stay"
+                ? $"worker {worker} is no longer draining: the drain was cancelled (remaining replicas: {view.Replicas})"
                 : null;
         };
     }

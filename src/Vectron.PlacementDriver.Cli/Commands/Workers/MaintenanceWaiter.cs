@@ -41,7 +41,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             if (remaining <= TimeSpan.Zero)
             {
                 return FindObstacle(stopImpact) is { } obstacle
-                    ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. To end its maintenance, run vectron-pd worker maintenance {workerId} 0")
+                    ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. To end its maintenance, run 'vectron-pd worker maintenance {workerId} 0'")
                     : (ExitCode.Done, $"worker {workerId} may stop: gateways no longer call it, and it is in maintenance until {Display.FormatTime(untilUnixMs)}");
             }
 
@@ -69,9 +69,9 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     private static string? FindObstacle(CanStopResponse stopImpact) =>
-        !stopImpact.CanStop ? $"{stopImpact.ShardsLosingQuorum} shards would lose their majority, such as shard {stopImpact.LosingQuorum[0]}"
+        !stopImpact.CanStop ? $"{stopImpact.ShardsLosingQuorum} shard(s) would lose their majority, such as shard {stopImpact.LosingQuorum[0]}"
         : stopImpact.ShardsLosingQuorumWithMaintenance > 0
-            ? $"{stopImpact.ShardsLosingQuorumWithMaintenance} shards would lose their majority, because another of their workers is in maintenance too"
-        : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {stopImpact.ShardsRouted} shards, which have no other complete, serving replica"
+            ? $"{stopImpact.ShardsLosingQuorumWithMaintenance} shard(s) would lose their majority, because another of their workers is in maintenance too"
+        : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {stopImpact.ShardsRouted} shard(s) with no other complete, serving replica"
         : null;
 }

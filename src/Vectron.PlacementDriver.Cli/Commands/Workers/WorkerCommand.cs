@@ -106,11 +106,11 @@ internal static class WorkerCommand
     {
         (int ShardCount, string Consequence)[] losses =
         [
-            (stopImpact.ShardsLosingQuorum, $"lose their quorum, including shards {string.Join(", ", stopImpact.LosingQuorum.Take(MaxListedShards))}"),
+            (stopImpact.ShardsLosingQuorum, $"lose their quorum (ids include {string.Join(", ", stopImpact.LosingQuorum.Take(MaxListedShards))})"),
             (stopImpact.ShardsLosingRedundancy, "serve with reduced redundancy"),
-            (stopImpact.ShardsWithoutRefill, "cannot get another replica, because no other worker is eligible"),
+            (stopImpact.ShardsWithoutRefill, "have no eligible worker for a replacement replica"),
         ];
-        return [.. losses.Where(loss => loss.ShardCount > 0).Select(loss => $"While it is away, {loss.ShardCount} shards {loss.Consequence}.")];
+        return [.. losses.Where(loss => loss.ShardCount > 0).Select(loss => $"Shards that {loss.Consequence} while the worker is away: {loss.ShardCount}.")];
     }
 
     /// <summary>Creates the argument for the worker's id.</summary>

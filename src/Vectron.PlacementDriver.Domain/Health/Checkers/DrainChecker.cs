@@ -20,7 +20,7 @@ internal sealed class DrainChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is draining and still holds {Wording.FormatCount(replicaCount, "replica")}",
-            InvariantText.Of($"keep it running until it is empty; to stop the drain, run worker undrain {worker.Id}"))
+            InvariantText.Of($"keep it running until it is empty; to stop the drain, run 'vectron-pd worker undrain {worker.Id}'"))
         : null;
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
@@ -32,6 +32,6 @@ internal sealed class DrainChecker : WorkerChecker
             ? new Wait(WaitReason.NotIntact, shard)
             : planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id)));
 
-    // The replicas of a worker that is down are repaired instead.
+    // A worker that is down does not count as draining: its replicas are replaced by repairs instead.
     private static bool IsDraining(Worker worker) => worker is { IsDraining: true, IsDown: false };
 }

@@ -19,8 +19,8 @@ internal sealed class FreezeChecker : ClusterChecker
                 Severity.Error,
                 $"the cluster has been frozen since {Wording.FormatTime(freeze.SinceUnixMs)}, so nothing is placed, moved or removed: {freeze.Reason}",
                 obstacles.Any()
-                    ? $"resolve this before you run freeze leave: {string.Join("; ", obstacles)}"
-                    : "check that every worker is back, then run freeze leave");
+                    ? $"resolve this before you run 'vectron-pd freeze leave': {string.Join("; ", obstacles)}"
+                    : "check that every worker is back, then run 'vectron-pd freeze leave'");
         }
     }
 }

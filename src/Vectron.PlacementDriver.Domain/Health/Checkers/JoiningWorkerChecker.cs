@@ -12,7 +12,7 @@ internal sealed class JoiningWorkerChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Joining
         ? new Violation(
             Severity.Warning,
-            $"{DescribeWorker(worker)} is joining: it has registered, but has sent no heartbeat since",
-            "see its log: a worker should send a heartbeat every 5 s")
+            $"{DescribeWorker(worker)} is joining: it has registered, but has not sent a heartbeat since then",
+            "check its log: a worker should send a heartbeat every 5 s")
         : null;
 }

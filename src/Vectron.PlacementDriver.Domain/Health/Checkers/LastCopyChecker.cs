@@ -22,5 +22,5 @@ internal sealed class LastCopyChecker : ShardChecker
         shardIds.Count(id => ShardTally.Of(context.Snapshot, context.Snapshot.Shards[id]).CompleteCount == 0) is var withoutCompleteCopy && withoutCompleteCopy == shardIds.Count
             ? $"{Wording.FormatShards(shardIds, "has", "have")} no complete copy on a live worker"
             : $"{Wording.FormatShards(shardIds, "has", "have")} {(withoutCompleteCopy == 0 ? "only" : "at most")} one complete copy left on a live worker",
-        "do not stop or wipe the workers that hold these copies; run explain SHARD to see what each replica needs");
+        "do not stop or wipe the workers that hold these copies; run 'vectron-pd explain SHARD' to see what each replica needs");
 }

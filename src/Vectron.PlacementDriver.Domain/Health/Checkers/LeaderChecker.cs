@@ -20,5 +20,5 @@ internal sealed class LeaderChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
         $"{Wording.FormatShards(shardIds, "has", "have")} no serving leader, so writes fail",
-        "run shards --problems for details; a shard needs a majority of its replicas running");
+        "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running");
 }

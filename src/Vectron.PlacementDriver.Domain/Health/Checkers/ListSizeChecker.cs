@@ -16,7 +16,7 @@ internal sealed class ListSizeChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Error,
-                $"the assignment list of {Wording.FormatWorkers(workers)} is longer than the 4 MiB that clients accept, so it is never delivered",
+                $"no assignment list can be delivered to {Wording.FormatWorkers(workers)}, because it would be longer than the 4 MiB that clients accept",
                 "delete collections, or add workers that take over shards; lower shards_per_collection for new collections");
         }
     }

@@ -30,6 +30,6 @@ internal sealed class MarkedCopyChecker : ShardChecker
             Severity.Error,
             $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} vectors on {Wording.FormatWorkers(workers)}"
                 + (fullyMarkedShardIds.Length == 0 ? "" : $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, so gateways use all replicas"),
-            "refill the worker as docs/vectron-workers.md describes, then run worker confirm ID");
+            "refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'");
     }
 }

@@ -11,5 +11,5 @@ internal sealed class PauseChecker : ClusterChecker
     public override IEnumerable<Violation> Check(HealthContext context) => context.Snapshot.Pauses.Select(pause => new Violation(
         Severity.Warning,
         $"{SchedulingKindName.Of(pause.Kind)} has been paused since {Wording.FormatTime(pause.SinceUnixMs)}{(pause.Reason.IsEmpty ? "" : ": " + pause.Reason)}",
-        $"when the reason no longer applies, run scheduling resume {SchedulingKindName.Of(pause.Kind)}"));
+        $"when the reason no longer applies, run 'vectron-pd scheduling resume {SchedulingKindName.Of(pause.Kind)}'"));
 }

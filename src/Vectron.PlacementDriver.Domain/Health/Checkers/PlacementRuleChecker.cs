@@ -23,7 +23,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} a replica on a worker that the collection's rules forbid",
-        "add workers that satisfy the rules, or change the rules with placement set");
+        "add workers that satisfy the rules, or change the rules with 'vectron-pd placement set'");
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
@@ -35,6 +35,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
         Wait? firstWait = null;
         foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard, GetRules(planning.Snapshot, shard)))
         {
+            // PlanLack gives the reason for the move: the worker does not meet a requirement of the rules.
             if (planning.TryAdd(shard, MoveKind.Rule, workerId, MessageCode.PlanLack.With(workerId, unmetRequirement)) is not { } wait)
             {
                 return null;

@@ -41,7 +41,7 @@ internal sealed class RedundancyChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} too few replicas that are live and complete",
-        "for details, run shards --problems, then explain SHARD");
+        "for details, run 'vectron-pd shards --problems', then 'vectron-pd explain SHARD'");
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
@@ -90,6 +90,8 @@ internal sealed class RedundancyChecker : ShardChecker
         }
 
         var explanation = MessageCode.PlanDeadReplica.With(sourceId, liveCount, shard.Replicas.Length);
+        // Remove the dead replica without replacing it if other replicas are dead too, or if the shard has more
+        // replicas than its replication factor.
         return sourceId == 0 ? wait
             : deadCount > 1 ? planning.TryRemove(shard, MoveKind.Repair, sourceId, MessageCode.PlanMoreDead.With(explanation, deadCount))
             : shard.Replicas.Length > shard.ReplicationFactor

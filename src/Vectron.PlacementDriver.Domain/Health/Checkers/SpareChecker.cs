@@ -15,8 +15,8 @@ internal sealed class SpareChecker : ShardChecker
 
     public override bool CanBlockMoves => true;
 
-    // A cluster that is simply too small is not reported here: RepairHeadroomChecker or ReplicationFactorChecker does
-    // that once for all shards.
+    // A cluster that is simply too small is not reported here: RepairHeadroomChecker or ReplicationFactorChecker
+    // reports that once for all shards.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.ReplicationFactor > 1
         && !context.GetMatchingWorkers(tally.Shard).HasSpareWorker(tally.Shard)

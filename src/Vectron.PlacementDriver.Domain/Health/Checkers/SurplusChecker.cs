@@ -24,7 +24,7 @@ internal sealed class SurplusChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor",
-        "run vectron-pd moves to follow the removal of the extra replicas");
+        "run 'vectron-pd moves' to follow the removal of the extra replicas");
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard) => planning.FindWaitForBusyOrDegradedShard(shard) ?? planning.TryRemove(
         shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));

@@ -43,7 +43,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
                 yield return new Violation(
                     Severity.Warning,
                     $"collection {QuotedText.Of(collection.Name)} has a rule that may be misspelt: {problem}",
-                    "correct the rule with placement set; names are case-sensitive");
+                    "correct the rule with 'vectron-pd placement set'; names are case-sensitive");
             }
         }
     }

@@ -26,7 +26,7 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} an unverified replica that might lack vectors"
                 + (shardIds.Count == 1 ? InvariantText.Of($" on worker {workerId}") : InvariantText.Of($", such as shard {firstShard.Id} on worker {workerId}")),
-            InvariantText.Of($"check it with vectron-pd scrub {QuotedText.Of(firstShard.Collection)}, then run vectron-pd worker confirm {workerId}"));
+            InvariantText.Of($"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', then run 'vectron-pd worker confirm {workerId}'"));
     }
 
     private static ulong[] FindWorkersWithUnverifiedCopy(PlacementSnapshot snapshot, Shard shard) =>

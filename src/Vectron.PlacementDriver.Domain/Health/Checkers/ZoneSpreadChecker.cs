@@ -32,7 +32,8 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
         colocated.InZone > (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
 
-    // The limit is exclusive and zone counts are compared first, so the target needs fewer neighbours in its zone.
+    // Neighbours are the shard's other replicas in the same zone or rack. The limit is exclusive and zone counts are
+    // compared first, so the target's zone must have fewer neighbours than the source's zone.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
 
     protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>

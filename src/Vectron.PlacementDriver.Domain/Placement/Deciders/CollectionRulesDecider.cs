@@ -21,6 +21,7 @@ internal sealed class CollectionRulesDecider : IDecider
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>
+        // Either name the requirement that the worker does not meet, or say that it meets all of them.
         FindRules(request)?.FindUnmetRequirement(request.Worker.Capabilities, request.Worker.Location.Zone) is { } unmetRequirement
             ? MessageCode.DeciderLacks.With(request.Worker.Id, unmetRequirement, request.Shard!.Collection)
             : MessageCode.DeciderHasAll.With(request.Worker.Id, request.Shard!.Collection);

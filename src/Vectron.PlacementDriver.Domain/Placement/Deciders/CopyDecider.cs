@@ -9,6 +9,7 @@ internal sealed class CopyDecider : IDecider
     public string Name => "copy";
 
     /// <inheritdoc/>
+    /// <remarks>Describes workers on which the new replica might not receive the shard's data.</remarks>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersWithoutCopy.With();
 
     /// <inheritdoc/>

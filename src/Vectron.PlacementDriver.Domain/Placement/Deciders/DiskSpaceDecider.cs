@@ -68,7 +68,7 @@ internal sealed class DiskSpaceDecider : IDecider
     public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) switch
     {
         Verdict.Yes => MessageCode.DeciderHasSpace.With(request.Worker.Id, request.Shard!.Id),
-        Verdict.Throttle => MessageCode.DeciderSpacePromised.With(request.Worker.Id),
+        Verdict.Throttle => MessageCode.DeciderSpacePromised.With(request.Worker.Id), // Moves in progress may use up the space.
         _ => MessageCode.DeciderNoSpace.With(
             request.Worker.Id, request.Worker.Load.DiskMilliPercent / 1000, request.Shard!.Id, GetLimitMilliPercent(request.Context.State, request.Kind!.Value) / 1000),
     };

@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects workers that are draining or in maintenance.</summary>
 /// <remarks>
-/// The name "staying" is the condition that a worker must meet: it stays in service. Despite its name,
-/// <see cref="MessageCode.WorkersStaying"/> describes the workers that fail this condition.
+/// The decider is called "staying" because it accepts only workers that stay in service. Despite its name,
+/// <see cref="MessageCode.WorkersStaying"/> is the message for the rejected workers.
 /// </remarks>
 internal sealed class DrainOrMaintenanceDecider : IDecider
 {

@@ -41,6 +41,7 @@ internal sealed class FailedStartDecider : IDecider
     }
 
     /// <inheritdoc/>
+    /// <remarks><c>DeciderStartsWell</c> means that no shard has recently failed to start on the worker.</remarks>
     public CodedMessage Explain(in PlacementRequest request) =>
         Evaluate(request) == Verdict.Yes
             ? (ShouldAvoid(request.Context.State, request.Worker) ? MessageCode.DeciderAvoidedAfterFailedStart : MessageCode.DeciderStartsWell).With(request.Worker.Id)

@@ -27,6 +27,7 @@ internal sealed class FrequentRestartDecider : IDecider
         request.Kind is not null && request.Worker.IsUnstableAt(request.Context.State.ClockUnixMs) ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
+    /// <remarks><see cref="Worker.LastReturn"/> is the worker's restart history.</remarks>
     public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) == Verdict.No && request.Worker.LastReturn is { } lastReturn
         ? MessageCode.DeciderUnsteady.With(request.Worker.Id, lastReturn.Restarts, (lastReturn.UnsteadyUntilUnixMs - request.Context.State.ClockUnixMs) / 1000)
         : MessageCode.DeciderSteady.With(request.Worker.Id);

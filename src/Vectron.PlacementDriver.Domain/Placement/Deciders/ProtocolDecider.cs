@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Rejects a move if its target or one of the shard's hosts is a basic worker, which cannot report membership changes.
-/// New shards need no such reports.
+/// Rejects a move if its target or one of the shard's hosts is a basic worker. A basic worker reports only shard
+/// leaders, so it cannot report membership changes. New shards need no such reports.
 /// </summary>
 internal sealed class ProtocolDecider : IDecider
 {

@@ -29,7 +29,7 @@ public sealed record RecordHeartbeat(
     /// <summary>The load of the worker's replicas; empty when not reported.</summary>
     public ImmutableArray<ShardLoad> ShardLoads { get; init; } = [];
 
-    /// <summary>How far the worker's successor shards have copied from their origins.</summary>
+    /// <summary>The progress of the worker's successor shards in copying data from their origin shards.</summary>
     public ImmutableArray<OriginReport> Origins { get; init; } = [];
 
     /// <inheritdoc/>

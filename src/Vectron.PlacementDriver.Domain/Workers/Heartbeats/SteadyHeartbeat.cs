@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <summary>
 /// Decides whether a heartbeat is steady, which means that it changes only routine data (see
 /// <see cref="Worker.DiffersOnlyInHeartbeatData"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
-/// records many heartbeats in one entry (<see cref="RecordSteadyHeartbeats"/>).
+/// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
 /// </summary>
 /// <remarks>
 /// <para>The heartbeat is applied to a draft, so the rules of <see cref="RecordHeartbeat"/> are not repeated

@@ -23,6 +23,7 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
 
         if (draft.Freeze is { } freeze)
         {
+            // A disk cannot be declared lost while the cluster is frozen.
             return freeze.Reject(MessageCode.DiskLossNotDeclared.With(WorkerId));
         }
 

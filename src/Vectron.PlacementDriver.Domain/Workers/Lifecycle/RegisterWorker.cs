@@ -119,6 +119,7 @@ public sealed record RegisterWorker(
         draft.AddHistoryEntry(HistorySubject.Worker, message, id);
     }
 
+    // A worker that holds replicas cannot become search-only.
     private CodedMessage? FindConflict(Worker known) => !known.Shards.IsEmpty && Capabilities.Contains(WorkerCapability.SearchOnly)
         ? MessageCode.WorkerCannotBecome.With(known.Id, known.Shards.Count, WorkerCapability.SearchOnly)
         : null;

@@ -43,6 +43,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 
     private static CodedMessage ExplainRemainingReplicas(PlacementDraft draft, Worker worker)
     {
+        // The suffix of each code is the worker's state: down or draining.
         var messageCode = worker switch
         {
             { IsDown: true } when MayHoldNeededCopy(draft, worker) => MessageCode.HoldsCopiesDown,

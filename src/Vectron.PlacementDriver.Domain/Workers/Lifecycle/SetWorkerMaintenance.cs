@@ -50,6 +50,8 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
             {
                 MaintenanceUntilUnixMs = UntilUnixMs,
                 DownSinceUnixMs = UntilUnixMs == 0 ? worker.DownSinceUnixMs : 0,
+
+                // True from the end of maintenance until the worker's next heartbeat.
                 UnheardSinceMaintenance = UntilUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance ? true : null,
             });
             draft.AddHistoryEntry(HistorySubject.Worker, CreateHistoryMessage(draft.ClockUnixMs), WorkerId);

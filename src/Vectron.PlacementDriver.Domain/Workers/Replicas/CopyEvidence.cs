@@ -165,8 +165,8 @@ internal static class CopyEvidence
         bool IsStalled(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
     }
 
-    // The last complete replica of a shard still counts as complete, because it has the most data. Requests to that
-    // replica may fail, but that is better than empty results from an incomplete replica.
+    // A shard's only complete replica keeps that status even if it stalls, because it has the most data. Requests to
+    // that replica may fail, but that is better than empty results from an incomplete replica.
     private static void CheckMissedEntriesUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex

@@ -88,6 +88,7 @@ internal static class ClusterDescription
             ProblemKind = member.ProblemKind switch
             {
                 MemberProblem.Silent => NodeProblem.Silent,
+                // The node is running with a different data directory than the one that was admitted.
                 MemberProblem.OtherDirectory => NodeProblem.OtherDirectory,
                 MemberProblem.Certificate => NodeProblem.Certificate,
                 _ => NodeProblem.Unspecified,

@@ -63,6 +63,8 @@ internal static class OperationsResponses
             ShardsLosingQuorum = forecast.ShardsLosingQuorum.Length,
             ShardsLosingRedundancy = forecast.ShardsLosingRedundancy.Length,
             ShardsWithoutQuorumAlready = forecast.ShardsWithoutQuorum.Length,
+
+            // Shards whose lost replicas could not be replaced on other workers.
             ShardsWithoutRefill = forecast.UnrepairableShards.Length,
             ShardsRouted = forecast.RoutedShardCount,
             ShardsLosingQuorumWithMaintenance = forecast.LosingQuorumWithMaintenanceCount,
@@ -79,6 +81,8 @@ internal static class OperationsResponses
         var response = new GetProgressResponse
         {
             Revision = progress.Revision,
+
+            // OnTheirWay counts the moves in progress. Wanted counts the moves that are needed but not started.
             OnTheirWay = progress.MovingShards.Length,
             Wanted = progress.PlannedCount,
             CompletedLately = progress.RecentlyCompletedCount,
@@ -94,6 +98,7 @@ internal static class OperationsResponses
     {
         var response = new GetSchedulingResponse
         {
+            // Describes the replicas that might lack vectors.
             DoubtfulCopies = string.Join("; ", health.Findings.Where(finding => finding.CheckName == "copies").Select(finding => finding.Problem)),
         };
         response.WorkersWithTooLongLists.AddRange(AssignmentListSize.FindUndeliverable(snapshot));
@@ -115,6 +120,8 @@ internal static class OperationsResponses
             };
             var review = FreezeReview.Of(snapshot, freeze);
             response.Freeze.DivergingShardIds.AddRange(review.ShardsWithDifferentMembers.Take(MaxListedItems));
+
+            // Shards whose leaders have not reported their members since the freeze.
             response.Freeze.UnheardShards = review.UnreportedShards.Length;
             response.Freeze.Obstacles.AddRange(review.Obstacles.Select(obstacle => obstacle.ToString()));
         }

@@ -166,6 +166,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<DeclareRestoreResponse> DeclareRestore(DeclareRestoreRequest request, ServerCallContext context)
     {
+        // The operator declares that the driver was restored to an older state, which freezes the cluster.
         var command = new RequestValidator().EnsureValid(new DeclareRestore(request.Reason));
         await calls.ExecuteCommandAsync(command, request, context);
         return new DeclareRestoreResponse();

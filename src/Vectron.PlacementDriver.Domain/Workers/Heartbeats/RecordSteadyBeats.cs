@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <param name="WorkerIds">The workers' ids, in ascending order.</param>
 /// <param name="AgesMs">The age of each worker's last heartbeat at that time.</param>
 /// <param name="Loads">The changed loads of some of these workers, sorted by worker id.</param>
-public sealed record RecordSteadyHeartbeats(
+public sealed record RecordSteadyBeats(
     long UnixMs, ImmutableArray<ulong> WorkerIds, ImmutableArray<long> AgesMs, ImmutableArray<WorkerLoadUpdate> Loads) : Command
 {
     /// <inheritdoc/>

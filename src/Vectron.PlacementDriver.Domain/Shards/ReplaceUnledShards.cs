@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <see cref="RejectionReason.FailedPrecondition"/> if no worker is eligible or the cluster is frozen.
 /// </summary>
 /// <param name="ShardIds">The shards.</param>
-public sealed record ReplaceLeaderlessShards(ImmutableArray<ulong> ShardIds) : Command
+public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Command
 {
     /// <inheritdoc/>
     public override string? Validate() => ShardIds.IsDefault ? "the list of shards is missing" : null;
@@ -84,6 +84,8 @@ public sealed record ReplaceLeaderlessShards(ImmutableArray<ulong> ShardIds) : C
                 id => id == oldShard.Id ? (newShard.Id, newShard.Range) : (id, draft.FindShard(id)!.Range))),
         });
         ShardRetirement.Start(draft, oldShard);
+
+        // "Unled" means leaderless.
         draft.AddHistoryEntry(
             HistorySubject.Move,
             MessageCode.UnledShardReplaced.With(oldShard.Id, newShard.Id),
