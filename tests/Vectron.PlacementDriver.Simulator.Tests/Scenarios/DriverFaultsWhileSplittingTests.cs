@@ -63,7 +63,7 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
         var report = VirtualScenario.Play(lateRestoreScenario);
 
         report.MissedGoals.Should().NotBeEmpty("the restored state has only the old shards, which no worker runs any more");
-        report.EventLog.Should().Contain(line => line.Contains("workers run shards that this cluster does not know", StringComparison.Ordinal))
+        report.EventLog.Should().Contain(line => line.Contains("workers are running shards that are unknown to this cluster", StringComparison.Ordinal))
             .And.NotContain(line => line.Contains("the freeze has ended", StringComparison.Ordinal));
         report.Tally.UnsafeDeletions.Should().Be(0);
     }
