@@ -100,7 +100,6 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public ImmutableSortedSet<ulong> MovingShards => hostIndex.MovingShards;
 
-    /// <summary>The ids of the active shards that have never had a leader.</summary>
     public ImmutableSortedSet<ulong> NeverLedShards => hostIndex.NeverLedShards;
 
     /// <summary>The revision that the current command gets if it changes something.</summary>

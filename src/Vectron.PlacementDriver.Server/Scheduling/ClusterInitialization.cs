@@ -10,6 +10,6 @@ internal sealed class ClusterInitialization(IReplicationHost replication, Placem
 {
     /// <inheritdoc/>
     public Command? GetNextCommand() => replication.Status.Role == RaftRole.Leader && replication.Current.Identity is null
-        ? new InitializeCluster(new ClusterIdentity(options.ClusterId, Guid.NewGuid().ToString("N")), options.InitialClusterSettings)
+        ? new InitializeCluster(new ClusterIdentity(options.ClusterId, Guid.NewGuid().ToString("N")), options.Seed)
         : null;
 }

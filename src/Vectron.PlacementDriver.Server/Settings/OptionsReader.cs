@@ -59,7 +59,7 @@ internal static class OptionsReader
             BackupDirectory = reader.ReadOptionalPath(NodeSettings.BackupDir),
             BackupInterval = reader.ReadDuration(NodeSettings.BackupInterval, Seconds(1), Seconds(2_592_000)),
             BackupKeep = reader.ReadInt(NodeSettings.BackupKeep, 2, 10_000),
-            InitialClusterSettings = ReadInitialClusterSettings(reader),
+            Seed = ReadInitialClusterSettings(reader),
         };
         new SettingsValidator(values, errors).Validate(options, reader.ReadBool(NodeSettings.Insecure));
         return options;

@@ -104,8 +104,8 @@ internal sealed record PlacementDriverOptions
     /// <summary>How many scheduled backups this node keeps.</summary>
     public int BackupKeep { get; init; } = 24;
 
-    /// <summary>The initial replicated settings of a new cluster.</summary>
-    public ClusterSettings InitialClusterSettings { get; init; } = ClusterSettings.Default;
+    /// <summary>The cluster settings that a new cluster is seeded with. An existing cluster ignores them.</summary>
+    public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
 
     /// <summary>The directory that only this node uses.</summary>
     public string NodeDirectory =>

@@ -33,7 +33,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void CheckInitialClusterSettings(PlacementDriverOptions options)
     {
-        if (options.InitialClusterSettings.ReplicationFactor % 2 == 0)
+        if (options.Seed.ReplicationFactor % 2 == 0)
         {
             AddError(NodeSettings.ReplicationFactor, "must be odd: an even group needs a larger majority and survives no more failures");
         }
@@ -42,8 +42,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         // restart with its old flags.
         if (!Directory.Exists(options.NodeDirectory))
         {
-            CheckTimeoutOrder(NodeSettings.UnhealthyAfter, options.InitialClusterSettings.UnhealthyAfterMs, NodeSettings.DownAfter, options.InitialClusterSettings.DownAfterMs);
-            CheckTimeoutOrder(NodeSettings.DownAfter, options.InitialClusterSettings.DownAfterMs, NodeSettings.ForgottenAfter, options.InitialClusterSettings.ForgottenAfterMs);
+            CheckTimeoutOrder(NodeSettings.UnhealthyAfter, options.Seed.UnhealthyAfterMs, NodeSettings.DownAfter, options.Seed.DownAfterMs);
+            CheckTimeoutOrder(NodeSettings.DownAfter, options.Seed.DownAfterMs, NodeSettings.ForgottenAfter, options.Seed.ForgottenAfterMs);
         }
     }
 

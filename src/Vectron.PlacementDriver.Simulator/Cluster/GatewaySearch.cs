@@ -14,7 +14,7 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
     /// <returns>Null if the worker was not reached.</returns>
     public RequestOutcome? SearchOneShard(GetCollectionStatusResponse routes, ulong queryHash)
     {
-        var shard = RouteCache.FindShard(routes, queryHash);
+        var shard = CachedRoutes.FindShard(routes, queryHash);
         return findWorker(PickAddress(shard, queryHash))?.Search(shard.ShardId, shard.ShardEpoch);
     }
 

@@ -17,7 +17,7 @@ internal sealed class SimulatedGateway(
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly RouteCache routes = new(timeline, network);
+    private readonly CachedRoutes routes = new(timeline, network);
     private readonly GatewaySearch search = new(findWorker);
     private readonly WrittenVectors writtenVectors = new(random);
 
@@ -152,7 +152,7 @@ internal sealed class SimulatedGateway(
     // Writes and reads go to the leader, or to the first replica if no leader is known.
     private RequestOutcome? CallWorker(GetCollectionStatusResponse status, ulong key, bool isWrite)
     {
-        var shard = RouteCache.FindShard(status, key);
+        var shard = CachedRoutes.FindShard(status, key);
         var address = shard.LeaderGrpcAddress.Length > 0 ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault("");
         return findWorker(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
     }

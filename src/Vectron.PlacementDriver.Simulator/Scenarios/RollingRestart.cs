@@ -39,7 +39,7 @@ internal sealed class RollingRestart(
     private void StartMaintenance(WorkerProcess process) => SetMaintenance(
         process,
         (cluster.Timeline.GetUtcNow() + step.For + MaintenanceMargin).ToUnixTimeMilliseconds(),
-        () => cluster.Timeline.Schedule(RouteCache.TimeToLive, () => CheckRoutes(process, [.. cluster.Collections])));
+        () => cluster.Timeline.Schedule(CachedRoutes.TimeToLive, () => CheckRoutes(process, [.. cluster.Collections])));
 
     private void CheckRoutes(WorkerProcess process, string[] collections)
     {

@@ -17,7 +17,7 @@ public sealed class GoCompatibilityTests
     [InlineData("", "", "{\"ShardsPerCollection\": 2, \"ReplicationFactor\": 3}", 2, 3)]
     public void Read_GoVariables_HaveTheLowestPrecedence(string flags, string environment, string appSettings, int shards, int replicationFactor)
     {
-        var initialSettings = TestSettingsReader.Read(errors, flags, $"{GoVariables} {environment}", appSettings).InitialClusterSettings;
+        var initialSettings = TestSettingsReader.Read(errors, flags, $"{GoVariables} {environment}", appSettings).Seed;
 
         (initialSettings.ShardsPerCollection, initialSettings.ReplicationFactor).Should().Be((shards, replicationFactor));
         errors.HasErrors.Should().BeFalse();
@@ -31,7 +31,7 @@ public sealed class GoCompatibilityTests
     [InlineData("VECTRON_DEFAULT_SHARDS", "many", "a whole number from 1 to 4096; a new cluster uses 16")]
     public void Read_UnusableGoVariable_WarnsAndUsesTheDefault(string name, string value, string rule)
     {
-        TestSettingsReader.Read(errors, "", $"{name}={value}").InitialClusterSettings.Should().Be(ClusterSettings.Default);
+        TestSettingsReader.Read(errors, "", $"{name}={value}").Seed.Should().Be(ClusterSettings.Default);
 
         errors.HasErrors.Should().BeFalse();
         errors.Warnings.Should().Equal($"{name} = \"{value}\" is ignored: it must be {rule}");
@@ -40,7 +40,7 @@ public sealed class GoCompatibilityTests
     [Fact]
     public void Read_EmptyGoVariable_CountsAsNotSet()
     {
-        TestSettingsReader.Read(errors, "", "VECTRON_DEFAULT_SHARDS=").InitialClusterSettings.Should().Be(ClusterSettings.Default);
+        TestSettingsReader.Read(errors, "", "VECTRON_DEFAULT_SHARDS=").Seed.Should().Be(ClusterSettings.Default);
 
         errors.Warnings.Should().BeEmpty();
     }

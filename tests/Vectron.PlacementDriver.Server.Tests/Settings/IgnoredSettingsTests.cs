@@ -17,8 +17,8 @@ public sealed class IgnoredSettingsTests
     [InlineData("VECTRON_PD_MAX_FEATURELEVEL", "did you mean VECTRON_PD_MAX_FEATURE_LEVEL?")]
     [InlineData("VECTRON_PD_TLS_CRT", "did you mean VECTRON_PD_TLS_CERT?")]
     [InlineData("VECTRON_PD_ELECTION_TIMEOUT_MIX", "did you mean VECTRON_PD_ELECTION_TIMEOUT_MIN?")]
-    [InlineData("VECTRON_PD_PORT", "-help' lists every setting")]
-    [InlineData("VECTRON_PD_COLOUR", "-help' lists every setting")]
+    [InlineData("VECTRON_PD_PORT", "'vectron-placementdriver -help' lists every setting")]
+    [InlineData("VECTRON_PD_COLOUR", "'vectron-placementdriver -help' lists every setting")]
     public void FindInEnvironment_MisspelledVariable_WarnsWithoutShowingTheValue(string name, string hint) =>
         IgnoredSettings.FindInEnvironment(new Dictionary<string, string> { [name] = "secret" })
             .Should().Equal($"variable {SettingErrors.Quote(name)} is not a setting and is ignored; {hint}");

@@ -90,7 +90,7 @@ public sealed class OptionsReaderTests
             OtlpEndpoint = new Uri("http://collector:4317"),
             TracePercent = 20,
         });
-        options.InitialClusterSettings.Should().Be(new ClusterSettings
+        options.Seed.Should().Be(new ClusterSettings
         {
             ShardsPerCollection = 4,
             ReplicationFactor = 5,
@@ -241,5 +241,5 @@ public sealed class OptionsReaderTests
 
     [Fact]
     public void Read_UnhealthyAfterLongerThanTheDefaultDownAfter_IsAccepted() =>
-        TestSettingsReader.Read("-unhealthy-after 1h").Options.InitialClusterSettings.UnhealthyAfterMs.Should().Be(3_600_000);
+        TestSettingsReader.Read("-unhealthy-after 1h").Options.Seed.UnhealthyAfterMs.Should().Be(3_600_000);
 }

@@ -37,7 +37,7 @@ public sealed class SearchTests
         foreach (var calls in new[] { report.Requests, report.Searches, report.FanOutSearches })
         {
             calls.UnreachableCount.Should().BePositive("calls go to the dead worker at first");
-            calls.LastFailureTime.Should().BeLessThanOrEqualTo(detectedAt!.Value + RouteCache.TimeToLive + InFlightAllowance);
+            calls.LastFailureTime.Should().BeLessThanOrEqualTo(detectedAt!.Value + CachedRoutes.TimeToLive + InFlightAllowance);
             calls.GetCount(RequestOutcome.Served).Should().BeGreaterThan(600);
         }
     }
@@ -82,7 +82,7 @@ public sealed class SearchTests
             var scenario = ReadRollingRestartScenario().WithWorkerKind(kind) with { Seed = seed, Workers = 3 + (seed % 3) };
             scenario = scenario with { Steps = [scenario.Steps[0] with { For = TimeSpan.FromSeconds(seed % 2 == 0 ? 0 : 8 * seed) }] };
 
-            var report = VirtualScenario.Play(scenario with { End = scenario.End with { Within = TimeSpan.FromMinutes(10), Quiet = RouteCache.TimeToLive } });
+            var report = VirtualScenario.Play(scenario with { End = scenario.End with { Within = TimeSpan.FromMinutes(10), Quiet = CachedRoutes.TimeToLive } });
 
             report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
             report.EventLog.Count(line => line.EndsWith("restarts in maintenance", StringComparison.Ordinal)).Should().Be(scenario.Workers);

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 /// A gateway's route cache. Like the real gateway, it keeps a collection's routes for 30 seconds. It refetches the
 /// routes sooner only when a worker reports a stale epoch, and at most once per call.
 /// </summary>
-internal sealed class RouteCache(Timeline timeline, Network network)
+internal sealed class CachedRoutes(Timeline timeline, Network network)
 {
     /// <summary>How long routes are cached.</summary>
     public static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(30);
