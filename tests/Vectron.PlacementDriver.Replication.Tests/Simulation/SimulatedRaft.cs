@@ -12,8 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// guards protect against. (1) An append removes all later entries. (2) The log's term can advance before
 /// leadership ends, and entries are still accepted until leadership has ended. (3) An entry's context object stays at
 /// its index, even if another entry overwrites that index. (4) A wait for an index ends when that index is applied, or
-/// some time after leadership is lost. Like the production log, the model flushes before it acknowledges, and refuses
-/// an entry whose term is older than the last entry's term.
+/// some time after leadership is lost. The model flushes before it acknowledges, and refuses a decreasing term.
 /// </summary>
 #pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, SimulatedDisk disk, SimulatedPeers peers) : IRaftEngine
