@@ -4,7 +4,8 @@ using System.Text.RegularExpressions;
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Parses durations like Go's <c>time.ParseDuration</c>. Signs are not allowed, and a bare number means milliseconds.
+/// Parses durations in the format of Go's <c>time.ParseDuration</c>, with two differences: signs are not allowed, and a
+/// bare number means milliseconds.
 /// </summary>
 internal static partial class GoDuration
 {

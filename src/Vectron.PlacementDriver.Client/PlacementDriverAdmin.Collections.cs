@@ -31,7 +31,8 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Imports a part of another driver's state into an empty cluster. The call carries an idempotency key.
+    /// Imports another driver's state into an empty cluster. The state is sent in one or more parts, one part per call.
+    /// The call carries an idempotency key.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ImportClusterResponse>> ImportClusterAsync(

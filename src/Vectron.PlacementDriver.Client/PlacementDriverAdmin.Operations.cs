@@ -137,7 +137,8 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Freezes the cluster because it was restored from a backup. The call carries an idempotency key.
+    /// Declares that the driver was restored from a backup. This freezes the cluster. The call carries an idempotency
+    /// key.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DeclareRestoreResponse>> DeclareRestoreAsync(

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Client;
 /// <content>Restores a backup into a new cluster.</content>
 public sealed partial class PlacementDriverAdmin
 {
-    // A long timeout, because every node decodes the whole state before the call returns.
+    // Restore calls need a long timeout, because every node decodes the whole state before the restore finishes.
     private static readonly PlacementCallOptions LongTimeoutOptions = new() { Timeout = TimeSpan.FromMinutes(10) };
 
     // Enough bytes to read the version at the start of a backup.
@@ -25,7 +25,8 @@ public sealed partial class PlacementDriverAdmin
         BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }, call, cancellationToken);
 
     /// <summary>
-    /// Checks whether a backup of a given version could be restored. The cluster may be too old for that version.
+    /// Checks whether a backup of a given version could be restored. The check fails if the cluster is too old to
+    /// support that version.
     /// </summary>
     /// <param name="version">The version in the backup's first line.</param>
     /// <param name="call">Options of the call.</param>
@@ -51,9 +52,9 @@ public sealed partial class PlacementDriverAdmin
     }
 
     /// <summary>
-    /// Restores a backup into a new, unused cluster. Each part is retried on any available node, so the restore
-    /// survives node failures. If the restore fails or is cancelled, the cluster is asked to discard the uploaded
-    /// parts.
+    /// Restores a backup into a new, unused cluster. The backup is uploaded in parts. If the upload of a part fails, it
+    /// is retried on any available node, so the restore survives node failures. If the restore fails or is cancelled,
+    /// the cluster is asked to discard the uploaded parts.
     /// </summary>
     /// <param name="backup">The file written by <see cref="TakeBackupAsync"/>; read to its end.</param>
     /// <param name="reason">Recorded in the history; may be empty.</param>

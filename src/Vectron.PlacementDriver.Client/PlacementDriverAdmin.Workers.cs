@@ -87,7 +87,7 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Marks a worker's current copies as complete after a scrub. The call carries an idempotency key.
+    /// Declares that a scrub found a worker's current copies to be complete. The call carries an idempotency key.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ConfirmCopiesResponse>> ConfirmCopiesAsync(

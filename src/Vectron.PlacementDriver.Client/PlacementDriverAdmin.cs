@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Client;
 /// <exception cref="OperationCanceledException">The caller cancelled.</exception>
 public sealed partial class PlacementDriverAdmin
 {
-    // The newest backup version that vectron-pd can check and that nodes can restore.
+    // The newest version of the backup format that vectron-pd can check and that nodes can restore.
     private const uint NewestBackupVersion = 3;
 
     private readonly CallRunner runner;

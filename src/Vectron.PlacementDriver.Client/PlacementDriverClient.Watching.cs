@@ -9,7 +9,8 @@ public sealed partial class PlacementDriverClient
     /// <summary>
     /// Watches the cluster until cancelled. The stream starts with a snapshot, and then delivers every change in order
     /// and exactly once. If a node fails, stops responding or cannot confirm that it is up to date, the watch resumes
-    /// on the next node at the same revision. If the missed changes are no longer available, a new snapshot is sent.
+    /// on the next node, from the last revision that it received. If the missed changes are no longer available, a new
+    /// snapshot is sent.
     /// </summary>
     /// <param name="request">What to watch. Set a revision to resume an earlier watch.</param>
     /// <param name="cancellationToken">Ends the watch.</param>

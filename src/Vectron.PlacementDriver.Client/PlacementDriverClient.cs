@@ -37,7 +37,8 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     public PlacementDriverAdmin Admin { get; }
 
     /// <summary>
-    /// Returns the worker that serves a vector. If the request has no vector id, the collection's lowest shard is used.
+    /// Returns the worker that serves a vector. If the request has no vector id, the collection's shard with the lowest
+    /// id is used.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<GetWorkerResponse>> GetWorkerAsync(

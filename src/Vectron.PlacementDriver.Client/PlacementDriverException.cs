@@ -15,8 +15,8 @@ public sealed class PlacementDriverException : Exception
     }
 
     /// <summary>
-    /// The status of the last attempt. UNAVAILABLE, INTERNAL and DEADLINE_EXCEEDED mean that all attempts failed until
-    /// the call timed out. Any other status means that the driver refused the call.
+    /// The status of the last attempt. UNAVAILABLE, INTERNAL and DEADLINE_EXCEEDED mean that the client kept retrying
+    /// until the call timed out. Any other status means that the driver refused the call.
     /// </summary>
     public StatusCode StatusCode { get; }
 

@@ -72,7 +72,8 @@ public abstract record Command
 {
     /// <summary>
     /// Validates the command's own values, independent of the state. The state machine rejects an invalid command with
-    /// <see cref="RejectionReason.InvalidArgument"/>; checking first saves a log entry.
+    /// <see cref="RejectionReason.InvalidArgument"/>. Calling this method before proposing the command avoids wasting a
+    /// log entry on it.
     /// </summary>
     /// <returns>An error message that names the field, its value and the limit; null when valid.</returns>
     public virtual string? Validate() => null;
@@ -102,8 +103,8 @@ public abstract record Command
     public virtual int EstimateBytes() => 256;
 
     /// <summary>
-    /// Applies a command that has passed validation. A rejection must come before any change, and the method must never
-    /// throw.
+    /// Applies a command that has passed validation. If this method rejects the command, it must leave the draft
+    /// unchanged. It must never throw.
     /// </summary>
     internal abstract CommandOutcome Apply(PlacementDraft draft);
 }

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
 /// The result of a command: accepted, or rejected with a reason. A rejection is an ordinary response. A rejected
-/// command changes only the clock, except that a rejected heartbeat may reveal that the state is outdated and freeze
-/// the cluster.
+/// command changes only the clock, with one exception: a rejected heartbeat may freeze the cluster, if the heartbeat
+/// shows that the state is outdated.
 /// </summary>
 public sealed record CommandOutcome
 {
@@ -25,8 +25,8 @@ public sealed record CommandOutcome
     public CodedMessage Message { get; }
 
     /// <summary>
-    /// The id that the command created or found, for example of a worker. Some commands return the revision that they
-    /// created instead. 0 when there is none.
+    /// The id that the command created or found, such as a worker id. For some commands, this is the new revision
+    /// instead. 0 when there is none.
     /// </summary>
     public ulong Id { get; }
 

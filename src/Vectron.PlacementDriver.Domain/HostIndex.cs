@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
 /// Tracks which workers host which shards, and which shards need attention. It is updated whenever a shard changes,
-/// which avoids scanning all shards.
+/// which avoids scanning all shards. A shard counts as active unless it is retiring.
 /// </summary>
 internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialState)
 {
@@ -72,7 +72,8 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         var updated = worker with
         {
             Shards = SetMembership(worker.Shards, shardId, isHost),
-            // LastShard is a deleted shard that stays assigned only to keep the worker's list from being empty.
+            // LastShard is a deleted shard that serves as a placeholder, so that the worker's assignment list is not
+            // empty. A worker that hosts a shard needs no placeholder.
             LastShard = isHost ? null : worker.LastShard,
             HungShards = isHost ? worker.HungShards : worker.HungShards?.Remove(shardId) is { IsEmpty: false } remaining ? remaining : null,
             RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),

@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// The state that placement decisions read: either a published snapshot or a draft. It lets commands, plans and
-/// explanations share the same rules.
+/// The state that placement decisions read: either a published snapshot or a draft. This interface lets commands,
+/// plans and explanations share the same rules.
 /// </summary>
 public interface IPlacementState
 {

@@ -5,10 +5,10 @@ using System.Runtime.CompilerServices;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// An immutable map from ids to values, sorted by id. It is a radix tree with 32 branches per node. The cluster assigns
-/// dense ids, so a lookup among a million entries takes four steps, compared with twenty cache misses in a balanced
-/// tree. A change copies one node per level; a <see cref="Builder"/> copies each node at most once for any number of
-/// changes.
+/// An immutable map from ids to values, sorted by id. It is a radix tree with 32 branches per node. The cluster's ids
+/// have few gaps, so a lookup among a million entries visits only four nodes. A balanced binary tree would visit twenty
+/// nodes, each costing a cache miss. A change copies one node per level. A <see cref="Builder"/> copies each node at
+/// most once, however many changes it makes.
 /// </summary>
 /// <typeparam name="T">The type of the values.</typeparam>
 public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
@@ -56,10 +56,10 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     /// <exception cref="ArgumentException">The id already has a value.</exception>
     public IdDictionary<T> Add(ulong id, T value) => WithChanges(builder => builder.Add(id, value));
 
-    /// <summary>Returns a map with the value of one id set.</summary>
+    /// <summary>Returns a map in which the given id has the given value.</summary>
     public IdDictionary<T> SetItem(ulong id, T value) => WithChanges(builder => builder[id] = value);
 
-    /// <summary>Returns a map with the values of several ids set.</summary>
+    /// <summary>Returns a map in which the given ids have the given values.</summary>
     public IdDictionary<T> SetItems(IEnumerable<KeyValuePair<ulong, T>> items) => WithChanges(builder =>
     {
         foreach (var (id, value) in items)
@@ -145,7 +145,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         }
     }
 
-    /// <summary>Changes a map in place; <see cref="ToImmutable"/> returns the result. Not thread-safe.</summary>
+    /// <summary>A mutable copy of a map; <see cref="ToImmutable"/> returns the result. Not thread-safe.</summary>
     public sealed class Builder : IEnumerable<KeyValuePair<ulong, T>>
     {
         private IdDictionary<T> lastImmutable;
@@ -281,8 +281,8 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         public SlotArray Slots;
 
         /// <summary>
-        /// Identifies the builder that created the node. A builder may change the node in place only while this is its
-        /// current owner token.
+        /// The owner token of the builder that created the node. A builder may change the node in place only if its
+        /// current token is the same as the node's.
         /// </summary>
         public object Owner => owner;
 

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain;
 [method: JsonConstructor]
 public readonly record struct IdRange(ulong First, ulong End)
 {
-    /// <summary>Whether any of the ranges contains an id.</summary>
+    /// <summary>Whether any of the ranges contains the given id.</summary>
     public static bool Contains(ImmutableArray<IdRange> ranges, ulong id)
     {
         foreach (var range in ranges)

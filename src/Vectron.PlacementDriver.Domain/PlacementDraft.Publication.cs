@@ -11,11 +11,11 @@ internal sealed partial class PlacementDraft
     public void RaiseFeatureLevel(int level)
     {
         FeatureLevel = level;
-        hasChanges = hasListChanges = true;
+        hasChanges = shouldUpdateSearchOnlyWorkers = true;
     }
 
     /// <summary>Marks the assignment lists of a shard's hosts as changed.</summary>
-    /// <param name="shard">The shard, with the hosts whose lists changed.</param>
+    /// <param name="shard">The shard. Its <see cref="Shard.Hosts"/> are the workers whose lists changed.</param>
     /// <param name="requiresAction">True if the hosts must act on the change; false if it is only informational.</param>
     public void MarkListsChanged(Shard shard, bool requiresAction)
     {
@@ -24,15 +24,15 @@ internal sealed partial class PlacementDraft
             workersWithChangedLists.Add(host);
         }
 
-        hasListChanges = true;
-        hasInstructionChanges |= requiresAction;
+        shouldUpdateSearchOnlyWorkers = true;
+        shouldRaiseAssignmentsEpoch |= requiresAction;
     }
 
     /// <summary>Marks the whole assignment list of one worker as changed.</summary>
     public void MarkListChanged(ulong workerId)
     {
         workersWithChangedLists.Add(workerId);
-        hasInstructionChanges = true;
+        shouldRaiseAssignmentsEpoch = true;
     }
 
     /// <summary>
@@ -56,7 +56,8 @@ internal sealed partial class PlacementDraft
     /// <param name="nextShardId">The next shard's id. Any ids skipped to reach it are recorded.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
     /// <param name="discardsLostShards">
-    /// Whether to discard the shards that workers run but this state does not know. If so, no skipped ids are recorded.
+    /// Whether to discard shards that are running on workers but are unknown to this state. If true, no skipped ids are
+    /// recorded.
     /// </param>
     public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool discardsLostShards)
     {
@@ -74,13 +75,13 @@ internal sealed partial class PlacementDraft
     private void MarkAllListsChanged()
     {
         workersWithChangedLists.UnionWith(workers.Keys);
-        hasInstructionChanges = true;
+        shouldRaiseAssignmentsEpoch = true;
     }
 
     /// <summary>Finishes a command, and increments the revision if it changed anything.</summary>
     public void EndCommand()
     {
-        if (hasListChanges)
+        if (shouldUpdateSearchOnlyWorkers)
         {
             workersWithChangedLists.UnionWith(SearchOnlyWorkerIds);
         }
@@ -93,10 +94,10 @@ internal sealed partial class PlacementDraft
             }
         }
 
-        AssignmentsEpoch += hasInstructionChanges ? 1UL : 0;
+        AssignmentsEpoch += shouldRaiseAssignmentsEpoch ? 1UL : 0;
         Revision += hasChanges ? 1 : 0;
         workersWithChangedLists.Clear();
-        hasChanges = hasInstructionChanges = hasListChanges = false;
+        hasChanges = shouldRaiseAssignmentsEpoch = shouldUpdateSearchOnlyWorkers = false;
     }
 
     /// <summary>
@@ -105,7 +106,7 @@ internal sealed partial class PlacementDraft
     /// </summary>
     public bool HasChangedOnlyHeartbeatData()
     {
-        if (workersWithChangedLists.Count > 0 || hasListChanges || hasInstructionChanges)
+        if (workersWithChangedLists.Count > 0 || shouldUpdateSearchOnlyWorkers || shouldRaiseAssignmentsEpoch)
         {
             return false;
         }

@@ -35,8 +35,8 @@ internal sealed partial class PlacementDraft : IPlacementState
     private readonly SortedSet<ulong> workersWithChangedLists = [];
     private HistoryLedger history;
     private bool hasChanges;
-    private bool hasInstructionChanges;
-    private bool hasListChanges;
+    private bool shouldRaiseAssignmentsEpoch;
+    private bool shouldUpdateSearchOnlyWorkers;
 
     public PlacementDraft(PlacementSnapshot initial, long unixMs)
     {
@@ -205,8 +205,8 @@ internal sealed partial class PlacementDraft : IPlacementState
     }
 
     /// <summary>
-    /// Reserves an id that an unregistered worker is using, so that it is never assigned. The number of such ids is
-    /// limited.
+    /// Reserves an id that an unregistered worker is using, so that the driver never assigns that id. The number of
+    /// reserved ids is limited.
     /// </summary>
     public void ReserveUnregisteredId(ulong id)
     {
@@ -260,14 +260,14 @@ internal sealed partial class PlacementDraft : IPlacementState
         hasChanges = true;
     }
 
-    /// <summary>Stores a shard and updates the indexes of its hosts.</summary>
+    /// <summary>Stores a shard and updates the index of which workers host which shards.</summary>
     public void Put(Shard shard)
     {
         var before = FindShard(shard.Id);
         shards[shard.Id] = shard;
         tracker.TouchShard(shard.Id);
         hasChanges = true;
-        hasListChanges |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
+        shouldUpdateSearchOnlyWorkers |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
         hostIndex.Update(shard.Id, before, shard);
     }
 

@@ -57,8 +57,8 @@ public sealed record PlacementSnapshot : IPlacementState
         ImmutableSortedDictionary<ulong, AbsentWorker>.Empty;
 
     /// <summary>
-    /// Worker ids by the Raft address that they own, in ordinal order. Includes absent workers; retired workers own no
-    /// address.
+    /// Worker ids by Raft address, in ordinal order. Absent workers are included, except for retired workers, which no
+    /// longer own an address.
     /// </summary>
     public ImmutableSortedDictionary<string, ulong> WorkerIdsByRaftAddress { get; init; } =
         ImmutableSortedDictionary.Create<string, ulong>(StringComparer.Ordinal);
@@ -94,8 +94,9 @@ public sealed record PlacementSnapshot : IPlacementState
     public IncomingBackup? IncomingBackup { get; init; }
 
     /// <summary>
-    /// Shard ids that a restore skipped, ascending. They may have been assigned after the backup was taken, so they do
-    /// not count as deleted. A worker that runs such a shard keeps its data until an operator discards the shard.
+    /// Shard ids that a restore skipped, ascending. Shards with these ids may have been created after the backup was
+    /// taken, so they are not treated as deleted. A worker that runs such a shard keeps its data until an operator
+    /// discards the shard.
     /// </summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; init; } = [];
 

@@ -9,7 +9,7 @@ public enum MemberChangeOutcome
     /// <summary>This node is not the leader, or lost leadership during the change. Retry on the leader.</summary>
     NotLeader,
 
-    /// <summary>The node is not a member of the cluster.</summary>
+    /// <summary>The node named in the request is not a member of the cluster.</summary>
     UnknownNode,
 
     /// <summary>The change is not allowed, because of the state of the cluster or of the affected node.</summary>

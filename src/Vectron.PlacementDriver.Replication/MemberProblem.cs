@@ -9,7 +9,7 @@ public enum MemberProblem
     /// <summary>The member cannot be reached, or did not answer in time.</summary>
     Silent,
 
-    /// <summary>The member runs with a different data directory than when it joined the cluster.</summary>
+    /// <summary>The member's data directory is not the one that it had when it joined the cluster.</summary>
     OtherDirectory,
 
     /// <summary>The member's certificate was not accepted.</summary>

@@ -51,8 +51,9 @@ public sealed record RaftTimings
     public TimeSpan VoteTimeout => ElectionTimeoutMin;
 
     /// <summary>
-    /// The timeout of an append. It equals the maximum election timeout, because a leader with only one follower left
-    /// resigns when a single append is late. One slow flush must not cause a leader change.
+    /// The timeout of an append. A leader with only one follower left resigns as soon as a single append times out. The
+    /// timeout is therefore as long as the maximum election timeout, so that one slow flush does not cause a leader
+    /// change.
     /// </summary>
     public TimeSpan AppendTimeout => ElectionTimeoutMax;
 

@@ -48,7 +48,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         this.placement = placement;
         this.time = time;
 
-        // Allow time for one election, but no more: when the whole cluster is stopping, there is no successor.
+        // At shutdown, wait for the leadership transfer only long enough for one election. If the whole cluster is
+        // stopping, no node will take over.
         transferTimeout = options.Timings.ElectionTimeoutMax * 2;
         maxElectionTime = transferTimeout > ProposalBatcher.LeaderWaitTimeout ? transferTimeout : ProposalBatcher.LeaderWaitTimeout;
         leaderMonitor = new LeaderMonitor(time);
@@ -79,6 +80,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         node.PeerHandlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
         node.PeerHandlers.Describe = survey.Describe;
         node.PeerHandlers.CompareState = quarantine.HandleCompareStateAsync;
+        // The witness holds the id and term of the follower that asks.
         node.PeerHandlers.ReadIndex = async (witness, context) => new ReadIndexResponse
         {
             CommitIndex = await readIndexHandler.GetForFollowerAsync(witness, context.CancellationToken),

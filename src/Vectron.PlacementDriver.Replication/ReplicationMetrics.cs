@@ -11,7 +11,8 @@ public static class ReplicationMetrics
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Vectron.PlacementDriver.Replication";
 
-    // The buckets range from an in-memory append to a snapshot of the largest state.
+    // The buckets must cover very short operations (appending an entry in memory) and very long ones (writing a
+    // snapshot of the largest state).
     private static readonly InstrumentAdvice<double> DurationBuckets = new()
     {
         HistogramBucketBoundaries =
@@ -50,7 +51,7 @@ public static class ReplicationMetrics
         "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without a log entry, because they changed nothing.");
 
     internal static readonly Histogram<double> ReadIndexTime = CreateDurationHistogram(
-        "vectron.pd.read_index.duration", "Duration of one read-index round, which concurrent linearizable reads share, by requester: here (reads on this node) or followers (the leader confirms its leadership for their reads).");
+        "vectron.pd.read_index.duration", "Duration of one read-index round, by requester: here (reads on this node) or followers (the leader confirms its leadership for their reads). Concurrent linearizable reads share a round.");
 
     internal static readonly Counter<long> Reads = CreateCounter(
         "vectron.pd.read_index.reads", "{read}", "Reads that waited for a read-index round, by requester.");

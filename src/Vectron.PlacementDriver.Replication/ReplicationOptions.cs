@@ -18,8 +18,8 @@ public sealed record ReplicationOptions
     public required ulong ClusterNumber { get; init; }
 
     /// <summary>
-    /// One, three or five nodes, including this one. Only the first start uses them. After that, the members come from
-    /// the log.
+    /// One, three or five nodes, including this one. This list is used only when the node first starts. After that, the
+    /// members come from the log.
     /// </summary>
     public required ImmutableArray<InitialMember> InitialMembers { get; init; }
 
@@ -35,7 +35,7 @@ public sealed record ReplicationOptions
     /// <summary>The highest feature level that this node supports, at most <see cref="FeatureLevels.Newest"/>.</summary>
     public int MaxFeatureLevel { get; init; } = FeatureLevels.Newest;
 
-    /// <summary>Timeouts and intervals between nodes.</summary>
+    /// <summary>Timeouts and intervals for communication between nodes.</summary>
     public RaftTimings Timings { get; init; } = new();
 
     /// <summary>
@@ -52,7 +52,7 @@ public sealed record ReplicationOptions
     /// </summary>
     public Action<SocketsHttpHandler, ulong>? ConfigureTls { get; init; }
 
-    /// <summary>Returns when this node's current certificate expires; null for plain text.</summary>
+    /// <summary>Returns the expiry time of this node's current certificate; null if TLS is not used.</summary>
     public Func<DateTimeOffset>? GetCertificateExpiry { get; init; }
 
     /// <summary>Returns this node's recent problems that an operator has to fix; null for none.</summary>

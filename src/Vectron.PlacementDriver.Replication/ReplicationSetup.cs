@@ -11,8 +11,9 @@ namespace Vectron.PlacementDriver.Replication;
 public static class ReplicationSetup
 {
     /// <summary>
-    /// Registers this node's <see cref="ReplicationHost"/>, also as <see cref="IReplicationHost"/>. The host opens its data
-    /// directory when it is first resolved, which may throw a <see cref="DataDirectoryException"/>.
+    /// Registers this node's <see cref="ReplicationHost"/>, both as itself and as <see cref="IReplicationHost"/>.
+    /// Resolving the host for the first time opens its data directory, and may throw a
+    /// <see cref="DataDirectoryException"/>.
     /// </summary>
     /// <param name="services">The program's services.</param>
     /// <param name="options">The validated options.</param>

@@ -7,10 +7,12 @@ namespace Vectron.PlacementDriver.Replication;
 /// <see cref="SourceName"/>.
 /// </summary>
 /// <remarks>
-/// A batch belongs to the trace of its first traced write and links to the other writes' traces (OpenTelemetry
-/// specification, "Links between spans"). For calls between nodes, the HTTP client adds the W3C <c>traceparent</c>
-/// header. Appends run in Raft's own loops, so they get their context from <see cref="Diagnostics.TracedEntries"/>.
-/// All appends to a peer share one streaming call, so each request carries the context in a field.
+/// <para>A batch joins the trace of its first traced write. It has links to the traces of its other writes
+/// (OpenTelemetry specification, "Links between spans").</para>
+/// <para>For calls between nodes, the HTTP client adds the W3C <c>traceparent</c> header. Appends are different. They
+/// are sent from Raft's own loops, so they look up their trace context in <see cref="Diagnostics.TracedEntries"/>. All
+/// appends to a peer share one streaming call, so the context travels in a field of each request instead of a
+/// header.</para>
 /// </remarks>
 public static class ReplicationTracing
 {

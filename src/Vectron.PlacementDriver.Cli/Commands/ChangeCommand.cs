@@ -44,7 +44,7 @@ internal sealed record ChangeCommand
     /// </summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
 
-    /// <summary>Whether to make a dry run first and print the driver's warnings.</summary>
+    /// <summary>Whether to do a dry run first and print the driver's warnings.</summary>
     public bool ShouldShowWarnings { get; init; }
 
     /// <summary>
@@ -154,7 +154,7 @@ internal sealed record ChangeCommand
         catch (PlacementDriverException refusal) when (refusal.StatusCode != StatusCode.Unavailable)
         {
             // Ignore the refusal, because the real call reports its own errors. That call may even succeed: a gateway
-            // is allowed to create collections, but not to make dry runs.
+            // is allowed to create collections, but not to request dry runs.
         }
     }
 
@@ -188,7 +188,7 @@ internal sealed record ChangeCommand
         /// </summary>
         public Func<ClusterPicture, string?>? FindAbortReason { get; init; }
 
-        /// <summary>Asks the driver why the change makes no progress; may be null.</summary>
+        /// <summary>Asks the driver why the change is not making progress; may be null.</summary>
         public Func<CancellationToken, Task<IEnumerable<string>>>? ExplainStall { get; init; }
     }
 }

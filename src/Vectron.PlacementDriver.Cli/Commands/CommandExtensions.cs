@@ -50,7 +50,7 @@ internal static class CommandExtensions
     }
 
     // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
-    // INADEQUATE_SECURITY. In the first release, nodes close the connection without an error code.
+    // INADEQUATE_SECURITY. A node that runs the first release closes the connection without an error code.
     private static string GetTlsHint(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
         : http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity } ? ": specify --ca"
         : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, specify --ca"
@@ -63,6 +63,8 @@ internal static class CommandExtensions
         PlacementDriverException driverError => (GetExitCode(driverError), Describe(driverError)),
         NotConfirmedException => (ExitCode.NotConfirmed, failure.Message),
         NotFoundException => (ExitCode.NotFound, failure.Message),
+
+        // A check found a problem, such as a damaged backup file.
         InvalidDataException => (ExitCode.No, failure.Message),
         UsageException or IOException or UnauthorizedAccessException => (ExitCode.WrongUsage, failure.Message),
 

@@ -11,7 +11,7 @@ internal static class GlobalOptions
     /// <summary>The environment variable that provides the default for <c>--address</c>.</summary>
     public const string AddressVariable = "VECTRON_PD_ADDRESS";
 
-    // The driver reads the same variables.
+    // The driver's nodes read their own settings from the same environment variables.
     private const string CaVariable = "VECTRON_PD_TLS_CA";
     private const string CertVariable = "VECTRON_PD_TLS_CERT";
     private const string KeyVariable = "VECTRON_PD_TLS_KEY";

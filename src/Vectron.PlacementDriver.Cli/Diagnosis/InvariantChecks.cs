@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>Checks the invariants of the driver state that clients can see.</summary>
+/// <summary>Checks the invariants of the driver's state, as far as that state is visible to clients.</summary>
 internal static class InvariantChecks
 {
     private const string Remedy = "keep the nodes' data directories and report this";

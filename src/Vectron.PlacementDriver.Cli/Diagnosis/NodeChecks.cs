@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// <summary>Checks the driver's own nodes.</summary>
 internal static class NodeChecks
 {
-    // If a node with a larger clock offset became leader, it would miscalculate worker timeouts and the 20 s route
-    // leases.
+    // If a node's clock is off by more than this and the node becomes leader, it miscalculates worker timeouts and the
+    // 20 s route leases.
     private const long MaxClockOffsetMs = 2_000;
     private const double MinFreeFraction = 0.10;
     private const long MinFreeBytes = 1L << 30;
@@ -169,7 +169,7 @@ internal static class NodeChecks
                 DoctorSeverity.Warning,
                 "feature-level",
                 $"the cluster stays at feature level {level}: these nodes do not support a higher level or do not answer: {string.Join(", ", limitingNodeIds)}",
-                "upgrade each listed node, or start it without -max-feature-level; until then every node can be downgraded");
+                "upgrade each listed node, or start it without -max-feature-level; until the level rises, you can still downgrade any node");
         }
         else if (newestLevel > level && limitingNodeIds.Length == members.Length && level > 0)
         {

@@ -8,9 +8,9 @@ internal static class WorkerAddressChecks
     /// <summary>Checks the addresses.</summary>
     public static IEnumerable<DoctorFinding> Run(ClusterPicture picture)
     {
-        var hostCount = picture.Workers.Values.Select(worker => AddressText.GetNormalizedHost(worker.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
+        var machineCount = picture.Workers.Values.Select(worker => AddressText.GetNormalizedHost(worker.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
         foreach (var worker in picture.Workers.Values.Where(worker =>
-            hostCount > 1 && (AddressText.IsLoopback(worker.GrpcAddress) || AddressText.IsLoopback(worker.RaftAddress))))
+            machineCount > 1 && (AddressText.IsLoopback(worker.GrpcAddress) || AddressText.IsLoopback(worker.RaftAddress))))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,

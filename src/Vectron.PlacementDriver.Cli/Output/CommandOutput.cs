@@ -16,8 +16,8 @@ internal static class CommandOutput
     };
 
     /// <summary>
-    /// Discards all results if the caller closed standard output (<c>&gt;&amp;-</c>). The runtime then reuses file
-    /// descriptor 1 for a read-only file, so every write would fail.
+    /// Discards all output if the program was started with standard output closed (<c>&gt;&amp;-</c>). In that case the
+    /// runtime reuses file descriptor 1 for a read-only file, so every write would fail.
     /// </summary>
     public static void DiscardOutputIfClosed()
     {

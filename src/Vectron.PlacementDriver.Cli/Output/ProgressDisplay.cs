@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 internal static class ProgressDisplay
 {
     /// <summary>Runs an operation and displays its progress.</summary>
-    /// <param name="label">The label of the items that are counted.</param>
+    /// <param name="label">Says what is being counted, such as "shards to scrub".</param>
     /// <param name="work">The operation. It receives a callback for reporting the number of remaining items. The
     /// callback is not thread-safe.</param>
     public static Task<T> RunAsync<T>(string label, Func<Action<int>, Task<T>> work) => Terminal.IsInteractive

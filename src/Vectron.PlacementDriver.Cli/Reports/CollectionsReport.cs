@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>The output of <c>collections</c>: one row per collection.</summary>
 internal sealed record CollectionsReport(long Revision, ImmutableArray<CollectionsReport.CollectionRow> Collections) : Report
 {
-    /// <summary>Creates the report from a cluster state with the health of its shards.</summary>
+    /// <summary>Creates the report from a cluster state, which must include shard health.</summary>
     public static CollectionsReport Of(ClusterPicture picture)
     {
         var shards = picture.Shards.Values.Where(shard => !shard.Retiring && !shard.Forming).ToLookup(shard => shard.Collection, StringComparer.Ordinal);

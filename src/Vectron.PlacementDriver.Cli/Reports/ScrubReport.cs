@@ -78,8 +78,8 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         }
     }
 
-    // A refill overwrites a worker's vectors with those of another replica. Recommend a refill only if every replica
-    // was read and a better replica exists.
+    // A refill overwrites a worker's vectors with those of another replica. So recommend a refill only if every
+    // replica was read and there is a better replica to copy from.
     private IEnumerable<string> GetRepairAdvice()
     {
         var replicas = Copies.Where(copy => !copy.SearchOnly).ToArray();

@@ -56,8 +56,8 @@ internal sealed record StatusReport(
     /// <summary>Creates the report from a response.</summary>
     /// <param name="status">The response.</param>
     /// <param name="readFailure">
-    /// The error of the linearizable read, if that read failed and the response is only one node's local state;
-    /// otherwise null.
+    /// Null if the response comes from a linearizable read. Otherwise, the error that made that read fail; the response
+    /// then shows only one node's local state.
     /// </param>
     public static StatusReport Of(GetClusterStatusResponse status, string? readFailure = null)
     {

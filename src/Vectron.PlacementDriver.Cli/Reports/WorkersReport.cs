@@ -153,7 +153,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <param name="CpuPercent">The CPU usage.</param>
     /// <param name="MemoryPercent">The memory usage.</param>
     /// <param name="DiskPercent">The disk usage.</param>
-    /// <param name="StrangeShardId">A shard that the worker runs but was never assigned; 0 if there is none.</param>
+    /// <param name="StrangeShardId">A shard that the worker runs but that was never assigned to it; 0 for none.</param>
     /// <param name="HungShards">The shards whose replicas on this worker are hung.</param>
     /// <param name="ListTooLong">Whether the worker's assignment list is too large to deliver.</param>
     /// <param name="ShowsLaterState">Whether the worker reports a newer state than the driver has.</param>

@@ -16,10 +16,10 @@ internal sealed class MismatchedVectors
     /// <summary>The ids of the first few vectors.</summary>
     public IReadOnlyList<string> Examples => examples;
 
-    /// <summary>Whether at least one difference was confirmed.</summary>
+    /// <summary>Whether at least one mismatch was confirmed.</summary>
     public bool HasAny => Count > 0;
 
-    /// <summary>Whether the next difference must be confirmed by further reads before it is added.</summary>
+    /// <summary>Whether the next mismatch must be confirmed by further reads before it is added.</summary>
     public bool NeedsConfirmation => examples.Count < MaxExamples;
 
     /// <summary>Adds a vector.</summary>

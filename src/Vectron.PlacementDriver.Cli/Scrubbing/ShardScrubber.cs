@@ -17,6 +17,7 @@ internal static class ShardScrubber
     // difference this many times in a row.
     private const int ConfirmationReads = 16;
 
+    // Limits how many sampled vectors are looked for on a search-only worker: this many for each random search.
     private const int SearchOnlyVectorsPerSearch = 16;
 
     /// <summary>Checks the copies, and records the findings in their probes.</summary>
@@ -59,8 +60,8 @@ internal static class ShardScrubber
         return sample;
     }
 
-    // GetVector reads the worker's vector store, but searches use its index. Refilling a worker from another replica
-    // does not copy the index, so check the index separately.
+    // GetVector reads the worker's vector store, but searches use its index. When a worker's vectors are restored
+    // from another replica (a refill), the index is not copied. So check the index separately.
     private static async Task CheckIndexAsync(CopyProbe replica, Vector storedVector, CancellationToken cancellationToken)
     {
         if (!replica.HasReturnedSearchResults

@@ -5,8 +5,9 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>Compares the vectors that a shard's replicas return for one id.</summary>
 /// <remarks>
 /// If only some replicas hold a vector, either the other replicas missed a write, or the holders missed a delete. The
-/// vector is considered to exist if a majority of the replicas hold it. Otherwise, only the proven replicas (those
-/// known to be complete) decide by vote. If no replica is proven, the vector exists as long as any replica holds it.
+/// vector is considered to exist if a majority of the replicas hold it. Otherwise, a vote among the proven
+/// replicas (those known to be complete) decides. If no replica is proven, one holder is enough for the vector to
+/// exist.
 /// </remarks>
 /// <param name="Expected">The vector that every replica should hold; null if the vector should not exist.</param>
 /// <param name="Lacking">The replicas that lack the vector.</param>

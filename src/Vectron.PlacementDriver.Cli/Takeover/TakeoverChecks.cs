@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
-/// <summary>Checks whether a cluster can be imported safely, based on what its driver reports.</summary>
+/// <summary>Checks whether a cluster can be imported safely, based on what the old driver reports.</summary>
 /// <remarks>
 /// If the new driver imported the wrong members for a shard, it would make the shard's Raft group change to match them.
 /// So every group must be complete and stable: all members are alive, no move is in progress, and all reports agree.

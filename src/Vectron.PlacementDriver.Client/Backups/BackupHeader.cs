@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Client.Backups;
 internal static class BackupHeader
 {
     /// <summary>
-    /// Reads the format version at the start of the first line. Returns 0 if the version is missing, and leaves it to
-    /// the cluster to reject the invalid file.
+    /// Reads the format version at the start of the first line. Returns 0 if the version is missing. Such a file is
+    /// invalid, and the cluster will reject it.
     /// </summary>
     public static uint ReadVersion(ReadOnlySpan<byte> firstBytes)
     {

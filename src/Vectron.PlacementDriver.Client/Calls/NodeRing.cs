@@ -17,8 +17,8 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
     public DriverNode Current => nodes[Volatile.Read(ref currentIndex)];
 
     /// <summary>
-    /// Returns the node that a redirect points to. Use that node only for the redirected call, because this client may
-    /// be unable to reach it.
+    /// Returns the node that a redirect points to. That node may be unreachable from this client, so use it for
+    /// the redirected call only, not for later calls.
     /// </summary>
     public DriverNode GetRedirectTarget(string address) =>
         Array.Find(nodes, node => node.Address.Equals(address, StringComparison.OrdinalIgnoreCase))

@@ -55,7 +55,8 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     }
 
     /// <summary>
-    /// Whether to retry after this failure. Retries stop once every node has failed with a configuration error.
+    /// Whether to retry after this failure. Retries stop once every node has had a permanent failure, which means a
+    /// TLS configuration error.
     /// </summary>
     public bool ShouldRetry(Exception? failure) =>
         failure is RpcException rpc

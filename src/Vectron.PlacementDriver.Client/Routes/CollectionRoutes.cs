@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Client.Routes;
 
 /// <summary>
 /// An immutable routing table for one collection, built from one driver response. Lookups need no further calls. Fetch
-/// new routes periodically (gateways do so every 30 s), and whenever a worker refuses a request because its shard epoch
-/// is outdated.
+/// new routes periodically (gateways do so every 30 s), and whenever a worker refuses a request for having an outdated
+/// shard epoch.
 /// </summary>
 public sealed class CollectionRoutes
 {

@@ -17,8 +17,8 @@ public sealed record CollectionShard(
 {
     /// <summary>
     /// The address to send requests to; empty if there is none. This is the leader's address if the leader is serving.
-    /// Otherwise it is the address of the first serving replica, but only in routes that come from a watch. Other
-    /// routes do not include worker health.
+    /// If the leader is not serving, routes that come from a watch use the first serving replica instead. Other routes
+    /// leave the address empty, because they do not include worker health.
     /// </summary>
     public string ServingAddress { get; init; } = "";
 }

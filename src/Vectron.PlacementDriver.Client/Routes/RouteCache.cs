@@ -102,7 +102,7 @@ public sealed class RouteCache : IAsyncDisposable
             {
                 currentTable = builder.Apply(update);
 
-                // Changes alone do not prove that the table is up to date.
+                // A Changes step does not prove that the table is up to date, because more changes may follow.
                 if (update.Step != WatchStep.Changes)
                 {
                     Volatile.Write(ref confirmedTimestamp, client.Time.GetTimestamp());

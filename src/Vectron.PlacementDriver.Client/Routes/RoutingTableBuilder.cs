@@ -14,7 +14,7 @@ internal sealed class RoutingTableBuilder
     private RoutingTable? currentTable;
 
     /// <summary>Builds the table for a snapshot.</summary>
-    /// <param name="update">The snapshot and its changes since the previous snapshot.</param>
+    /// <param name="update">The new snapshot, and what has changed since the previous one.</param>
     /// <exception cref="ArgumentException">A collection's shards do not cover the key space exactly once.</exception>
     public RoutingTable Apply(PictureUpdate update)
     {

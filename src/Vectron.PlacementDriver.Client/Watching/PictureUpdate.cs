@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Client.Watching;
 /// <summary>A snapshot of the cluster, with the changes since the previous snapshot.</summary>
 /// <param name="Step">The kind of update: a full snapshot, incremental changes, or a confirmation that the snapshot is
 /// up to date.</param>
-/// <param name="Picture">The cluster now.</param>
+/// <param name="Picture">The snapshot of the cluster after this update.</param>
 /// <param name="Changes">
 /// The changes since the previous update: the whole state for a full snapshot, and nothing for a confirmation.
 /// </param>

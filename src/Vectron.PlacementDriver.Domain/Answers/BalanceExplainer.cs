@@ -30,7 +30,7 @@ public static class BalanceExplainer
                 + DescribeIneligible(planning);
         }
 
-        return InvariantText.Of($"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}, but none can move: ")
+        return InvariantText.Of($"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}, but no replica can move: ")
             + (planning.IsBalancingLimitReached
                 ? InvariantText.Of($"half of max_moves is reserved for repairs and drains, and the rest is in use (moves in progress: {planning.Context.InFlight.Total})")
                 : FindObstacle(planning, source, target));

@@ -11,7 +11,9 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <param name="Revision">The revision of the state.</param>
 /// <param name="MovingShards">Shards with a move in progress, sorted by id.</param>
 /// <param name="PlannedCount">Number of moves that are needed but have not started yet.</param>
-/// <param name="RecentlyCompletedCount">Number of moves completed in the last <see cref="RecentPeriodMs"/>, as far as the history goes back.</param>
+/// <param name="RecentlyCompletedCount">
+/// Number of moves completed in the last <see cref="RecentPeriodMs"/>. Only moves that are still in the history count.
+/// </param>
 /// <param name="RemainingBytes">Bytes still to be copied, estimated from the memory that members use per replica; 0 when unknown.</param>
 /// <param name="RemainingMs">Estimated milliseconds left at the recent rate; 0 when nothing is left, -1 when unknown.</param>
 public sealed record MoveProgress(
@@ -20,7 +22,7 @@ public sealed record MoveProgress(
     /// <summary>The longest period over which the rate of moves is measured.</summary>
     public const long RecentPeriodMs = 600_000;
 
-    /// <summary>Measures the progress in a state.</summary>
+    /// <summary>Computes the progress from a snapshot.</summary>
     public static MoveProgress Of(PlacementSnapshot snapshot)
     {
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];

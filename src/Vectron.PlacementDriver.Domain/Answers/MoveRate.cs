@@ -5,7 +5,9 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 
 /// <summary>The rate at which moves have completed in the current series (a run of moves without a long gap).</summary>
 /// <param name="CompletedCount">The number of moves that completed during <paramref name="ElapsedMs"/>.</param>
-/// <param name="ElapsedMs">The time since the series began, or since the oldest history entry that was read.</param>
+/// <param name="ElapsedMs">
+/// The time since the series began. It is limited by the look-back period and by how far back the history goes.
+/// </param>
 internal readonly record struct MoveRate(int CompletedCount, long ElapsedMs)
 {
     // The scheduler starts the next move within seconds. A longer gap without any move separates two series.

@@ -41,11 +41,13 @@ internal static class RefusalExplainer
     {
         MessageCode.WorkersHavingShard => ("already holds it", "already hold it"),
         MessageCode.WorkersFormerMembers => ("is a former member", "are former members"),
+        // A new replica on this worker might not receive the shard's data.
         MessageCode.WorkersWithoutCopy => ("might get an empty copy", "might get an empty copy"),
         MessageCode.WorkersWithFullDisk or MessageCode.WorkersWithoutSpace => ("has too little disk space", "have too little disk space"),
         MessageCode.WorkersWithFullList => ("has a full assignment list", "have a full assignment list"),
         MessageCode.WorkersThatFailed => ("recently failed to start a shard", "recently failed to start a shard"),
         MessageCode.WorkersAgainstRules => WithIsOrAre("excluded by the collection's rules"),
+        // The worker is being taken out of service, so it gets no new replicas.
         MessageCode.WorkersStaying => WithIsOrAre(worker.IsDraining ? "draining" : "in maintenance"),
         // WorkersOfAnotherHistory means that the worker's data does not match this cluster's state.
         MessageCode.WorkersUnhealthy or MessageCode.WorkersJoining or MessageCode.WorkersHanging or MessageCode.WorkersOfAnotherHistory =>

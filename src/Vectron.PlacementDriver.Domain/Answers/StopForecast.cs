@@ -24,7 +24,8 @@ public sealed record StopForecast
     public required ImmutableArray<ulong> UnrepairableShards { get; init; }
 
     /// <summary>
-    /// Shards whose replicas on these workers would not be replaced, because new replicas might be empty. Sorted by id.
+    /// Shards that would keep their replicas on the stopped workers, sorted by id. The driver would not replace those
+    /// replicas, because a replacement might end up without the shard's data.
     /// </summary>
     public required ImmutableArray<ulong> ShardsKeepingReplicas { get; init; }
 
@@ -34,7 +35,7 @@ public sealed record StopForecast
     /// <summary>Number of shards that would lose their quorum if all other workers in maintenance stopped too.</summary>
     public required int LosingQuorumWithMaintenanceCount { get; init; }
 
-    /// <summary>The forecast in sentences.</summary>
+    /// <summary>Sentences that explain the forecast to an operator.</summary>
     public required ImmutableArray<string> Sentences { get; init; }
 
     /// <summary>Whether no shard would lose its quorum.</summary>

@@ -54,8 +54,8 @@ internal static class StopForecastDescriber
         }
 
         yield return forecast.UnrepairableShards.IsEmpty
-            ? InvariantText.Of($"If they did not return, the other eligible workers ({otherWorkers.Length}) could take over every {(forecast.ShardsKeepingReplicas.IsEmpty ? "lost" : "remaining")} replica.")
-            : InvariantText.Of($"If they did not return, {Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: too few of the other eligible workers ({otherWorkers.Length}) are allowed to hold these shards.");
+            ? InvariantText.Of($"If the stopped workers did not return, the other eligible workers ({otherWorkers.Length}) could take over every {(forecast.ShardsKeepingReplicas.IsEmpty ? "lost" : "remaining")} replica.")
+            : InvariantText.Of($"If the stopped workers did not return, {Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: too few of the other eligible workers ({otherWorkers.Length}) are allowed to hold these shards.");
         var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
         if (stopping.All(HasKnownDiskUsage) && otherWorkers.Length > 0 && otherWorkers.All(HasKnownDiskUsage))
         {

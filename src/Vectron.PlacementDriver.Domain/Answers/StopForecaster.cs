@@ -36,6 +36,8 @@ public static class StopForecaster
             var majority = (shard.MemberCount / 2) + 1;
             var category = live < majority ? withoutQuorum : liveAfterStop < majority ? losingQuorum : liveAfterStop < live ? losingRedundancy : null;
             category?.Add(id);
+
+            // Would the shard lose its quorum if the workers in maintenance stopped too?
             var liveOutsideMaintenance = CountLiveMembers(snapshot, shard, member => !workerIds.Contains(member) && !snapshot.Workers[member].MayBeStoppedForMaintenance);
             losingQuorumWithMaintenanceCount += live >= majority && liveOutsideMaintenance < majority ? 1 : 0;
             if (shard.Replicas.Any(member => workerIds.Contains(member) && CopyRule.IsKeptWhileSilent(snapshot, shard, member)))

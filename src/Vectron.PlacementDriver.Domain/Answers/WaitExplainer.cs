@@ -37,10 +37,10 @@ internal static class WaitExplainer
         };
     }
 
-    /// <summary>Explains what a shard that has never had a leader is waiting for.</summary>
+    /// <summary>Explains why a shard is waiting, in the case where it has never had a leader.</summary>
     public static string ExplainLeaderless(PlacementSnapshot snapshot, Shard shard) =>
         "Its members cannot change before it has elected a leader. "
-        + Wording.ToSentence(ShardBootstrap.FindObstacle(snapshot, shard) ?? "most initial members are dead or never started it, so a new shard will replace it");
+        + Wording.ToSentence(ShardBootstrap.FindObstacle(snapshot, shard) ?? "most initial members are dead or have never started this shard, so it will be replaced by a new shard");
 
     /// <summary>Describes the freeze or pause that blocks a kind of move; null if there is none.</summary>
     public static string? DescribeFreezeOrPause(PlacementSnapshot snapshot, SchedulingKind kind) =>

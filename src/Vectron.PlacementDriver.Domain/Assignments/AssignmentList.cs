@@ -51,7 +51,8 @@ public static class AssignmentList
         }
         else if (worker is { Shards.IsEmpty: true, LastShard: { } lastShard })
         {
-            // Keep listing the last shard even though it was deleted, because a worker ignores an empty list.
+            // The worker's last shard was deleted, but keep listing it so that the list is not empty. The worker would
+            // ignore an empty list, and keep all the shards of its previous list.
             WriteReplica(json, snapshot, lastShard, worker.Id);
         }
         else
@@ -88,7 +89,8 @@ public static class AssignmentList
         json.WriteEndObject();
     }
 
-    // A search-only worker copies from the worker in leader_id, and is never a member of the group.
+    // A search-only worker is never a member of the shard's Raft group. It copies the shard's data from the worker that
+    // the leader_id field names.
     private static void WriteSearchOnlyCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
         json.WriteStartObject();

@@ -17,21 +17,21 @@ public static class AssignmentListSize
     private const int ClientLimitBytes = 4 << 20;
 
     /// <summary>
-    /// New shards may grow a list up to this size. The headroom is for epochs and leader ids, which get more digits
-    /// over time.
+    /// The maximum size of a list after new shards are added to it. This is less than the clients' limit, because
+    /// epochs and leader ids get more digits over time.
     /// </summary>
     internal const long MaxBytes = ClientLimitBytes - (128 << 10);
 
     /// <summary>A list of up to this many shards always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
 
-    // The JSON size of a shard without its collection name, numbers and members, plus the maximum size of the fields
-    // that change.
+    // The first term is the size of a shard's JSON, not counting its collection name, numbers and members. The second
+    // term is the maximum size of the fields that change.
     private const int FixedBytesPerShard = 236 + 40;
 
     /// <summary>
-    /// Finds the workers whose lists are too large for their clients, in order of id. Scans the replicas of workers
-    /// that have many shards.
+    /// Finds the workers whose lists are too large for their gRPC clients, in order of id. This can be slow: if a
+    /// worker has many shards, all of them are scanned.
     /// </summary>
     public static ImmutableArray<ulong> FindUndeliverable(PlacementSnapshot snapshot)
     {

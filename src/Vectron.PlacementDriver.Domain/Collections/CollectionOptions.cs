@@ -4,7 +4,10 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>Options that override the cluster's settings for a new collection.</summary>
 /// <param name="Shards">The number of shards; 0 for the cluster's setting.</param>
-/// <param name="ReplicationFactor">Replicas per shard: 1 to 7, and odd unless forced. 0 uses the cluster's setting.</param>
+/// <param name="ReplicationFactor">
+/// The number of replicas per shard, from 1 to 7; 0 for the cluster's setting. An even number is allowed only if
+/// <paramref name="Forced"/> is true.
+/// </param>
 /// <param name="Placement">The rules for where the replicas may be placed.</param>
 /// <param name="DeleteProtected">Whether the collection is protected from deletion.</param>
 /// <param name="Forced">

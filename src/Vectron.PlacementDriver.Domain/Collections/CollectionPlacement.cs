@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// <summary>
 /// The rules for where a collection's replicas may be placed. Every list is sorted ordinally and has no duplicates.
 /// </summary>
-/// <param name="RequiredCapabilities">Capabilities that a worker must announce, such as "gpu"; empty requires none.</param>
-/// <param name="UseZones">Allowed zones; empty allows all.</param>
+/// <param name="RequiredCapabilities">Capabilities that a worker must announce, such as "gpu"; may be empty.</param>
+/// <param name="UseZones">Allowed zones. An empty list allows all zones.</param>
 /// <param name="AvoidZones">Forbidden zones.</param>
 public sealed record CollectionPlacement(
     ImmutableArray<string> RequiredCapabilities, ImmutableArray<string> UseZones, ImmutableArray<string> AvoidZones)
@@ -68,6 +68,7 @@ public sealed record CollectionPlacement(
     {
         if (values.IsDefault || values.Length > MaxListLength)
         {
+            // The list is missing or too long. Feature level 1 stores this text in the state, so it must not change.
             return string.Create(CultureInfo.InvariantCulture, $"at most {MaxListLength} of {fieldName} are allowed");
         }
 

@@ -12,9 +12,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
-/// Creates a collection and places its shards. Rejected with <see cref="RejectionReason.AlreadyExists"/>, with
-/// <see cref="RejectionReason.FailedPrecondition"/> when too few workers are eligible or the cluster is frozen, or with
-/// <see cref="RejectionReason.LimitReached"/>.
+/// Creates a collection and places its shards. Rejected with <see cref="RejectionReason.AlreadyExists"/> if the name is
+/// taken, with <see cref="RejectionReason.FailedPrecondition"/> if too few workers are eligible or the cluster is
+/// frozen, and with <see cref="RejectionReason.LimitReached"/> if a limit would be exceeded.
 /// </summary>
 public sealed record CreateCollection(string Name, int Dimension, Distance Distance) : Command
 {
@@ -112,7 +112,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return MessageCode.TooManyShardsForCollection.With(draft.ShardCount, shardCount, settings.MaxShards);
         }
 
-        // Two messages of the wire protocol carry 32-bit shard ids.
+        // Shard ids must fit in 32 bits, because two messages of the wire protocol store them in 32-bit fields.
         return draft.NextShardId + (uint)shardCount - 1 > uint.MaxValue
             ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue)
             : null;

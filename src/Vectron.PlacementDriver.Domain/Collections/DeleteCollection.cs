@@ -7,8 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
 /// Deletes a collection. Its name can be reused at once. <see cref="ShardRetirement"/> describes how its shards leave
-/// the workers. Rejected with <see cref="RejectionReason.NotFound"/>, or with
-/// <see cref="RejectionReason.FailedPrecondition"/> while the collection is protected or the cluster is frozen.
+/// the workers. The command is rejected with <see cref="RejectionReason.NotFound"/> if the collection does not exist.
+/// It is rejected with <see cref="RejectionReason.FailedPrecondition"/> while the collection is protected or the
+/// cluster is frozen.
 /// </summary>
 public sealed record DeleteCollection(string Name) : Command
 {

@@ -14,9 +14,16 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 /// <remarks>
 /// The initial members of a shard are complete, unless they start after the shard has begun to serve
-/// (<see cref="CopyEvidence"/>). Any other member is complete once one of the following is true: it holds as many
-/// vectors as the initial members; it has received the whole log; it has received a snapshot, and both it and the
-/// sender have the capability <see cref="WorkerCapability.FullSnapshots"/>; or an operator has confirmed it.
+/// (see <see cref="CopyEvidence"/>). Any other member is complete once one of the following is true:
+/// <list type="bullet">
+/// <item>It holds as many vectors as the initial members.</item>
+/// <item>It has received the whole log.</item>
+/// <item>
+/// It has received a snapshot, and both workers (sender and receiver) have the capability
+/// <see cref="WorkerCapability.FullSnapshots"/>.
+/// </item>
+/// <item>An operator has confirmed that it is complete.</item>
+/// </list>
 /// <see cref="CopyHealth"/> represents the result.
 /// </remarks>
 public static class CopyProof
@@ -33,7 +40,10 @@ public static class CopyProof
     internal static bool IsRequired(IPlacementState state) =>
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
 
-    /// <summary>Whether a replica was once proven complete and its disk still exists. Ignores restarts, marks and <c>trust_replicas</c>.</summary>
+    /// <summary>
+    /// Whether a replica was proven complete at some point and its disk still exists. The result does not depend on
+    /// worker restarts, on whether a scrub has marked the replica, or on <c>trust_replicas</c>.
+    /// </summary>
     internal static bool WasProvenComplete(IPlacementState state, Shard shard, ulong workerId) =>
         shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false };
 

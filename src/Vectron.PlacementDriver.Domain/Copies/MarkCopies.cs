@@ -61,8 +61,8 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
         return CommandOutcome.Accepted((ulong)markedShardIds.Count);
     }
 
-    // Also resets SentVectors (the proof that a joining replica was sent all vectors), because that replica may have
-    // received its snapshot from the marked replica. That is possible even if another replica is the leader now.
+    // Marking a replica also resets SentVectors, the proof that the target of a move was sent all vectors. The target's
+    // snapshot may have come from the marked replica, even if a different replica is the leader now.
     private Shard Mark(Shard shard, string? missingId) => shard.WithMark(WorkerId, isMarked: true, missingId) with
     {
         Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(WorkerId) ? move with { SentVectors = false } : shard.Move,

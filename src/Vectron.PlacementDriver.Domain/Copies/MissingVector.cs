@@ -11,6 +11,6 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 [method: JsonConstructor]
 public readonly record struct MissingVector(ulong WorkerId, string Id)
 {
-    /// <summary>The longest id that is stored with a mark.</summary>
+    /// <summary>The maximum length of a vector id. If the id is longer, the copy is marked without it.</summary>
     public const int MaxIdLength = 256;
 }

@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 public static class WorkerCopies
 {
     /// <summary>
-    /// The shards that a worker has a copy of, in order of id. Excludes deleted shards and shards that serve no keys
-    /// yet.
+    /// The shards that a worker has a copy of, in order of id. Excludes deleted shards and shards that are still
+    /// forming.
     /// </summary>
     public static IEnumerable<Shard> GetShards(IPlacementState state, Worker worker) =>
         (worker.IsSearchOnly ? worker.Copies : worker.Shards)
@@ -23,8 +23,8 @@ public static class WorkerCopies
         : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
 
     /// <summary>
-    /// Whether heartbeats or an operator have shown that a replica is complete. Ignores <c>trust_replicas</c>. False
-    /// for a few seconds after a restart.
+    /// Whether heartbeats or an operator have shown that a replica is complete. Ignores the <c>trust_replicas</c>
+    /// setting. The result is false for a few seconds after the worker restarts.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker) =>
         CopyProof.WasProvenComplete(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);

@@ -16,14 +16,15 @@ public sealed record ClusterFreeze
     /// <summary>Why the state is considered outdated.</summary>
     public required CodedMessage Reason { get; init; }
 
-    /// <summary>The highest worker id that a heartbeat has reported but this state never issued; 0 for none.</summary>
+    /// <summary>The highest unknown worker id seen in a heartbeat; 0 for none. This state never issued it.</summary>
     public ulong SeenWorkerId { get; init; }
 
-    /// <summary>The highest shard id that a heartbeat has reported but this state never issued; 0 for none.</summary>
+    /// <summary>The highest unknown shard id seen in a heartbeat; 0 for none. This state never issued it.</summary>
     public ulong SeenShardId { get; init; }
 
     /// <summary>
-    /// The highest reported shard epoch that is newer than the stored epoch of its shard; 0 for none.
+    /// The highest unknown shard epoch seen in a heartbeat; 0 for none. An epoch is unknown if it is newer than the
+    /// shard's stored epoch.
     /// </summary>
     public ulong SeenShardEpoch { get; init; }
 

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
-/// <summary>Detects heartbeats which show that this state is outdated.</summary>
+/// <summary>Detects heartbeats that show that the driver's state is outdated.</summary>
 /// <remarks>
 /// Only the driver assigns ids and raises epochs. If a worker reports a worker id, shard id or shard epoch that this
 /// state has not reached, the worker must have received that value from a newer state. The driver has therefore lost
@@ -14,9 +14,9 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// </remarks>
 internal static class FreezeEvidence
 {
-    // Larger values are treated as errors, not as evidence, because no real cluster reaches them. Ids are sent as 32
-    // bits, and ending a freeze adds a margin to the highest id seen, so a huge id could make the freeze impossible to
-    // end.
+    // Values above these limits are treated as errors, not as evidence, because no real cluster reaches them. A huge id
+    // could also make a freeze impossible to end: ending it adds a margin to the highest id seen, and the result must
+    // fit in 32 bits.
     private const ulong MaxPlausibleId = int.MaxValue;
     private const ulong MaxPlausibleEpoch = long.MaxValue;
 
@@ -127,8 +127,8 @@ internal static class FreezeEvidence
 
     private static ulong GetIdIfNeverIssued(ulong id, ulong nextId) => id >= nextId && id <= MaxPlausibleId ? id : 0;
 
-    // Shard ids that a restore skipped count as evidence only during a freeze. Afterwards, a worker that runs such a
-    // shard gets an empty assignment list, and the other workers are unaffected.
+    // A restore skips some shard ids. These ids count as evidence only while the cluster is frozen. After the freeze, a
+    // worker that runs such a shard gets an empty assignment list, and the other workers are unaffected.
     private static ulong GetShardIdIfUnknown(PlacementDraft draft, ulong id) =>
         draft.Freeze is not null && draft.FindShard(id) is null && IdRange.Contains(draft.SkippedShardIds, id)
             ? id

@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// freeze.
 /// </summary>
 /// <remarks>
-/// After the freeze, each shard's leader follows the assignments from this state. If a leader has reported its members,
-/// the state adopts those members. Otherwise the leader might be told to remove members that joined after the backup,
-/// and those members would delete data that exists nowhere else. Workers would also delete any running shard that this
-/// state does not know.
+/// When the freeze ends, each shard's leader follows the assignments from this state. So the state adopts the members
+/// that each leader has reported. A leader that has not reported yet might be told to remove members that joined after
+/// the backup. Those members would then delete data that exists nowhere else. Ending the freeze would also make workers
+/// delete any running shard that is unknown to this state.
 /// </remarks>
 public sealed record FreezeReview
 {
@@ -34,8 +34,8 @@ public sealed record FreezeReview
     public required ImmutableArray<ulong> UnreportedShards { get; init; }
 
     /// <summary>
-    /// Shards that a worker claims to lead without confirmation from a replica, sorted by id. The members that this
-    /// worker reports are not adopted.
+    /// Shards with an unconfirmed leader, sorted by id. A worker claims to be the shard's leader, but no replica has
+    /// confirmed that claim. The members that this worker reports are not adopted.
     /// </summary>
     public required ImmutableArray<ulong> ShardsWithUnconfirmedLeader { get; init; }
 
@@ -98,8 +98,8 @@ public sealed record FreezeReview
     private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
         shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.GetLeaderView(id) != 0);
 
-    // Whether every replica has had time to report since the freeze began. After that time, a shard without a reported
-    // leader is known never to have elected one.
+    // Whether every replica has had time to report since the freeze began. If so, and no leader has been reported, then
+    // the shard has never elected a leader.
     private static bool HaveAllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         foreach (var replica in shard.Replicas)
@@ -123,6 +123,7 @@ public sealed record FreezeReview
         if (!UnreportedShards.IsEmpty)
         {
             var first = state.FindShard(UnreportedShards[0])!;
+            // Some leaders have not reported their members since the freeze began.
             yield return MessageCode.LeadersUnheard.With(UnreportedShards.Length, first.Id, first.Replicas);
         }
 
@@ -136,6 +137,7 @@ public sealed record FreezeReview
 
         if (!ShardsWithUnconfirmedLeader.IsEmpty)
         {
+            // Some workers claim to be shard leaders, but no replica has confirmed their claims.
             yield return MessageCode.ShardsClaimed.With(ShardsWithUnconfirmedLeader.Length, ShardsWithUnconfirmedLeader[0], state.FindShard(ShardsWithUnconfirmedLeader[0])!.ClaimedById!.Value);
         }
 

@@ -6,10 +6,10 @@ using Vectron.PlacementDriver.Domain.SplitMerge;
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
-/// Ends a freeze at an operator's request. The assignments epoch, all shard epochs and both id counters are first
-/// raised above the highest values seen, plus a safety margin. As a result, workers do not reject their assignment lists
-/// as stale, old routes do not look current, and no id is assigned twice. Shards adopt the members that their leaders
-/// reported.
+/// Ends a freeze at an operator's request. Raises the assignments epoch, all shard epochs, the next worker id and the
+/// next shard id, so that each exceeds the highest known value by a safety margin. As a result, workers do not reject
+/// their assignment lists as stale, old routes do not look current, and no id is assigned twice. Each shard is also
+/// updated with the members that its leader reported.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not frozen, a backup is being

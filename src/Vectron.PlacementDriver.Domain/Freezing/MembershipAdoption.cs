@@ -30,7 +30,7 @@ internal static class MembershipAdoption
         return false;
     }
 
-    /// <summary>Explains which reported member cannot be adopted; null when all can.</summary>
+    /// <summary>Explains why the reported members cannot be adopted; null if they can.</summary>
     public static CodedMessage? FindObstacleToAdoption(IPlacementState state, Shard shard, ReportedGroup group)
     {
         foreach (var member in group.Members)
@@ -43,7 +43,8 @@ internal static class MembershipAdoption
             }
         }
 
-        // Membership changes one member at a time and never shrinks much, so a report of a much smaller group is wrong.
+        // A group changes by one member at a time and stays close to its size. So a report is wrong if its group is
+        // smaller than the known one by two or more members.
         return group.Members.Length < shard.Replicas.Length - 1
             ? MessageCode.TooFewMembers.With(group.Members, shard.Replicas)
             : null;
@@ -51,7 +52,7 @@ internal static class MembershipAdoption
 
     /// <summary>
     /// Returns the shard with its reported members, except those that cannot be adopted. If the members change, any
-    /// move in progress is dropped, and the shard is unassigned from all other workers.
+    /// move in progress is dropped, and the shard is unassigned from every worker that is not a member.
     /// </summary>
     public static Shard Adopt(PlacementDraft draft, Shard shard, ReportedGroup group)
     {

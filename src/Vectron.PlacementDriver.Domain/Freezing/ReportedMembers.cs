@@ -7,10 +7,10 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>Records the members that leaders report for their shards while the cluster is frozen.</summary>
 /// <remarks>
-/// A worker may claim to lead a shard although this state does not list it as a replica. Either the shard moved there
-/// after the backup, or the worker belongs to another cluster that uses the same shard ids. So at feature level
-/// <see cref="FeatureLevels.ConfirmedFreezes"/> and above, the claim is accepted only after a known replica has
-/// reported that worker as leader. Until then, the claim blocks the end of the freeze.
+/// A worker may claim to lead a shard even though the driver knows of no replica on that worker. Either the shard moved
+/// there after the backup was taken, or the worker belongs to another cluster that uses the same shard ids. So at
+/// feature level <see cref="FeatureLevels.ConfirmedFreezes"/> and above, the claim is accepted only after a known
+/// replica has reported that worker as leader. Until then, the claim blocks the end of the freeze.
 /// </remarks>
 internal static class ReportedMembers
 {
@@ -24,8 +24,8 @@ internal static class ReportedMembers
 
         foreach (var report in heartbeat.Memberships)
         {
-            // Only the leader's report counts. Skip malformed reports and senders that are not in their own member
-            // list. Reports of an older membership are skipped further below.
+            // A worker that sends this report claims to lead the shard. Skip the report if it is malformed or does not
+            // list its sender as a member. Outdated reports are skipped further below.
             if (!report.Members.Contains(heartbeat.WorkerId)
                 || draft.FindShard(report.ShardId) is not { Retiring: false } shard
                 || !ShardReport.IsPlausibleIndex(report.ConfigChangeId)
@@ -52,8 +52,8 @@ internal static class ReportedMembers
             }
 
             var group = new ReportedGroup(heartbeat.WorkerId, report.Members);
-            // Clear the claim if the claiming worker is among the reported members. It may have led the shard earlier,
-            // without any replica reporting it as leader.
+            // Clear the claim if the claiming worker is among the reported members. That worker may really have been
+            // the leader earlier, even though no replica confirmed it.
             var claimedBy = shard.ClaimedById is { } claimant && report.Members.Contains(claimant) ? null : shard.ClaimedById;
             if (!group.Equals(shard.Reported) || report.ConfigChangeId != shard.ConfigChangeId || claimedBy != shard.ClaimedById)
             {

@@ -16,8 +16,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 public static class ChangeWarnings
 {
     /// <summary>
-    /// Returns the warnings for an accepted command. For a drain or a placement rule, this plans the moves and scans
-    /// all shards.
+    /// Returns the warnings for an accepted command. If the command drains a worker or sets placement rules, this
+    /// method plans the resulting moves and scans all shards.
     /// </summary>
     /// <param name="command">The command.</param>
     /// <param name="before">The state before the command.</param>
@@ -38,7 +38,7 @@ public static class ChangeWarnings
     ];
 
     /// <summary>
-    /// Returns a warning if the rules allow fewer workers than the replication factor; otherwise null.
+    /// Returns a warning if too few workers satisfy the rules to meet the replication factor; otherwise null.
     /// </summary>
     public static string? DescribeWorkerShortage(PlacementSnapshot snapshot, CollectionPlacement rules, int replicationFactor)
     {
@@ -135,8 +135,13 @@ public static class ChangeWarnings
 
     private enum SpreadChange
     {
+        // The spread of the shard's replicas needs no warning.
         Unchanged,
+
+        // The shard will have more replicas in one zone or rack than before.
         Crowded,
+
+        // The shard could survive the loss of any one zone before the change, but cannot afterwards.
         Exposed,
     }
 }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 internal abstract class Checker
 {
-    /// <summary>The name in findings and metrics. It never changes.</summary>
+    /// <summary>The checker's name, as shown in findings and metrics. It never changes.</summary>
     public abstract string Name { get; }
 
     /// <summary>Whether a violation makes the cluster count as degraded.</summary>

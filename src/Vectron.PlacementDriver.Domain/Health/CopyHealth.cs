@@ -13,7 +13,9 @@ public enum CopyHealth
     /// </summary>
     Restarted,
 
-    /// <summary>The copy may have received an empty snapshot, and nothing has proven it complete since.</summary>
+    /// <summary>
+    /// The copy is not yet proven complete. It may have been built from a Raft snapshot that contained no vectors.
+    /// </summary>
     Unverified,
 
     /// <summary>A scrub found that the copy lacks vectors, or its disk is lost.</summary>

@@ -58,7 +58,10 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
         return workersByRules[^1].Workers;
     }
 
-    /// <summary>Counts the replicas that left a worker so recently that its heartbeats may not show the free space yet.</summary>
+    /// <summary>
+    /// Counts the replicas that were recently removed from a worker. The worker's heartbeats may not show the freed
+    /// disk space yet.
+    /// </summary>
     public int CountRecentlyRemovedReplicas(ulong workerId)
     {
         if (recentRemovalsByWorker is null)

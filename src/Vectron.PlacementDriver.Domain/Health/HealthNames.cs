@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// The display name of each status. The API, the command line, the page and the logs all use these names.
+/// The display name of each status. The API, the command line, the web page and the logs all use these names.
 /// </summary>
 public static class HealthNames
 {

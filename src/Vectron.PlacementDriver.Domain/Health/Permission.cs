@@ -17,7 +17,7 @@ public enum Permission
     Lead = 4,
 
     /// <summary>
-    /// The replica appears in routes. Other replicas appear only if none of the shard's replicas has this permission.
+    /// The replica appears in routes. A replica without this permission appears only if no replica of the shard has it.
     /// </summary>
     Route = 8,
 

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 internal static class PlacementForecast
 {
-    // Each planning round makes at most one move per shard, and a shard has at most seven replicas to replace.
+    // Each planning round makes at most one move per shard, and a shard has at most seven replicas to replace. This
+    // limit allows one extra round.
     private const int MaxRounds = 8;
 
     /// <summary>

@@ -41,8 +41,8 @@ internal abstract class ShardChecker : Checker
     }
 
     /// <summary>
-    /// The shards to fix, most urgent first. The default implementation scans all shards. Override it if possible,
-    /// because the driver's leader calls this method every second.
+    /// The shards to fix, most urgent first. The driver's leader calls this method every second. The default
+    /// implementation scans all shards, so override it with something faster if possible.
     /// </summary>
     protected virtual IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
         planning.Health.Shards.Where(shard => IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));

@@ -11,7 +11,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="LiveCount">Replicas that count towards the majority.</param>
 /// <param name="UsableCount">Replicas that count towards the replication factor.</param>
 /// <param name="CompleteCount">Live replicas that are not suspected of lacking vectors.</param>
-/// <param name="UnverifiedCount">Replicas with an unverified copy.</param>
+/// <param name="UnverifiedCount">
+/// Replicas that may have received an empty snapshot and are not yet proven complete.
+/// </param>
 /// <param name="HasLeader">Whether the shard's leader is serving.</param>
 public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, bool HasLeader)
 {

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>One violation, or the same violation in a number of shards.</summary>
+/// <summary>A violation. One instance may cover several shards that have the same problem.</summary>
 /// <param name="Severity">How serious the violation is.</param>
 /// <param name="Problem">What is wrong, as a sentence without a full stop.</param>
 /// <param name="Advice">What an operator can do.</param>

@@ -24,7 +24,7 @@ internal enum WaitReason
     /// <summary>The shard has only just regained its majority, see <see cref="GracePeriod"/>.</summary>
     GracePeriod,
 
-    /// <summary>The shard must first be repaired, or gain or lose a replica.</summary>
+    /// <summary>The shard has a dead replica or the wrong number of replicas, which must be fixed first.</summary>
     NotIntact,
 
     /// <summary>The replica is running, but hangs or may lack vectors. Such replicas are not replaced automatically.</summary>

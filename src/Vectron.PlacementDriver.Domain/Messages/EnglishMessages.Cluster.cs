@@ -16,8 +16,10 @@ internal static partial class EnglishMessages
             "the freeze was ended by force after {0} s: the members reported by shard leaders were adopted (shards changed: {1}); the next worker id is {2}, and the next shard id is {3}"),
         (MessageCode.ClusterStaysFrozen, "the cluster stays frozen: {0}"),
         (MessageCode.ClusterNotFrozen, "the cluster is not frozen"),
+        // Refuses to end a freeze while an import is in progress. {0} is the reason for the freeze.
         (MessageCode.FreezeEndsWithImport,
             "{0}: the freeze ends when the last part arrives. If the import was interrupted, run it again"),
+        // {0} lists the problems that keep the cluster frozen.
         (MessageCode.FreezeObstacles,
             "{0}. Wait for the reports, restore a newer backup, or force the freeze to end and lose any data that the driver does not know about"),
         (MessageCode.TwoFreezeObstacles, "{0}; {1}"),
@@ -29,6 +31,7 @@ internal static partial class EnglishMessages
             "a heartbeat from worker {0} mentions shard epoch {1}, which this cluster has not reached: the driver's state is outdated"),
         (MessageCode.BackupBeingRestored, "a backup is being restored"),
         (MessageCode.BackupBeingRestoredBecause, "a backup is being restored: {0}"),
+        // The next two messages give the reason for a freeze, so "it" is the cluster.
         (MessageCode.RestoredFromBackup, "it was restored from a backup"),
         (MessageCode.RestoredFromBackupBecause, "it was restored from a backup: {0}"),
         (MessageCode.LeadersUnheard,
@@ -55,6 +58,7 @@ internal static partial class EnglishMessages
         (MessageCode.SchedulingPaused, "{0} is paused"),
         (MessageCode.SchedulingPausedBecause, "{0} is paused: {1}"),
         (MessageCode.SchedulingResumed, "{0} is resumed"),
+        // {0} says that a worker's heartbeat shows the driver's state to be outdated. {2} is that worker's address.
         (MessageCode.LaterStateSeenAt, "{0}. Worker {1} is at {2}"),
         (MessageCode.WorkerShowsLaterState,
             "worker {0} has seen a newer state than the driver's, so it gets no assignments"),
@@ -62,6 +66,7 @@ internal static partial class EnglishMessages
             "some shards ({0} in total) have an unconfirmed leader that is not one of their replicas, starting with shard {1} and worker {2}: these workers may belong to another cluster"),
         (MessageCode.RestoreGivenUp, "the restore of a backup was abandoned"),
         (MessageCode.RestoreGivenUpBecause, "the restore of a backup was abandoned: {0}"),
+        // Refuses to abandon a restore, because more parts have arrived in the meantime.
         (MessageCode.RestoreWentOn, "restore {0} has already reached part {1}"),
         (MessageCode.RestoreNotUnderWay, "restore {0} is not in progress: it was finished or abandoned"),
         (MessageCode.OtherRestoreUnderWay,
@@ -71,10 +76,11 @@ internal static partial class EnglishMessages
         (MessageCode.RestorePartsMissing, "only {0} of {1} parts of the backup have arrived"),
         (MessageCode.BackupCannotBeRestored, "the backup cannot be restored: {0}"),
         (MessageCode.ClusterRestored, "restored from a backup of cluster {0} ({1}) at revision {2} (workers: {3}, collections: {4}, shards: {5}); every counter and epoch was raised by {6}, and the cluster is frozen"),
-        // In the names of these codes, "born" means initialized.
+        // The next two messages say why the cluster cannot accept a backup.
         (MessageCode.ClusterNotBorn, "the cluster is not initialized yet: try again once it has a leader"),
         (MessageCode.ClusterNotNew,
             "cluster {0} is not new: its next worker id is {1}, its next shard id {2} and its next reranker id {3}, but all must be 1. A backup can only be restored into an unused cluster: start one with empty data directories"),
+        // The remaining backup messages fill in {0} of BackupCannotBeRestored, so "it" is the backup.
         (MessageCode.BackupPartsDiffer, "the received parts have SHA-256 {0}, not {1}"),
         (MessageCode.BackupNotCompressed, "it is not valid gzip data: {0}"),
         (MessageCode.BackupNeverBorn, "it comes from a cluster that was never initialized"),
@@ -82,7 +88,7 @@ internal static partial class EnglishMessages
         (MessageCode.BackupWorkerIdTooHigh, "it contains worker {0}, but its next worker id is only {1}"),
         (MessageCode.BackupShardIdTooHigh, "it contains shard {0}, but its next shard id is only {1}"),
         (MessageCode.BackupRerankerIdTooHigh, "it contains reranker {0}, but its next reranker id is only {1}"),
-        // The remaining backup messages report broken references between workers, shards and collections.
+        // The next three messages report broken references between workers, shards and collections.
         (MessageCode.BackupShardUnaware, "its worker {0} holds shard {1}, but the shard does not list the worker"),
         (MessageCode.BackupShardWithoutCollection, "its shard {0} belongs to a collection that does not exist"),
         (MessageCode.BackupWorkerUnaware, "its shard {0} is on worker {1}, but the worker does not list the shard"),

@@ -10,10 +10,10 @@ internal static partial class EnglishMessages
 
     private static (MessageCode Code, string Template)[] Copies =>
     [
-        // A sentence fragment that follows a number of rejected workers.
+        // A sentence fragment that is shown after a count of rejected workers.
         (MessageCode.WorkersWithoutCopy, "at risk of an empty copy"),
         (MessageCode.DeciderCopy,
-            "a new copy of shard {1} on worker {0} might be empty, so it cannot replace a complete one"),
+            "placing shard {1} on worker {0} does not risk replacing a complete copy with an empty one"),
         (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
         (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
         (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
@@ -21,7 +21,7 @@ internal static partial class EnglishMessages
         (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, so the other copies cannot be removed. Refill the worker, then run 'vectron-pd worker confirm {0}'"),
         (MessageCode.CopiesMarked, "a scrub found that worker {0} lacks vectors in {1} of its shards, starting with shard {2}: routes avoid these copies"),
         (MessageCode.CopiesConfirmed, "an operator confirmed that the copies on worker {0} ({1} in total) are complete"),
-        // The Confirmed* codes are the reasons for refusing 'vectron-pd worker confirm'.
+        // The remaining messages explain why 'vectron-pd worker confirm' was refused.
         (MessageCode.ConfirmedWorkerChanged, "worker {0} is not confirmed, because it changed during the scrub: {1}"),
         (MessageCode.ConfirmedWorkerUnknown, "worker {0} is not confirmed: the history does not reach back to the start of the scrub, so a restart cannot be ruled out. Run the scrub again, or raise history_kept"),
         (MessageCode.ConfirmedWorkerNotServing, "worker {0} is not confirmed: it is silent, or has not sent a heartbeat since it started"),

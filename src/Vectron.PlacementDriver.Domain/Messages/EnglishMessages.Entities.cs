@@ -45,7 +45,7 @@ internal static partial class EnglishMessages
         (MessageCode.WorkerUnhealthy, "worker {0} is unhealthy: silent for {1} s"),
         (MessageCode.WorkerBack, "worker {0} is back after {1} s"),
         (MessageCode.WorkerBackFromDown, "worker {0} is back after {1} s and is no longer down"),
-        // A sentence fragment that follows a number of rejected workers.
+        // A sentence fragment that is shown after a count of rejected workers.
         (MessageCode.WorkersHanging, "not serving"),
         (MessageCode.DeciderHanging,
             "worker {0} sends heartbeats but does not serve {1} of its shards, including shard {2}"),
@@ -54,7 +54,7 @@ internal static partial class EnglishMessages
             "worker {0} sends heartbeats but does not serve {1} of its shards, including shard {2}: routes avoid it where possible"),
         (MessageCode.ReplicasServeAgain, "worker {0} serves all its shards again"),
         (MessageCode.WorkerDown,
-            "worker {0} is down: silent for {1} s; its {2} replica(s) will be replaced unless new ones might be empty"),
+            "worker {0} is down: silent for {1} s; its {2} replica(s) will be replaced, except where the replacement might end up empty"),
         (MessageCode.WorkerDraining, "worker {0} is draining: its {1} replica(s) will be moved away"),
         (MessageCode.WorkerUndrained, "worker {0} is no longer draining: it keeps {1} replica(s)"),
         (MessageCode.WorkerNotDrained, "worker '{0}' cannot be drained"),
@@ -81,6 +81,7 @@ internal static partial class EnglishMessages
         (MessageCode.LeadersNotMoved, "leaders cannot be moved"),
         (MessageCode.ShardsNotReplaced, "shards cannot be replaced"),
         (MessageCode.NoWorkerForShards, "no worker is eligible for new shards: {0}"),
+        // A shard that never elected a leader was replaced with a new shard.
         (MessageCode.UnledShardReplaced,
             "shard {0} cannot elect a leader: most initial members are dead. It held no data, and shard {1} replaces it"),
     ];

@@ -28,8 +28,11 @@ internal static partial class EnglishMessages
         (MessageCode.RemovalAlreadyServed,
             "the {0} cannot be cancelled: the shard's leader was already told to remove worker {1}, and a removed member cannot rejoin"),
         (MessageCode.MoveAlreadyRolledBack, "the move of shard {0} is already being rolled back"),
-        (MessageCode.CancelWouldLoseCopy, "the {0} cannot be cancelled: the new replica may be complete, and the one on worker {1} is silent or may lack vectors"),
+        // Cancelling would remove the new replica, which may hold a better copy than the source does.
+        (MessageCode.CancelWouldLoseCopy,
+            "the {0} cannot be cancelled: the new replica may be complete, and the one on worker {1} is silent or may lack vectors"),
         (MessageCode.NothingMoved, "nothing can be moved"),
+        // The cluster is frozen, so moves cannot be retried, changed or cancelled.
         (MessageCode.MovesNotReviewed, "moves cannot be reviewed"),
         (MessageCode.ShardGone, "shard {0} is gone"),
         (MessageCode.WorkerGone, "worker {0} is gone"),
@@ -60,7 +63,8 @@ internal static partial class EnglishMessages
         (MessageCode.TooManyMovesOfWorker, "worker {0} has reached its limit on concurrent moves ({1})"),
         (MessageCode.NoMoveUnderWay, "no move is in progress"),
         (MessageCode.WaitsForMember, "the leader, worker {0}, has yet to report worker {1} as a member at epoch {2}"),
-        (MessageCode.WaitsForRemoval, "worker {0} has yet to be reported as removed at epoch {1}, by a leader other than itself"),
+        (MessageCode.WaitsForRemoval,
+            "the removal of worker {0} at epoch {1} has yet to be confirmed by a leader on another worker"),
         (MessageCode.TargetSilent, "the target, worker {0}, is silent"),
         (MessageCode.TargetNotRunning, "worker {0} has yet to report the shard as running"),
         (MessageCode.ReplicaSilent,
@@ -73,7 +77,9 @@ internal static partial class EnglishMessages
         (MessageCode.TooFewWithoutSource, "removing worker {0} would leave too few live replicas (left: {1}, needed: {2})"),
         (MessageCode.NewcomerUnproven, "worker {0} started {1} s ago and has yet to show that it has caught up"),
         (MessageCode.NoServingLeader, "the shard has no serving leader"),
-        (MessageCode.LeaderWithoutList, "the leader, worker {0}, gets no assignments because it runs shard {1}, which was never assigned to it"),
+        // The shard's leader cannot learn of the move, because the driver withholds its assignment list.
+        (MessageCode.LeaderWithoutList,
+            "the leader, worker {0}, gets no assignments because it runs shard {1}, which was never assigned to it"),
         (MessageCode.LeaderBusy, "the leader, worker {0}, has reached its limit on concurrent membership changes ({1})"),
         (MessageCode.CatchUpNotRunning, "worker {0} does not report the shard as running"),
         (MessageCode.CatchUpByTime, "no member reports its progress, so worker {0} is given a fixed time to catch up"),

@@ -50,7 +50,8 @@ internal static partial class EnglishMessages
             "worker {0} at {1} was a member of shard {2} before, and a removed member cannot rejoin. To let it join with an empty disk and a new id, run 'vectron-pd worker disk-lost {0}'"),
         (MessageCode.DeciderAddressInUse,
             "worker {0} has the address {1} of another member of shard {2}, which must be removed first"),
-        // A "strange" shard was never assigned to the worker, so its data comes from another cluster history.
+        // The next two texts say whether the worker runs a shard that was never assigned to it. The data of such a
+        // shard comes from another cluster history.
         (MessageCode.DeciderOwnHistory, "worker {0} runs no unknown shards"),
         (MessageCode.DeciderStrangeShard, "worker {0} runs shard {1}, which was never assigned to it"),
         (MessageCode.DeciderNotHeardYet, "worker {0} has registered but not sent a heartbeat yet"),
@@ -64,8 +65,8 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderLacks, "worker {0} lacks {1}, which collection '{2}' requires"),
         (MessageCode.DeciderHasAll, "worker {0} meets the rules of collection '{1}'"),
         (MessageCode.DeciderMayUseLast, "a necessary move may use the last spare worker"),
-        // "Unused" refers to spare workers, which were never members of the shard.
-        (MessageCode.DeciderUnused, "balancing must leave shard {1} a spare worker for a repair (spare workers: {0})"),
+        // Balancing may not use the shard's last spare worker. A spare worker was never a member of the shard.
+        (MessageCode.DeciderUnused, "balancing must keep one spare worker free for a repair of shard {1} (spare workers: {0})"),
         (MessageCode.DeciderMayUseSpare, "balancing may use the last spare worker of shard {1} (spare workers: {0})"),
         (MessageCode.WorkersBasic, "unable to report membership changes"),
         (MessageCode.DeciderReportsMembers, "the workers can report membership changes of shard {0}"),
@@ -88,6 +89,7 @@ internal static partial class EnglishMessages
         (MessageCode.CannotDrain,
             "worker '{0}' cannot be drained: some of its replicas have nowhere to go ({1} of {2}), starting with shard {3} on workers {4}. Other eligible workers: {5} (not eligible: {6}){7}. To drain it, add a worker"),
         (MessageCode.CannotDrainBecause, "worker '{0}' cannot be drained: {1}"),
+        // Fills in {7} of CannotDrain. It lists how many eligible workers cannot take the shard, and why.
         (MessageCode.ShardMayNotGo, "; ruled out for shard {0}: {1}"),
         (MessageCode.WorkersWithFullList, "with a full assignment list"),
         (MessageCode.DeciderListHasRoom, "the assignment list of worker {0} has room for more shards (it has {1})"),

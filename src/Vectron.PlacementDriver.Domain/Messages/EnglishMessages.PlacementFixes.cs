@@ -8,7 +8,8 @@ internal static partial class EnglishMessages
         (MessageCode.PlanFullDisk, "the disk of worker {0} is {1} % full"),
         (MessageCode.PlanCrowdedZone, "shard {0} has {1} replicas in zone {2:q}"),
         (MessageCode.PlanCrowdedRack, "shard {0} has {1} replicas in rack {2:q}"),
-        // An "unsteady" worker keeps restarting. The Workers* texts follow a number of rejected workers.
+        // An "unsteady" worker keeps restarting.
+        // Each Workers... text is shown after a count of rejected workers, as in "3 restarting too often".
         (MessageCode.WorkersUnsteady, "restarting too often"),
         (MessageCode.DeciderSteady, "worker {0} does not keep restarting"),
         (MessageCode.DeciderUnsteady, "worker {0} has restarted {1} times in a row, and must run for another {2} s before it gets replicas"),

@@ -8,6 +8,7 @@ internal static partial class EnglishMessages
     [
         (MessageCode.PlanManyReplicas, "worker {0} has {1} replicas"),
         (MessageCode.PlanDeadReplica, "the replica on worker {0} is dead (live replicas: {1} of {2})"),
+        // The next two templates explain why a dead replica is removed without first adding a replacement.
         (MessageCode.PlanMoreDead, "{0}; {1} replicas are dead, and no replica is added while a member is down"),
         (MessageCode.PlanFewerWanted, "{0}; the replication factor is {1}"),
         (MessageCode.PlanReplicasWanted, "the replica count of shard {0} is {1} but should be {2}"),
@@ -19,6 +20,7 @@ internal static partial class EnglishMessages
         (MessageCode.PlanBytes, "worker {0} holds {1} of vectors, but its fair share is {2}"),
         (MessageCode.PlanQueries, "worker {0} answers {1} (shard {4} accounts for {3}), but its fair share is {2}"),
         (MessageCode.PlanHotShard, "worker {0} answers {1} (hot shard {4} accounts for {3}), but its fair share is {2}"),
+        // In the next two templates, {1} is the target of the move, {2} is its data size and {3} is its query rate.
         (MessageCode.PlanLightTarget, "{0}; the load of worker {1} is {2} and {3}"),
         (MessageCode.PlanExchange,
             "{0}; the load of worker {1} is {2} and {3}, and it hands over shard {4} in exchange"),

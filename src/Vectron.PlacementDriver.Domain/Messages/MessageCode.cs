@@ -2,17 +2,27 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>
 /// Identifies a message, independently of its wording. To see what a code means, look up its text in
-/// <see cref="EnglishMessages"/>. Codes are persisted by name since <see cref="Upgrades.FeatureLevels.CodedMessages"/>,
-/// so never rename a member or change the meaning of its arguments.
+/// <see cref="EnglishMessages"/>. Never rename a code or change the meaning of its arguments: from feature level
+/// <see cref="Upgrades.FeatureLevels.CodedMessages"/> onwards, codes are persisted by name.
 /// </summary>
 /// <remarks>
-/// Some names therefore use older terms: Born means initialized, Thawed means no longer frozen, GivenUp means
-/// abandoned, Unled means leaderless, Unheard means not yet reported, Staying means draining or in maintenance, and
-/// Unsteady means restarting too often. Strange and OfAnotherHistory refer to shards that a worker runs but was never
-/// assigned. Later, as in LaterShardSeen, means newer than the driver's state. MembersForeign and MemberCannotBeOne
-/// refer to reported members that are not allowed to hold a replica. Most, as in CollectionHasMostShards, means the
-/// maximum number. WentOn means made progress, and UnderWay means in progress. A Lacks code names the requirement that
-/// a worker does not meet: LacksOtherZone means that the worker would have to be in another zone.
+/// Because codes cannot be renamed, some still use older terms:
+/// <list type="bullet">
+/// <item>Born: initialized.</item>
+/// <item>GivenUp: abandoned.</item>
+/// <item>Lacks: a worker does not meet a requirement. For example, LacksOtherZone: it is in a zone to avoid.</item>
+/// <item>Later, as in LaterShardSeen: newer than the driver's state.</item>
+/// <item>MembersForeign, MemberCannotBeOne: a reported member is not allowed to hold a replica.</item>
+/// <item>Most, as in CollectionHasMostShards: the maximum number.</item>
+/// <item>Staying: draining or in maintenance.</item>
+/// <item>Strange, OfAnotherHistory: a worker runs a shard that was never assigned to it.</item>
+/// <item>Thawed: no longer frozen.</item>
+/// <item>UnderWay: in progress.</item>
+/// <item>Unheard: not yet reported.</item>
+/// <item>Unled: leaderless.</item>
+/// <item>Unsteady: restarting too often.</item>
+/// <item>WentOn: made progress.</item>
+/// </list>
 /// </remarks>
 internal enum MessageCode
 {
@@ -39,7 +49,7 @@ internal enum MessageCode
     NoWorkerRegistered, ReplicasPlaced, ReplicasPlacedInZones, FewerReplicasPlaced, FewerReplicasPlacedInZones,
     ShardImported, CannotDrain, ShardMayNotGo,
 
-    // Complete copies.
+    // The risk that a new replica is empty or incomplete.
     WorkersWithoutCopy, DeciderCopy, CopyUnproven, NewCopyIncomplete, CannotDrainCopies,
 
     // The length of assignment lists.

@@ -48,7 +48,7 @@ internal sealed class MessageTable
             return message.Text;
         }
 
-        // If this table has no template for the code, the code was added at a later feature level.
+        // The level-1 table lacks the codes that later feature levels added. Use the current table for those codes.
         var template = FindTemplate(code) ?? EnglishMessages.Table.FindTemplate(code) ?? code.ToString();
         var text = new StringBuilder(template.Length + 32);
         for (var i = 0; i < template.Length; i++)

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// Shard leaders report their Raft group's members every 15 s. When a worker builds a heartbeat, it reads the member
 /// list first and the shard's epoch afterwards, so the list may be older than the epoch. A member list therefore
 /// confirms a membership change only if the worker already reported the change's epoch in an earlier heartbeat. A list
-/// with an older configuration change id is ignored, because it may come from a former leader.
+/// is ignored if its configuration change id is lower than <see cref="Shard.ConfigChangeId"/>, because such a list may
+/// come from a former leader.
 /// </para>
 /// <para>
 /// The driver starts a membership change only while it applies a heartbeat from the shard's leader, and the response to

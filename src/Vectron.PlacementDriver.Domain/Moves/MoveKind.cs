@@ -4,7 +4,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public enum MoveKind
 {
     /// <summary>
-    /// A dead replica is replaced. If a shard has several dead replicas, only one is replaced and the others are removed.
+    /// A dead replica is replaced. If a shard has several dead replicas, all but the last are simply removed, and the
+    /// last one is replaced.
     /// </summary>
     Repair,
 

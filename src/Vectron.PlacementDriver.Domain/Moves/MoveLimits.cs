@@ -7,18 +7,18 @@ public static class MoveLimits
     public const int MaxStartAttempts = 3;
 
     /// <summary>
-    /// How many times the deadline for a reversible membership change is extended. The limit is high because a target
-    /// that is added and then removed can never rejoin the shard's Raft group.
+    /// How many times the deadline for a reversible membership change is extended. The limit is high because giving up
+    /// is costly: once the target worker has been added to the shard's Raft group and removed, it can never rejoin.
     /// </summary>
     public const int MaxMembershipChangeAttempts = 6;
 
     /// <summary>
-    /// Cooldown in milliseconds: a worker that failed to start a shard gets no replica of that shard for this long.
+    /// How long a worker is barred from receiving a replica of a shard that it failed to start, in milliseconds.
     /// </summary>
     public const long FailureCooldownMs = 600_000;
 
     /// <summary>
-    /// Cooldown in milliseconds: a worker that failed to start a shard is not a target of balancing for this long.
+    /// How long balancing avoids moving replicas to a worker that failed to start a shard, in milliseconds.
     /// </summary>
     public const long BalancingCooldownMs = 3_600_000;
 

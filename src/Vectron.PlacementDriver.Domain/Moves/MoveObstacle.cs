@@ -13,8 +13,8 @@ public static class MoveObstacle
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state with a move in progress.</param>
     /// <returns>
-    /// The reason; null if the next heartbeat from the shard's leader will trigger the step. Never null while the move
-    /// waits for a report.
+    /// The reason; null if the next heartbeat from the shard's leader will trigger the step. In the Adding, CatchingUp
+    /// and Removing phases, the move is waiting for a worker's report, so there is always a reason.
     /// </returns>
     public static CodedMessage? Find(IPlacementState state, Shard shard) => shard.Move switch
     {
@@ -27,12 +27,12 @@ public static class MoveObstacle
     };
 
     /// <summary>
-    /// Finds a live replica that still reports a silent worker as its shard's leader. Such a report shows that the
-    /// silent worker has only lost contact with the driver. The worker still serves all its shards, including those
-    /// that it does not lead.
+    /// Finds a witness that a silent worker is still running. A witness is a live replica that reports the silent
+    /// worker as its shard's leader. If there is a witness, the silent worker has merely lost contact with the driver.
+    /// It still serves all its shards, including those that it does not lead.
     /// </summary>
     /// <returns>
-    /// The live replica's worker; 0 if there is none, or if the worker is not silent or has lost its disk.
+    /// The witness's worker id; 0 if there is no witness. Also 0 if the given worker is not silent or is retired.
     /// </returns>
     internal static ulong FindLivenessWitness(IPlacementState state, ulong workerId)
     {
@@ -97,6 +97,7 @@ public static class MoveObstacle
         var replicas = shard.Replicas;
         if (!replicas.Contains(move.SourceId) || replicas.Length == 1)
         {
+            // The source has no replica of this shard, or has the only one.
             return MessageCode.NoReplicaToSpare.With(move.SourceId);
         }
 
@@ -210,6 +211,8 @@ public static class MoveObstacle
     private static CodedMessage DescribeCatchUp(ShardMove move)
     {
         var targetEvidence = move.GetEvidence(move.TargetId);
+
+        // If no member reports its progress, there is no catch-up goal. The target then gets a fixed time to catch up.
         return targetEvidence.RunningSinceUnixMs == 0
             ? MessageCode.CatchUpNotRunning.With(move.TargetId)
             : move.CatchUpGoal == 0

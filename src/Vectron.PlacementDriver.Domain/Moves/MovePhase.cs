@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// The phases of a move. Persisted by name. A live replica is replaced in the order below. When a dead replica is
-/// replaced, the two removal phases come first.
+/// The phases of a move. Persisted by name. A move that replaces a live replica goes through the phases in the order
+/// below. In a move that replaces a dead replica, the two removal phases come first.
 /// </summary>
 public enum MovePhase
 {
@@ -18,7 +18,7 @@ public enum MovePhase
     /// </summary>
     Adding,
 
-    /// <summary>The target is a member. The move waits until it has caught up with the other members.</summary>
+    /// <summary>The target is a member. The move waits until the target has caught up with the other members.</summary>
     CatchingUp,
 
     /// <summary>

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Moves one replica at an operator's request. The move counts as a balancing move, or as a drain if the source is
-/// draining, and follows the rules for that kind. The move starts even if scheduling is paused.
+/// Moves one replica at an operator's request. If the source worker is draining, the move is treated as a drain.
+/// Otherwise it is treated as a balancing move. The move starts even if scheduling is paused.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard or worker, and with

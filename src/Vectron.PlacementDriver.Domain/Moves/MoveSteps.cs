@@ -107,8 +107,8 @@ internal static class MoveSteps
         }
         else if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
         {
-            // The target does not hold the shard yet, so it may have been removed or become search-only in the
-            // meantime.
+            // The source has left, but the target can no longer take the replica, so the move ends. For example, the
+            // target was removed or became search-only. That is possible because it does not hold the shard yet.
             End(draft, withoutSource, isCompleted: false, MessageCode.ReplicaLeftBut.With(refusal));
         }
         else
@@ -151,7 +151,7 @@ internal static class MoveSteps
         }, MovePhase.RemovalDue);
     }
 
-    /// <summary>Switches the move to remove a replica that died in the meantime, instead of the live source.</summary>
+    /// <summary>Changes the move so that it keeps its live source and removes a replica that has since died.</summary>
     public static void RemoveDeadReplicaInstead(PlacementDraft draft, Shard shard, ulong deadWorkerId, CodedMessage cause)
     {
         AddHistoryEntry(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), cause));
@@ -199,7 +199,8 @@ internal static class MoveSteps
             Published = null,
             Move = shardInNewPhase.Move! with
             {
-                // The leader that is sent the new epoch, and the memberships that it may still consider current.
+                // The driver sends the new epoch to the shard's current leader. Remember that leader. Also remember the
+                // old membership, because the leader may still consider it current.
                 ServedLeaderId = shard.LeaderId,
                 Earlier = shardInNewPhase.Move.Earlier.Add(new Membership(shard.Epoch, shard.Replicas)),
             },

@@ -19,7 +19,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public static class MoveTimeouts
 {
     /// <summary>
-    /// The shards whose moves need a decision now, ascending. The cost depends on the number of moves in progress.
+    /// Returns the ids of the shards whose moves need a decision now, in ascending order. The running time depends on
+    /// the number of moves in progress.
     /// </summary>
     public static ImmutableArray<ulong> FindShardsToReview(PlacementSnapshot snapshot, long nowUnixMs)
     {
@@ -50,8 +51,8 @@ public static class MoveTimeouts
 
     private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        // Check again for basic workers, which cannot report membership changes. The driver recognizes a basic worker
-        // only once it runs its first replica, which may be the replica of this move.
+        // Check again for basic workers, which cannot report membership changes. The driver cannot tell that a worker
+        // is basic until the worker runs a replica. The replica that this move adds may be the worker's first.
         if ((FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);
@@ -61,6 +62,7 @@ public static class MoveTimeouts
         {
             if (state.IsDead(shard, replicaId))
             {
+                // The dead replica must be replaced before any other replica is moved.
                 return new MoveVerdict(
                     MoveAction.GiveUp, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
@@ -102,6 +104,7 @@ public static class MoveTimeouts
     {
         if (move.RemovesFirst)
         {
+            // If the source replica is live again, it no longer needs to be removed.
             return state.IsLive(shard, move.SourceId)
                 ? new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId))
                 : move.TargetId != 0 && FindTargetRefusal(state, move.TargetId) is { } refusal

@@ -7,5 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="Reason">
 /// The reason in one sentence; null for <see cref="MoveAction.Wait"/> and <see cref="MoveAction.Retry"/>.
 /// </param>
-/// <param name="DeadWorkerId">The dead replica's worker for <see cref="MoveAction.RemoveInstead"/>; otherwise 0.</param>
+/// <param name="DeadWorkerId">
+/// If the action is <see cref="MoveAction.RemoveInstead"/>, the worker whose dead replica must be removed; otherwise 0.
+/// </param>
 public readonly record struct MoveVerdict(MoveAction Action, CodedMessage? Reason = null, ulong DeadWorkerId = 0);

@@ -86,7 +86,7 @@ public sealed class MovesInFlight
         if (state.FindWorker(sourceId) is { } source)
         {
             var counts = countsByWorker.GetValueOrDefault(sourceId);
-            // Replicas that leave a dead worker put no load on it.
+            // A move away from an unhealthy worker puts no load on that worker, so it is not added to Moves.
             countsByWorker[sourceId] = counts with
             {
                 Moves = counts.Moves + (source.Healthy ? 1 : 0),

@@ -38,8 +38,8 @@ public sealed record ShardMove
     public required CodedMessage Reason { get; init; }
 
     /// <summary>
-    /// The number of live replicas when the move began. The move never reduces the live replicas below this number,
-    /// except to remove a surplus replica.
+    /// The number of live replicas when the move began. The move never leaves the shard with fewer live replicas than
+    /// this, unless it removes a surplus replica.
     /// </summary>
     public int LiveAtStart { get; init; }
 
@@ -56,8 +56,9 @@ public sealed record ShardMove
     public int Attempts { get; init; }
 
     /// <summary>
-    /// The log index that the target must reach. It is the highest index that any other member had reported when the
-    /// target's last heartbeat arrived. The target has caught up if its next heartbeat reports at least this index.
+    /// The log index that the target must reach. Each time the target sends a heartbeat, the goal is set to the highest
+    /// index that the other members have reported. The target has caught up if its next heartbeat reports at least this
+    /// index.
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 

@@ -8,7 +8,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
 {
     /// <summary>
     /// The maximum number of replica sets stored per candidate. A replica set lists the workers that hold one shard.
-    /// Older sets are dropped to bound the cost, because an estimate is enough.
+    /// Older sets are dropped to limit the cost. The counts derived from the sets do not need to be exact.
     /// </summary>
     public const int MaxReplicaSets = 128;
 
@@ -65,9 +65,9 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public void RemoveReplica() => Load--;
 
     /// <summary>
-    /// Whether this candidate would still be at least as loaded as <paramref name="other"/>, relative to capacity, after
-    /// giving it one replica. Every such move lowers the sum of the squared loads, so balancing terminates and never
-    /// reverses a move.
+    /// Whether this candidate can give one replica to <paramref name="other"/> and still be at least as loaded as
+    /// <paramref name="other"/>, relative to capacity. Every such move lowers the sum of the squared loads, so
+    /// balancing terminates and never reverses a move.
     /// </summary>
     public bool CanOffloadTo(Candidate other) =>
         (UInt128)(uint)Math.Max(Load - 1, 0) * other.Capacity >= (UInt128)(uint)(other.Load + 1) * Capacity;

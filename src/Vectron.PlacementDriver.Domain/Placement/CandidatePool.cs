@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 internal sealed class CandidatePool
 {
-    // Comparing this many equally loaded candidates is enough to find one that shares no shard with the chosen workers.
-    // A higher limit would slow down placement in large clusters.
+    // Among equally loaded candidates, placement prefers one that shares no shard with the workers already chosen. This
+    // many candidates are enough to find one. A higher limit would slow down placement in large clusters.
     private const int MaxTiedCandidates = 64;
 
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
@@ -102,9 +102,9 @@ internal sealed class CandidatePool
     }
 
     /// <summary>
-    /// Returns the equally good candidates for a shard's next replica, at most <see cref="MaxTiedCandidates"/>. Zones without a
-    /// replica of the shard come first, then racks without a replica. Within such a zone or rack, the least loaded
-    /// workers win.
+    /// Returns up to <see cref="MaxTiedCandidates"/> candidates that tie as the best choice for a shard's next replica.
+    /// Zones without a replica of the shard come first, then racks without a replica. Within such a zone or rack, the
+    /// least loaded workers win.
     /// </summary>
     public IEnumerable<Candidate> FindBestCandidates(IReadOnlyList<Candidate> chosen)
     {

@@ -76,7 +76,9 @@ internal static class CopyRule
             : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), SafeReplacementIndex) ? MessageCode.CopyUnproven.With(shard.Id) : null;
     }
 
-    /// <summary>Whether the target of a move that is being rolled back had caught up, but could not be proven complete.</summary>
+    /// <summary>
+    /// Whether the move's new replica caught up but could not be proven complete. Called when the move is rolled back.
+    /// </summary>
     public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
         CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !shard.IsCompleteOn(move.TargetId);
 

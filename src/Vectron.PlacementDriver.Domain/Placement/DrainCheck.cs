@@ -30,6 +30,7 @@ internal static class DrainCheck
             }
         }
 
+        // CannotDrainCopies covers the case where a new replica might not receive the shard's data.
         return firstStuckShard is null
             ? null
             : (BasicWorkers.FindObstacle(draft, firstStuckShard) ?? CopyMarks.FindObstacleToRemoval(draft, firstStuckShard, worker.Id)) is { } obstacle

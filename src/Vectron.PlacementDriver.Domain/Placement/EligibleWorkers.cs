@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>The workers that may get a replica, and the number of rejected workers by reason.</summary>
+/// <summary>The workers that may get a replica. Also counts how many workers were rejected for each reason.</summary>
 internal sealed class EligibleWorkers
 {
     private readonly SortedDictionary<MessageCode, int> rejectionCounts = [];
@@ -42,7 +42,7 @@ internal sealed class EligibleWorkers
     /// <param name="excludedWorkerId">A worker to ignore; 0 for none.</param>
     public static EligibleWorkers Of(IPlacementState state, ulong excludedWorkerId = 0) => new(state, excludedWorkerId);
 
-    /// <summary>Explains why the other workers are not eligible.</summary>
+    /// <summary>Explains why the rejected workers are not eligible.</summary>
     public MessageArgument ExplainIneligible() => Workers.IsEmpty && rejectionCounts.Count == 0
         ? MessageCode.NoWorkerRegistered.With()
         : ImmutableArray.CreateRange(DeciderChain.WorkerDeciders.RemoveAll(ShouldOmitReason), decider =>

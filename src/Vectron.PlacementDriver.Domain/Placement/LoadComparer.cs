@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Sorts candidates in ascending order: by load relative to capacity, then by how many replicas they hold of the
-/// collection being placed, then by id.
+/// Sorts candidates in ascending order: by load relative to capacity, then by how many of the collection's replicas
+/// they already hold, then by id.
 /// </summary>
 internal sealed class LoadComparer : IComparer<Candidate>, IComparer<Rack>, IComparer<Zone>
 {

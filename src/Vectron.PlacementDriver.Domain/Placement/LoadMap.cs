@@ -3,11 +3,11 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>The loads of all shards of one state, as reported by their workers. Immutable.</summary>
+/// <summary>The load of every shard in a cluster state, as reported by the workers. Immutable.</summary>
 /// <remarks>
-/// <para>A shard's size is the lower median of its replicas' reports, so one wrong or lagging replica has no effect. A
-/// shard's query rate is the sum over its replicas, and is attributed to the leader, because gateways send requests to
-/// the leader.</para>
+/// <para>A shard's size is the median of the sizes that its replicas report, so one wrong or lagging replica has no
+/// effect. If there are two middle values, the lower one is used. A shard's query rate is the sum over its replicas. It
+/// is attributed to the leader, because gateways send requests to the leader.</para>
 /// <para>Loads are attributed to shards, not to the reporting workers. So a plan can predict the effect of a move,
 /// and late reports do not cause the plan to move the same load twice.</para>
 /// </remarks>

@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>The candidate workers of one rack, least loaded first. A rack in a zone is never empty.</summary>
+/// <summary>
+/// The candidate workers of one rack, least loaded first. A zone lists only racks that have at least one candidate.
+/// </summary>
 internal sealed class Rack(Zone zone)
 {
     public Zone Zone => zone;

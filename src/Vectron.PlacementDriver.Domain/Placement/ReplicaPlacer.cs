@@ -7,13 +7,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Chooses workers for the replicas of new shards. Replicas of a shard go to different zones, or else different racks,
-/// as far as possible. The remaining criteria, in order, are: lowest load relative to capacity, fewest replicas of the
-/// collection, largest zone, fewest shards shared with the workers already chosen, and lowest id.
+/// Chooses workers for the replicas of new shards. Where possible, the replicas of a shard go to different zones, or at
+/// least to different racks. The remaining criteria, in order, are: lowest load relative to capacity, fewest replicas
+/// of the collection, largest zone, fewest shards shared with the workers already chosen, and lowest id.
 /// </summary>
 /// <remarks>
-/// When any two workers share only a few shards, two simultaneous failures affect only a few shards, and no collection
-/// depends on a single set of workers.
+/// Each pair of workers should have few shards in common. Then, if two workers fail at once, few shards lose two
+/// replicas. It also means that no collection depends on a single set of workers.
 /// </remarks>
 public sealed class ReplicaPlacer
 {

@@ -3,19 +3,25 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// The disk space that one or more replicas need. Workers do not report the size of a replica, so this type holds a
-/// lower bound and an estimate.
+/// The disk space that one or more replicas need. Workers report how many vectors a replica has, but not how much disk
+/// space it uses. So this type holds a lower bound and an estimate.
 /// </summary>
-/// <param name="ReportedBytes">The size of the vectors alone; 0 if no replica reports a vector count.</param>
+/// <param name="ReportedBytes">
+/// The lower bound: the size of the vectors alone, calculated from the reported vector count. It is 0 if no replica
+/// reports a count.
+/// </param>
 /// <param name="EstimatedBytes">
-/// A worker's used disk space divided by its number of replicas. The lowest value among the shard's workers is used,
-/// but the estimate is never less than the reported size.
+/// The estimate: a worker's used disk space divided by its number of replicas. The lowest value among the shard's
+/// workers is used, but the estimate is never less than <paramref name="ReportedBytes"/>.
 /// </param>
 internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBytes)
 {
     private const int MaxReplicas = 16;
 
-    /// <summary>The size of one replica of a shard. Like <see cref="LoadMap"/>, it uses the lower median of the reports.</summary>
+    /// <summary>
+    /// Calculates the size of one replica of a shard. Like <see cref="LoadMap"/>, this method uses the lower median of
+    /// the vector counts that the replicas report.
+    /// </summary>
     public static ReplicaSize Of(IPlacementState state, Shard shard)
     {
         Span<long> vectorCounts = stackalloc long[MaxReplicas];

@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>How far a replica is from the other replicas of its shard, farthest first.</summary>
+/// <summary>
+/// How far a replica is from the other replicas of its shard. The values are ordered from farthest to nearest.
+/// </summary>
 internal enum Separation
 {
     /// <summary>No other replica is in the same zone.</summary>

@@ -50,7 +50,10 @@ internal sealed class Topology
         return (inZone, inRack);
     }
 
-    /// <summary>The highest number of a shard's replicas in one zone, and in one named rack.</summary>
+    /// <summary>
+    /// The highest number of a shard's replicas in any one zone, and in any one rack. Workers that report no rack do
+    /// not count as sharing a rack.
+    /// </summary>
     public static (int InZone, int InRack) CountMaxColocated(IPlacementState state, Shard shard)
     {
         var (maxInZone, maxInRack) = (1, 1);
@@ -72,15 +75,15 @@ internal sealed class Topology
         shard.Replicas.Length - CountMaxColocated(state, shard).InZone > shard.Replicas.Length / 2;
 
     /// <summary>
-    /// Whether any of these workers could take a replica of a shard and have fewer neighbours than the limit. Neighbours
-    /// are the shard's other replicas in the same zone or rack.
+    /// Whether any of these workers could take a new replica of the shard without reaching the neighbour limit.
+    /// A replica's neighbours are the shard's other replicas in the same zone or rack.
     /// </summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>
     /// <param name="limit">
-    /// The exclusive upper bound on neighbours; null for no limit. The counts in the zone are compared first, then the
-    /// counts in the rack.
+    /// The number of neighbours must be below this limit; null for no limit. The zone counts are compared first. If
+    /// they are equal, the rack counts decide.
     /// </param>
     public bool HasLocationBelowNeighbourLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {

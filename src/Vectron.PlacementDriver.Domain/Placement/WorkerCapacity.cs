@@ -14,8 +14,8 @@ internal static class WorkerCapacity
     private const long MinPlausibleMemoryBytes = 256L << 20;
 
     /// <summary>
-    /// Measures capacity by memory, which limits the size of a vector index. If any worker has not reported its
-    /// memory, disk size is used instead. If that is missing too, all workers count as equal.
+    /// Measures capacity by memory, which limits the size of a vector index. If any worker's memory size is missing or
+    /// implausibly small, disk size is used instead. If a disk size is missing too, all workers count as equal.
     /// </summary>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
     public static Func<Worker, ulong> ChooseCapacityFunction(ImmutableArray<Worker> workers, int featureLevel) =>

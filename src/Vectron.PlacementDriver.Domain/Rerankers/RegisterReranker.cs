@@ -7,8 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Rerankers;
 
 /// <summary>
 /// Registers a reranker and marks it healthy. The outcome is the reranker's id, which is always the same for the same
-/// gRPC address. Rejected with <see cref="RejectionReason.LimitReached"/> if the number of rerankers has reached the
-/// worker limit, and with <see cref="RejectionReason.FailedPrecondition"/> while a backup is being restored.
+/// gRPC address. A new reranker is rejected with <see cref="RejectionReason.LimitReached"/> if there are too many
+/// rerankers; the limit is the same as for workers. A new reranker is also rejected while a backup is being restored,
+/// with <see cref="RejectionReason.FailedPrecondition"/>.
 /// </summary>
 public sealed record RegisterReranker(
     string GrpcAddress,

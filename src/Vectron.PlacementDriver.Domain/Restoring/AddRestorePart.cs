@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
 /// Adds the next part of a backup that is being restored. Sending the same part again changes nothing. Rejected with
-/// <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress or the part is out of order, and
-/// with <see cref="RejectionReason.LimitReached"/> beyond <see cref="RestoreRule.MaxBytes"/> or
-/// <see cref="RestoreRule.MaxParts"/>.
+/// <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress or the part is out of order.
+/// Rejected with <see cref="RejectionReason.LimitReached"/> if the backup would exceed
+/// <see cref="RestoreRule.MaxBytes"/> or <see cref="RestoreRule.MaxParts"/>.
 /// </summary>
 /// <param name="RestoreId">The id that <see cref="BeginRestore"/> returned.</param>
 /// <param name="Number">The part's number, from 0.</param>

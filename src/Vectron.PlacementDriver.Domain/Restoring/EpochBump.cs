@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Raises every counter and epoch in a backup above any value that the cluster may have reached since the backup was
-/// taken. This way no id is assigned twice, and new assignments do not look stale.
+/// Raises every counter and epoch in a backup. The new values exceed any that the cluster may have reached since the
+/// backup was taken. This way no id is assigned twice, and new assignments do not look stale.
 /// </summary>
 internal static class EpochBump
 {

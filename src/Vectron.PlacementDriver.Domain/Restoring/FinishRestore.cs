@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// <summary>
 /// Completes a restore once all parts have arrived. The backup's state replaces this cluster's, with every counter and
 /// epoch raised (see <see cref="EpochBump"/>). The cluster keeps its identity, its nodes and the outcomes of its
-/// recent writes, and stays frozen until an operator ends the freeze. The outcome is the number of the cluster that the
-/// backup came from.
+/// recent writes. It stays frozen until an operator ends the freeze. The command returns the cluster number that is
+/// stored in the backup.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the given restore is not in progress, parts are
@@ -69,8 +69,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         };
         draft.SetFreeze(freeze with
         {
-            // Before the restore, every reported id looked unknown. Keep only the ids that are also unknown to
-            // the backup.
+            // These are the highest ids that workers reported but the cluster never issued. Before the restore, the
+            // cluster was empty, so every id qualified. Keep an id only if the backup's cluster never issued it either.
             SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
             SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
         });

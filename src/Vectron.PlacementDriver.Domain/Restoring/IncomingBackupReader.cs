@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// <summary>Reads the state from the parts of a backup.</summary>
 internal static class IncomingBackupReader
 {
-    /// <summary>Returns the state, or a message that explains why it cannot be read.</summary>
+    /// <summary>Returns the state. If the state cannot be read, returns the reason in <c>Damage</c> instead.</summary>
     public static (PlacementSnapshot? State, CodedMessage? Damage) Read(IncomingBackup incoming, string expectedSha256, int featureLevel)
     {
         var bytes = new byte[incoming.TotalBytes];

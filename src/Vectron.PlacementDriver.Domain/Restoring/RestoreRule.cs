@@ -12,8 +12,8 @@ public static class RestoreRule
     public const int MaxPartBytes = 256 * 1024;
 
     /// <summary>
-    /// The maximum size of a compressed backup. The largest cluster, with 1,000,000 shards, needs about a third of this
-    /// limit.
+    /// The maximum size of a compressed backup. A cluster with 1,000,000 shards (the default maximum) needs about a
+    /// third of this size.
     /// </summary>
     public const long MaxBytes = 256L * 1024 * 1024;
 

@@ -7,8 +7,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans leader transfers, from workers that lead many or busy shards to replicas with less leader load. Only workers
-/// that announce <see cref="WorkerCapability.LeaderTransfer"/> can transfer leadership. A pure function of one state.
+/// Plans leader transfers. Leadership moves from workers that lead many shards, or busy ones, to workers with less
+/// leader load. Only workers that announce <see cref="WorkerCapability.LeaderTransfer"/> can transfer leadership.
+/// Planning depends only on the given state and has no side effects.
 /// </summary>
 /// <remarks>
 /// <para>A shard's weight is a base weight plus its query rate relative to the mean, so one hot shard can outweigh
@@ -25,8 +26,8 @@ public static class LeaderPlanner
     /// <summary>Plans new leader preferences, and withdraws those whose preferred worker can no longer lead.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="loads">
-    /// The loads of the shards of that state; null to compute them, <see cref="LoadMap.None"/> to balance only the
-    /// number of leaders.
+    /// The load of each shard. If null, the loads are computed from the state. Pass <see cref="LoadMap.None"/> to
+    /// balance only the number of leaders.
     /// </param>
     /// <returns>Preferences sorted by leader, then heaviest shard first, then shard id; empty if nothing should change.</returns>
     public static ImmutableArray<LeaderPreference> Plan(PlacementSnapshot snapshot, LoadMap? loads = null)
@@ -107,8 +108,8 @@ public static class LeaderPlanner
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         HealthOf.Replica(snapshot, shard, workerId).Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
 
-    // A leader sends its data to members that are far behind. So a replica that may be empty should lead only if every
-    // replica may be empty.
+    // A leader sends its data to members that are far behind. So a replica that might be empty should not lead,
+    // unless all the other replicas might be empty too.
     private static bool HasDataToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         HealthOf.Copy(snapshot, shard, workerId).Allows(Permission.Lead)
         || !shard.Replicas.Any(id => HealthOf.Copy(snapshot, shard, id).Allows(Permission.Lead));

@@ -3,8 +3,9 @@ using Vectron.PlacementDriver.Domain.Placement;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Compares the load of each candidate with its fair share. The total load is shared in proportion to capacity. An
-/// instance covers one kind of load (bytes or queries) in one plan. Candidates are identified by their list positions.
+/// Compares the load of each candidate worker with its fair share. The total load is shared in proportion to capacity.
+/// An instance covers one kind of load (bytes or queries) in one plan. A candidate is identified by its position in
+/// the list that was passed to the constructor.
 /// </summary>
 internal sealed class LoadDistribution
 {
@@ -62,8 +63,8 @@ internal sealed class LoadDistribution
     public bool CanAccept(int position, long addedLoad) => !ExceedsShare(position, loads[position] + addedLoad, 200, allowedExcessPercent);
 
     /// <summary>
-    /// Whether load may move between two candidates. Either the load fits on the target, or the target still ends up
-    /// clearly less loaded than the source was.
+    /// Whether load may move between two candidates. It may if the target can take it (see <see cref="CanAccept"/>).
+    /// It also may if the target ends up clearly less loaded than the source was before the move.
     /// </summary>
     public bool ImprovesBalance(int from, int to, long load) => CanAccept(to, load)
         || (UInt128)Math.Max(loads[to] + load + (GetFairShare(to) * allowedExcessPercent / 200), 0) * capacities[from]

@@ -14,16 +14,16 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// first, then queries.
 /// </summary>
 /// <remarks>
-/// <para>A worker gives load away only while it exceeds its share by more than
-/// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and receives load only until it exceeds its share by
-/// half of that tolerance. The gap prevents oscillation, and small fluctuations in the reports move nothing. A replica
-/// that is too heavy to fit anywhere moves only if that lowers the peak load of the two workers by the same
-/// margin.</para>
+/// <para>A worker gives load away only while it exceeds its fair share by more than
+/// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>. A worker that receives load may exceed its share by
+/// only half that tolerance. The gap between these two limits prevents oscillation, so small fluctuations in the
+/// reports cause no moves. A replica that is too heavy for the receiver's limit may still move, but only if the move
+/// lowers the peak load of the two workers by at least half the tolerance.</para>
 /// <para>Balanced replica counts have priority. Two workers with the same count swap a heavy replica for a light one,
 /// so this planner and <see cref="RebalancePlanner"/> never undo each other's work.</para>
-/// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. Any
-/// other worker loses leadership only when its replica is moved away, and the next leader cannot be predicted. So every
-/// worker that might become the leader must have room for the queries.</para>
+/// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. If a
+/// worker cannot, the only way to take leadership from it is to move its replica away. The next leader cannot be
+/// predicted, so every worker that might become the leader must have room for the queries.</para>
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
@@ -150,7 +150,8 @@ internal sealed partial class LoadPlanner
     private bool HasRoomForSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
         planning.HasRoomForSwap(heavyShard, lightShard, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
 
-    // The donor has exactly one more replica than the target, so a single move only swaps their replica counts.
+    // Whether the donor has the same capacity as the target and exactly one more replica. A single move then keeps the
+    // replica counts as balanced as before.
     private bool HasOneMoreReplica(int donor, int target)
     {
         var (donorCandidate, targetCandidate) = (planning.Pool.All[donor], planning.Pool.All[target]);
@@ -183,6 +184,7 @@ internal sealed partial class LoadPlanner
     {
         var (from, to) = (planning.Pool.All[donor], planning.Pool.All[target]);
         var (heldBytes, queryRate) = (Wording.FormatBytes(byteLoads[target]), Wording.FormatQueryRate(queryLoads[target]));
+        // The full reason also states the target's load and, for a swap, the shard that moves in the other direction.
         planning.AddWithFullReason(
             heavyShard,
             MoveKind.Rebalance,

@@ -65,8 +65,8 @@ public static class MovePlanner
         return [.. planning.Moves];
     }
 
-    // Balance replica counts first. Loads are balanced only when the counts need no move, so that the two kinds of
-    // balancing do not interfere.
+    // Balance replica counts first. Balance loads only if the first step planned no moves, so that the two kinds of
+    // balancing do not interfere with each other. When move limits are not enforced, both steps always run.
     private static void Balance(MovePlanning planning, LoadMap? loads)
     {
         var moveCountBefore = planning.Moves.Count;

@@ -61,8 +61,8 @@ internal sealed class MovePlanning
     public bool HasPendingMove(Shard shard) => plannedShardIds.Contains(shard.Id) || shard.IsMoving;
 
     /// <summary>
-    /// Whether a new replica of a shard would be complete. The first call checks all shards and caches the result,
-    /// because planners ask about each shard many times when no shard may move.
+    /// Whether a new replica of a shard would be complete. The first call checks all shards and caches the results.
+    /// The cache helps when no shard can be moved, because planners then ask about each shard many times.
     /// </summary>
     public bool CanCopySafely(ulong shardId)
     {
@@ -87,7 +87,10 @@ internal sealed class MovePlanning
             : new Wait(Snapshot.IsDead(shard, nonLiveReplicaId) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, nonLiveReplicaId);
     }
 
-    /// <summary>Returns why a move that only improves an intact shard's placement must wait; null if it may start.</summary>
+    /// <summary>
+    /// Returns why an optional move must wait; null if it may start. An optional move only improves the placement of an
+    /// intact shard.
+    /// </summary>
     public Wait? FindWaitForOptionalMove(Shard shard) =>
         Snapshot.FeatureLevel < FeatureLevels.PlacementFixes ? new Wait(WaitReason.FeatureLevel, shard)
         : FindWaitForBusyOrDegradedShard(shard)
@@ -111,7 +114,7 @@ internal sealed class MovePlanning
     /// <param name="shard">A shard for which <see cref="CanPlanMove"/> is true.</param>
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
-    /// <param name="reason">The first part of the reason; the choice of the target is appended.</param>
+    /// <param name="reason">Why the move is needed. This method appends why it chose the target.</param>
     /// <param name="neighbourLimit">
     /// An exclusive upper limit on how many of the shard's other replicas are in the target's zone and rack; null for
     /// no limit.
@@ -189,7 +192,10 @@ internal sealed class MovePlanning
         }
     }
 
-    /// <summary>Returns the verdict of the shard deciders on an eligible worker.</summary>
+    /// <summary>
+    /// Decides whether a worker may get a replica of the shard. The worker must already be eligible, because only
+    /// <see cref="DeciderChain.ShardDeciders"/> are asked.
+    /// </summary>
     public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
         DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
 
@@ -213,7 +219,10 @@ internal sealed class MovePlanning
                 && (firstShard.LeaderId != secondShard.LeaderId || moves.CountForLeader(firstShard.LeaderId) + 2 <= settings.MaxMovesPerLeader));
     }
 
-    /// <summary>Returns candidates that represent the locations of the shard's other replicas.</summary>
+    /// <summary>
+    /// Returns the locations of the shard's replicas, except the source replica. Each location is represented by a
+    /// <see cref="Candidate"/>.
+    /// </summary>
     public List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
     {
         var others = new List<Candidate>(shard.Replicas.Length);

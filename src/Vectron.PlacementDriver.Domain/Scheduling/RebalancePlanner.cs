@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <remarks>
 /// After each move, the source is still at least as loaded as the target. So every move lowers the sum of the squared
-/// loads, and balancing never oscillates or makes things worse. Only the surplus of the most loaded workers moves,
-/// which keeps the number of moves low.
+/// loads, and balancing never oscillates or makes things worse. To keep the number of moves low, the planner moves only
+/// the surplus replicas of the most loaded workers.
 /// </remarks>
 internal static class RebalancePlanner
 {
@@ -66,8 +66,8 @@ internal static class RebalancePlanner
             !candidate.Worker.IsUnstableAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
     }
 
-    // Prefers shards that still have a spare worker after the move, even if their moves must wait. Among these, prefers
-    // shards whose leader is not the donor, because moving a follower avoids an election.
+    // Prefers a shard that will still have a spare worker after the move, even if that means waiting. As a second
+    // criterion, prefers a shard whose leader is not the donor, because moving a follower avoids an election.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
     {
         if (!donor.Worker.Shards.Any(planning.CanCopySafely))

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <remarks>
 /// After many rejections, a search first tries a small sample of the workers, and gives up if the deciders reject all
-/// of them. The sample changes with the clock, so a later plan finds a target that this plan missed.
+/// of them. The sample changes with the clock, so if this plan misses a target, a later plan will find it.
 /// </remarks>
 internal sealed class TargetSearch(MovePlanning planning)
 {
@@ -24,7 +24,8 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica leaves; 0 for none.</param>
     /// <param name="neighbourLimit">
-    /// The exclusive upper bound on the shard's other replicas in the target's zone and rack; null for no limit.
+    /// The target must have fewer neighbours than this; null for no limit. Neighbours are the shard's other replicas in
+    /// the same zone or rack. The zone counts are compared first, and the rack counts break a tie.
     /// </param>
     /// <param name="isAcceptable">Whether a worker is acceptable.</param>
     /// <param name="search">Runs the full search with the given predicate.</param>

@@ -89,7 +89,9 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     /// <summary>Reads an array of non-negative integers.</summary>
     public ImmutableArray<ulong> ReadUInt64Array(ReadOnlySpan<byte> prefix) => ReadArray(prefix, static (ref scanner) => scanner.ReadUInt64(), ""u8);
 
-    /// <summary>Reads an array of objects. <paramref name="readElement"/> reads each object up to its closing brace.</summary>
+    /// <summary>
+    /// Reads an array of objects. <paramref name="readElement"/> must read all of an object except its closing brace.
+    /// </summary>
     public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement) => ReadArray(prefix, readElement, "}"u8);
 
     /// <summary>Reads a short array of ids.</summary>

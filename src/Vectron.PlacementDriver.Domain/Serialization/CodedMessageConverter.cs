@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Converts messages to JSON. Text becomes a string. A code with arguments becomes an array such as
+/// Converts messages to and from JSON. A plain-text message becomes a string. A coded message becomes an array such as
 /// <c>["workerDown",3,31,16]</c>. Arguments are numbers, strings, messages, or lists such as <c>{"list":[1,2]}</c>.
 /// </summary>
 /// <param name="readerFeatureLevel">

@@ -22,7 +22,10 @@ internal sealed class LastValueCache<T>(JsonTypeInfo<T> typeInfo)
         return lastValue;
     }
 
-    /// <summary>Returns the previous value if it is equal, so that both share one instance.</summary>
+    /// <summary>
+    /// Returns the cached instance if it equals the given value, so that equal values share one instance. Otherwise,
+    /// caches and returns the given value.
+    /// </summary>
     public T Deduplicate(T value)
     {
         if (lastValue is null || !lastValue.Equals(value))

@@ -17,8 +17,9 @@ internal sealed class ShardLineReader
     private readonly LastValueCache<CodedMessage> reasonCache = new(DomainJson.Default.CodedMessage);
 
     /// <summary>
-    /// Parses a shard from a line, including its line feed. Returns null if the line is damaged, is not a shard, or
-    /// contains an uncommon JSON member that this reader does not handle. The caller then uses the serializer.
+    /// Parses a shard from a line, which must end with a line feed. Returns null if the line is damaged, is not a
+    /// shard, or contains an uncommon JSON member that this reader does not handle. The caller then falls back to the
+    /// serializer.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)] // Start-up is too short for tiered compilation to help.
     public Shard? TryRead(ReadOnlySpan<byte> line)

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// </summary>
 public sealed class SnapshotChunk
 {
-    // Small enough that the buffer stays off the large object heap, even with one more line.
+    // A chunk's last line may run past this size. The size is small enough that the buffer still stays off the large
+    // object heap.
     private const int TargetSizeBytes = 64 * 1024;
 
     private readonly ArrayBufferWriter<byte> bytes = new(TargetSizeBytes + (8 * 1024));
@@ -25,18 +26,20 @@ public sealed class SnapshotChunk
 
     /// <summary>Creates an empty chunk.</summary>
     /// <param name="omitsInitialValues">
-    /// Whether the snapshot omits members that still have their initial value. See
+    /// Whether the snapshot omits properties that still have their initial value. See
     /// <see cref="FeatureLevels.CompactSnapshots"/>.
     /// </param>
     internal SnapshotChunk(bool omitsInitialValues) => this.omitsInitialValues = omitsInitialValues;
 
-    /// <summary>The JSON metadata for reading lines. A member that is missing from a line keeps its initial value.</summary>
+    /// <summary>
+    /// The JSON metadata for reading lines. A property that is missing from a line keeps its initial value.
+    /// </summary>
     internal static JsonTypeInfo<SnapshotLine> LineTypeInfo { get; } = CreateLineTypeInfo();
 
     /// <summary>The parsed lines, up to the first damaged line.</summary>
     internal IReadOnlyList<SnapshotLine> Lines => lines;
 
-    /// <summary>The error in the line after <see cref="Lines"/>; null if there is no error.</summary>
+    /// <summary>Why the first damaged line could not be read; null if there is no error.</summary>
     internal UnreadableStateException? Error { get; set; }
 
     internal bool IsEmpty => lineEndOffsets.Count == 0 && Error is null;
@@ -118,9 +121,9 @@ public sealed class SnapshotChunk
         return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));
     }
 
-    // Generated code assigns every "init" property, so a member that is left out would become null or zero. This
-    // modifier sets only the members that are present. The reflection works with Native AOT, because the generated code
-    // references each constructor and property.
+    // Generated code assigns every "init" property, so a property that is missing from the JSON would become null or
+    // zero. This modifier sets only the properties that are present. The reflection works with Native AOT, because the
+    // generated code references each constructor and property.
     private static void KeepInitialValues(JsonTypeInfo type)
     {
         if (type.ConstructorAttributeProvider is not ConstructorInfo constructor || constructor.GetParameters().Length > 0)

@@ -45,7 +45,10 @@ public static class SnapshotCodec
         return reader.Read();
     }
 
-    /// <summary>SHA-256 of the canonical bytes, in lower-case hex. Nodes compare a <see cref="StateHash"/> instead.</summary>
+    /// <summary>
+    /// Returns the SHA-256 hash of the canonical bytes, in lower-case hex. To compare their states, nodes use
+    /// <see cref="StateHash"/> instead of this method.
+    /// </summary>
     public static string ComputeHash(PlacementSnapshot snapshot) => ComputeHash(snapshot, includeMessages: true);
 
     internal static string ComputeHashWithoutMessages(PlacementSnapshot snapshot) => ComputeHash(snapshot, includeMessages: false);

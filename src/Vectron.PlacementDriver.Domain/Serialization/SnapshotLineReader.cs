@@ -17,7 +17,10 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
     /// <summary>Where the next line begins, in bytes from the start of the snapshot.</summary>
     public long BytesConsumed { get; private set; }
 
-    /// <summary>Returns the next line with its line feed, valid until the next call; empty at the end.</summary>
+    /// <summary>
+    /// Returns the next line, including its line feed, or an empty span at the end of the stream. The span is valid
+    /// until the next call.
+    /// </summary>
     /// <exception cref="UnreadableStateException">The last line is incomplete, or a line is far too long.</exception>
     public ReadOnlySpan<byte> ReadLine()
     {

@@ -28,6 +28,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         WriteLine(
             new SnapshotHeader(level, SnapshotHeader.FormatName),
             DomainJson.Default.SnapshotHeader);
+        // This line holds the cluster-wide values, such as counters, identity and settings.
         WriteLine(new SnapshotLine { Totals = CreateGlobals(snapshot, level) });
         if (includeMessages)
         {
@@ -92,7 +93,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         Pauses = snapshot.Pauses,
         Freeze = snapshot.Freeze,
         SkippedShardIds = snapshot.SkippedShardIds,
-        // The ids that unregistered workers are using. The property name is part of the snapshot format.
+        // These ids are in use by workers that are not registered. The property name is part of the snapshot format.
         StrangerIds = snapshot.ReservedWorkerIds,
         Incoming = snapshot.IncomingBackup,
     };

@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// The hash that nodes compare to find out whether their states are equal. Hashes of different versions are not
-/// comparable.
+/// The hash that nodes compare to find out whether their states are equal. Two hashes can be compared only if they
+/// have the same <see cref="Version"/>.
 /// </summary>
 /// <param name="Version">
 /// What the hash covers: 1 for the whole snapshot, 2 for everything except human-readable text.

@@ -9,7 +9,10 @@ public sealed class UnreadableStateException(string message, Exception? cause = 
     /// <summary>Whether the state is intact but has a higher feature level than this node supports.</summary>
     public bool IsFeatureLevelTooHigh { get; init; }
 
-    /// <summary>Finds an exception about a higher feature level in a chain of inner exceptions; null when there is none.</summary>
+    /// <summary>
+    /// Searches an exception and its inner exceptions for one that has <see cref="IsFeatureLevelTooHigh"/> set. Returns
+    /// null if there is none.
+    /// </summary>
     public static UnreadableStateException? FindFeatureLevelError(Exception? exception)
     {
         while (exception is not (null or UnreadableStateException { IsFeatureLevelTooHigh: true }))

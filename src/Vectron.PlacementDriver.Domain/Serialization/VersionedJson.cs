@@ -20,7 +20,8 @@ internal static class VersionedJson
         {
             ValidateVersion(utf8, documentName, maxVersion);
 
-            // The Utf8JsonReader overload would scan the whole document once more, to find its end.
+            // Pass the bytes directly. Given a Utf8JsonReader, Deserialize would make an extra pass over the whole
+            // document to find its end.
             return JsonSerializer.Deserialize(utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray(), typeInfo)
                 ?? throw new UnreadableStateException($"{documentName} is null");
         }

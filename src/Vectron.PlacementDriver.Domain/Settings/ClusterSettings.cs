@@ -42,14 +42,14 @@ public sealed record ClusterSettings
     internal long EffectiveForgottenAfterMs => Math.Max(ForgottenAfterMs, EffectiveDownAfterMs);
 
     /// <summary>
-    /// Maximum number of workers, and also of rerankers, 1 to 1,000,000. Above the default, the list of workers may
-    /// exceed the clients' message limit of 4 MiB.
+    /// Maximum number of workers, and also of rerankers, 1 to 1,000,000. If this is raised above the default, the list
+    /// of workers may exceed the clients' message limit of 4 MiB.
     /// </summary>
     public int MaxWorkers { get; init; } = 30_000;
 
     /// <summary>
-    /// Maximum number of collections, 1 to 1,000,000. Above the default, the list of collections may exceed the
-    /// clients' message limit.
+    /// Maximum number of collections, 1 to 1,000,000. If this is raised above the default, the list of collections may
+    /// exceed the clients' message limit.
     /// </summary>
     public int MaxCollections { get; init; } = 20_000;
 
@@ -75,9 +75,9 @@ public sealed record ClusterSettings
     public int MaxMovesPerWorker { get; init; } = 8;
 
     /// <summary>
-    /// Maximum number of concurrent moves of shards with the same leader, 1 to 16. Each membership change of a group
-    /// delays the leader's heartbeat by up to 10 s. With more than two changes at once, the leader may be silent for
-    /// longer than <see cref="UnhealthyAfterMs"/>.
+    /// Maximum number of concurrent moves among the shards that one worker leads, 1 to 16. Each membership change in
+    /// one of those shards delays the worker's heartbeat by up to 10 s. With more than two changes at once, the worker
+    /// may be silent for longer than <see cref="UnhealthyAfterMs"/>.
     /// </summary>
     public int MaxMovesPerLeader { get; init; } = 2;
 
@@ -97,9 +97,10 @@ public sealed record ClusterSettings
     public long CatchUpWaitMs { get; init; } = 30_000;
 
     /// <summary>
-    /// Used instead of <see cref="CatchUpWaitMs"/> for an idle shard if another member reports progress but the new
-    /// replica does not. In milliseconds, 1,000 to 86,400,000. A replica that received all its data in a snapshot
-    /// reports no log index until the next write.
+    /// Used instead of <see cref="CatchUpWaitMs"/> if another member reports a log index but the new replica does not.
+    /// The new replica then counts as caught up once the shard has been idle for this long. In milliseconds, 1,000 to
+    /// 86,400,000. This is needed because a replica that received all its data in a snapshot reports no log index until
+    /// the next write.
     /// </summary>
     public long CatchUpIdleMs { get; init; } = 300_000;
 

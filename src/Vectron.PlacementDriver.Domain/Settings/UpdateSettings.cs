@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 
 /// <summary>
 /// Changes some settings. If any value is out of bounds, the whole command is rejected with a message that names all
-/// such values. The outcome is the new revision, or 0 if nothing changed. The newest <see cref="MaxHistoryEntries"/>
-/// changes are kept with their time and author.
+/// such values. The outcome's id is the new revision, or 0 if nothing changed. The newest
+/// <see cref="MaxHistoryEntries"/> changes are kept with their time and author.
 /// </summary>
 /// <param name="Values">The new values. Each setting may appear only once.</param>
 /// <param name="By">Who makes the change, at most <see cref="TextRule.MaxBytes"/> bytes; may be empty.</param>
@@ -16,7 +16,10 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     /// <summary>The maximum number of entries in the settings history. The oldest are evicted first.</summary>
     public const int MaxHistoryEntries = 100;
 
-    /// <summary>Creates a command that sets all settings to these values.</summary>
+    /// <summary>
+    /// Creates a command that sets the settings to these values. A setting that was added after the first feature level
+    /// is included only if its value differs from the default.
+    /// </summary>
     public static UpdateSettings ForAll(ClusterSettings settings) =>
         new([.. SettingCatalog.All
             .Where(setting => setting.SinceFeatureLevel == FeatureLevels.First || setting.Read(settings) != setting.Read(ClusterSettings.Default))

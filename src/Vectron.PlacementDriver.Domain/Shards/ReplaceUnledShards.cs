@@ -11,8 +11,8 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Replaces shards that hold no data and can never elect a leader. If a shard still qualifies when the command is
-/// applied, a new shard on other workers takes over its key range. Rejected with
+/// Replaces shards that hold no data and can never elect a leader. Each shard is checked again when the command is
+/// applied. If it can still be replaced, a new shard on other workers takes over its key range. Rejected with
 /// <see cref="RejectionReason.FailedPrecondition"/> if no worker is eligible or the cluster is frozen.
 /// </summary>
 /// <param name="ShardIds">The shards.</param>
@@ -85,7 +85,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         });
         ShardRetirement.Start(draft, oldShard);
 
-        // "Unled" means leaderless.
+        // Record that a shard that never had a leader was replaced.
         draft.AddHistoryEntry(
             HistorySubject.Move,
             MessageCode.UnledShardReplaced.With(oldShard.Id, newShard.Id),

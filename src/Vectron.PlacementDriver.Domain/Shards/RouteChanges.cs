@@ -39,7 +39,8 @@ public static class RouteChanges
 
     private static IEnumerable<ulong> FindAffectedShardIds(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
-        // The feature level and trust_replicas both affect which replicas count as complete, so any route may change.
+        // The feature level and the trust_replicas setting both affect which replicas count as complete. If either
+        // changes, any route may change.
         if (before.FeatureLevel != after.FeatureLevel || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas)
         {
             return before.Shards.Keys.Union(after.Shards.Keys);
@@ -74,7 +75,8 @@ public static class RouteChanges
         return affectedIds;
     }
 
-    // Compares everything about a worker that ShardRouter looks at.
+    // Compares all worker properties that ShardRouter reads. EarlierIndexes is set while a restarted worker has not yet
+    // shown that its replicas are up to date.
     private static bool HasSameRoutingFields(Worker? previous, Worker? current) =>
         previous is not null
         && current is not null

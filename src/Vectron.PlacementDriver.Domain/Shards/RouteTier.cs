@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Ranks replicas for routing, best first. A possibly complete replica ranks above an incomplete one even if it is
-/// unreachable, because a failed search is better than a wrong result from an empty replica.
+/// Ranks replicas for routing, best first. A failed search is better than a wrong result from an empty replica. So even
+/// an unreachable replica ranks above an incomplete one, as long as the unreachable replica may be complete.
 /// </summary>
 internal enum RouteTier
 {

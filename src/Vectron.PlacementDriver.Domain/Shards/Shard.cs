@@ -68,7 +68,7 @@ public sealed record Shard
 
     /// <summary>
     /// The shards whose keys this shard will take over, in order of their key ranges. This shard gets no requests
-    /// before the takeover. Empty afterwards.
+    /// before the takeover. After the takeover, the list is empty.
     /// </summary>
     public ImmutableArray<ulong> Origins { get; init; } = [];
 
@@ -117,14 +117,15 @@ public sealed record Shard
     public ulong ConfigChangeId { get; init; }
 
     /// <summary>
-    /// The replicas that are proven to hold all vectors, ascending; null means exactly the initial members.
+    /// The replicas that are proven to hold all vectors, ascending. If null, only the initial members count as
+    /// complete.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
 
     /// <summary>
-    /// The workers (including search-only workers) on which a scrub found missing vectors, ascending; null for none.
-    /// See <see cref="Copies.CopyMarks"/>.
+    /// The workers whose copy lacks vectors according to a scrub, ascending; null for none. The list may include
+    /// search-only workers. See <see cref="Copies.CopyMarks"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }

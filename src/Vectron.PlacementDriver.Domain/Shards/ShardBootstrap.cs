@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <remarks>
 /// A shard's initial members must not change before a leader is reported, because two different member sets could form
 /// two Raft groups. Also, a worker that started with one set never accepts another. So if most initial members are dead
-/// or never start the shard, it cannot elect a leader. A shard that never ran on a majority of its members holds no
-/// data, and is replaced by a shard with a new id. Any other shard may hold data, so an operator must decide.
+/// or never start the shard, it cannot elect a leader. If a majority of the members did start such a shard, it may hold
+/// data, so an operator must decide what to do. Otherwise it holds no data, and is replaced by a shard with a new id.
 /// </remarks>
 public static class ShardBootstrap
 {
@@ -20,8 +20,8 @@ public static class ShardBootstrap
     private const int StartTimeoutFactor = 6;
 
     /// <summary>
-    /// Finds the shards that hold no data and can never elect a leader, in order of id. Scans only shards without a
-    /// leader.
+    /// Finds the shards that hold no data and can never elect a leader, in order of id. Scans only shards that have
+    /// never had a leader.
     /// </summary>
     public static ImmutableArray<ulong> FindReplaceableShards(PlacementSnapshot snapshot)
     {
@@ -71,7 +71,7 @@ public static class ShardBootstrap
         && worker.GetStoppedSinceUnixMs(shardId) is var stoppedSinceUnixMs and not 0
         && worker.LastHeartbeatUnixMs - stoppedSinceUnixMs >= StartTimeoutFactor * state.Settings.DownAfterMs;
 
-    /// <summary>Records which leaderless shards a worker is running.</summary>
+    /// <summary>Records which shards a worker has started. Covers only shards that have never had a leader.</summary>
     internal static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         if (draft.NeverLedShards.IsEmpty)

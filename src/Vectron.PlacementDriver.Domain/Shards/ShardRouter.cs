@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <summary>
 /// Decides which workers gateways may call for a shard. A gateway calls only one worker and does not fail over, so a
 /// route holds only the replicas of the best <see cref="RouteTier"/>. Within that tier, workers in maintenance are
-/// left out unless no other worker is available.
+/// used only as a last resort.
 /// </summary>
 public static class ShardRouter
 {

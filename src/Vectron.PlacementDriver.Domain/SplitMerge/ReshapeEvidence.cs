@@ -7,9 +7,9 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>Advances splits and merges based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// Only reports from a successor's leader count. A report that the copy is complete must include the epoch at which
-/// each origin was last sealed. A report from an earlier seal is outdated, because the origin may have accepted writes
-/// since then.
+/// A successor's progress is accepted only from its leader. When the leader reports that copying is complete, it must
+/// include the epoch at which each origin was last sealed. If it gives the epoch of an earlier seal, the report is
+/// outdated, because the origin may have accepted writes since then.
 /// </remarks>
 internal static class ReshapeEvidence
 {
@@ -28,8 +28,9 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Publishes the sealed epoch to gateways once the origin's leader has reported that epoch. Shard.Published holds
-    // the older membership that gateways get until then, so clearing it publishes the current one.
+    // Sealing gives an origin a new epoch. This method publishes that epoch to gateways once the origin's leader has
+    // reported it. Until then, gateways get the older epoch and members from Shard.Published. Clearing that property
+    // publishes the current ones.
     private static void PublishSealedEpoch(PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
         foreach (var id in reshape.Origins)

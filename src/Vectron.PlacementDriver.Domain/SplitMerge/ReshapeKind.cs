@@ -3,9 +3,9 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>Whether shards are split or merged. Persisted by name.</summary>
 public enum ReshapeKind
 {
-    /// <summary>Two shards replace one, each with half of its key range.</summary>
+    /// <summary>One shard is replaced by two shards. Each gets half of the original key range.</summary>
     Split,
 
-    /// <summary>One shard replaces two neighbours.</summary>
+    /// <summary>Two neighbouring shards are replaced by one shard.</summary>
     Merge,
 }

@@ -25,6 +25,7 @@ public static class ReshapeObstacle
             return obstacle.With(id, successor.LeaderId, DescribeOrigins(reshape));
         }
 
+        // All successors are ready, so the only thing left to wait for is the next heartbeat.
         return MessageCode.NextHeartbeat.With();
     }
 

@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 public enum ReshapePhase
 {
     /// <summary>
-    /// The successors start and copy from their origins, which keep serving. The phase ends when each successor's
-    /// leader reports that the successor has caught up.
+    /// The successors are started, and they copy the data from their origins. The origins keep serving. The phase ends
+    /// when each successor's leader reports that the successor has caught up.
     /// </summary>
     Copying,
 

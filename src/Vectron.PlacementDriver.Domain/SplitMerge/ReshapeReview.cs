@@ -8,10 +8,11 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// Decides whether to abort a split or merge that is overdue or can no longer succeed. Has no side effects.
 /// </summary>
 /// <remarks>
-/// Until a split or merge completes, the origins hold all the data, so an abort only wastes the copying work. An
+/// Until a split or merge completes, the origins hold all the data, so an abort loses nothing but the copying work. An
 /// early abort is preferred, because a dead replica cannot be repaired during a split or merge. However, an abort is
-/// safe only if every origin has a leader. The reason is that after a restore, the workers may already have completed
-/// the split or merge and deleted the origins, so that only the successors hold the vectors.
+/// safe only if every origin has a leader, which shows that the origins still exist. After a restore, they might not:
+/// the workers may already have completed the split or merge and deleted the origins. In that case, only the successors
+/// hold the vectors.
 /// </remarks>
 public static class ReshapeReview
 {

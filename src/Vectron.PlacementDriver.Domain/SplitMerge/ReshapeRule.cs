@@ -75,14 +75,15 @@ public static class ReshapeRule
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.Split);
             }
 
-            // A new shard starts copying data at once, so a member that starts later can get that data only from a full
-            // snapshot.
+            // A new shard begins to copy data as soon as it starts. If one of its replicas starts late, that replica
+            // needs a full snapshot to get the data that it missed.
             if (CopyProof.IsRequired(state) && !worker.HasFullSnapshots)
             {
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.FullSnapshots);
             }
 
-            // The new shards may copy from any replica, and the old shard is deleted afterwards.
+            // Every replica of the old shard must be complete, because the new shards may copy from any of them. The
+            // old shard is deleted afterwards, so any vectors that were not copied would be lost.
             if (!state.IsComplete(origin, id))
             {
                 return MessageCode.ReplicaMightLackVectors.With(id, origin.Id);
@@ -131,6 +132,7 @@ public static class ReshapeRule
             var request = new PlacementRequest(context, context.State.FindWorker(id)!);
             if (!context.HasRoomInAssignmentList(request.Worker, hostingOrigin, start.Kind == ReshapeKind.Split ? 2 : 1))
             {
+                // The worker's assignment list has no room for the new shards.
                 return MessageCode.DeciderListFull.With(id, request.Worker.Shards.Count);
             }
 

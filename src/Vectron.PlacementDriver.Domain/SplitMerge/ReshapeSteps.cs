@@ -60,7 +60,8 @@ internal static class ReshapeSteps
     }
 
     /// <summary>
-    /// Switches the routes to the successors, and retires the origins like the shards of a deleted collection.
+    /// Switches the routes to the successors. The origins are then retired in the same way as the shards of a deleted
+    /// collection.
     /// </summary>
     public static void Complete(PlacementDraft draft, ShardReshape reshape)
     {
@@ -109,9 +110,9 @@ internal static class ReshapeSteps
     }
 
     /// <summary>
-    /// Retires the successors, which no route uses yet. If the collection is deleted during a split or merge, no other
-    /// cleanup is needed. The successors keep their list of origins, so that a worker that starts a successor late does
-    /// not mistake it for an ordinary shard.
+    /// Removes the reshape and retires its successors, which no route uses yet. This is the only step needed to cancel
+    /// a reshape whose collection is being deleted. Each successor keeps its list of origins. Otherwise, a worker that
+    /// is late in starting the successor would mistake it for an ordinary shard.
     /// </summary>
     public static void RetireSuccessors(PlacementDraft draft, ShardReshape reshape)
     {
@@ -159,7 +160,7 @@ internal static class ReshapeSteps
         return shard.Id;
     }
 
-    // A group's first replica tends to become its leader, so the two halves list different replicas first.
+    // A group's first replica tends to become its leader, so each half of a split gets a different first replica.
     private static ImmutableArray<ulong> Rotate(ImmutableArray<ulong> hosts, int offset) =>
         [.. hosts.Skip(offset % hosts.Length), .. hosts.Take(offset % hosts.Length)];
 

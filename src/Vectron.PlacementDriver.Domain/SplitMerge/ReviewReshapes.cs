@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
 /// Aborts the splits and merges that the leader considers overdue or unable to succeed. Each one is checked
-/// again against the current state, and continues if the problem is gone.
+/// again against the current state. If its problem is gone, it is not aborted.
 /// </summary>
 /// <param name="Ids">The splits and merges to review.</param>
 public sealed record ReviewReshapes(ImmutableArray<ulong> Ids) : Command

@@ -9,9 +9,9 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>
 /// Starts planned splits and merges. Each plan is checked again against the current state, and skipped if it is no
 /// longer allowed. The outcome is the number of plans that were started. If all plans are skipped, the command is
-/// rejected with the first reason: <see cref="RejectionReason.LimitReached"/> if there are too many shards, otherwise
-/// <see cref="RejectionReason.Outdated"/>. Rejected with <see cref="RejectionReason.FailedPrecondition"/> while the
-/// cluster is frozen.
+/// rejected with the reason why the first plan was skipped: <see cref="RejectionReason.LimitReached"/> if there are too
+/// many shards, otherwise <see cref="RejectionReason.Outdated"/>. While the cluster is frozen, the command is rejected
+/// with <see cref="RejectionReason.FailedPrecondition"/>.
 /// </summary>
 /// <param name="Reshapes">The requested splits and merges, the most urgent first.</param>
 public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Command
@@ -34,9 +34,8 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
                 || start.Epochs.IsDefault || start.Epochs.Length != originCount
                 || start.Reason.Validate("reason", MaxReasonBytes) is not null)
             {
-                // A split needs one origin shard and its epoch; a merge needs two of each.
                 return InvariantText.Of(
-                    $"a split names one shard and its epoch, a merge two, and the reason is text of at most {MaxReasonBytes} bytes");
+                    $"a split must name one shard and its epoch, a merge must name two shards and their epochs, and the reason must be text of at most {MaxReasonBytes} bytes");
             }
         }
 

@@ -43,8 +43,8 @@ public sealed record ImportCluster(
     ImmutableArray<ImportedCollection> Collections) : Command
 {
     /// <summary>
-    /// The amount by which ids and shard epochs are raised. The other driver cannot advance them this far during
-    /// the switchover.
+    /// The amount by which id counters and shard epochs are raised. It is so large that the other driver cannot catch
+    /// up during the switchover.
     /// </summary>
     public const ulong IdAndEpochMargin = EpochBump.Increment;
 

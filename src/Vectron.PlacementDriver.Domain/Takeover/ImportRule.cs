@@ -51,10 +51,12 @@ public static class ImportRule
     {
         var itemCount = part.Workers.Length + part.Rerankers.Length
             + part.Collections.Sum(collection => collection.Shards.IsDefault ? 0 : collection.Shards.Length);
+
+        // An import has 1 to MaxParts parts. They are numbered from 0, so Part must be less than Parts.
         return part.Parts is < 1 or > MaxParts || part.Part < 0 || part.Part >= part.Parts
             ? InvariantText.Of($"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}")
             : itemCount > MaxItemsPerPart
-                ? InvariantText.Of($"a part holds {itemCount} workers, rerankers and shards, at most {MaxItemsPerPart} are allowed")
+                ? InvariantText.Of($"a part holds {itemCount} workers, rerankers and shards in total, but at most {MaxItemsPerPart} are allowed")
                 : null;
     }
 

@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// <param name="RaftAddress">The host:port for its Raft traffic. This address identifies the worker.</param>
 /// <param name="SearchOnly">Whether it only serves searches and holds no replicas.</param>
 /// <param name="Healthy">
-/// Whether the old driver received a heartbeat from this worker recently. An unhealthy worker must not hold replicas.
+/// Whether the old driver received a heartbeat from this worker recently. The import is rejected if an
+/// unhealthy worker holds a replica.
 /// </param>
 public sealed record ImportedWorker(ulong Id, string GrpcAddress, string RaftAddress, bool SearchOnly, bool Healthy);

@@ -38,8 +38,8 @@ public static class FeatureLevels
     public const int FormerMembersById = 2;
 
     /// <summary>
-    /// A single caller cannot freeze the cluster. The driver adopts the members that a shard's leader reports only if
-    /// the shard's replicas confirm that leader.
+    /// A single caller cannot freeze the cluster. During a freeze, a shard's replicas must confirm who their leader
+    /// is before the driver adopts that leader's member list.
     /// </summary>
     public const int ConfirmedFreezes = 2;
 
@@ -79,7 +79,8 @@ public static class FeatureLevels
     public const int RetainReplicasInMaintenance = 2;
 
     /// <summary>
-    /// Ending a freeze also completes the splits and merges that workers completed after the backup was taken.
+    /// A restored backup may show a split or merge as in progress, although the workers have since finished it. When
+    /// the freeze ends, the driver records that split or merge as completed.
     /// </summary>
     public const int CompletedReshapes = 2;
 

@@ -8,9 +8,9 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Rules for workers that use the <see cref="WorkerProtocol.Basic"/> protocol. These workers report no running shards,
-/// members, epochs or log indexes. A shard counts as running if the worker reports a leader for the shard. Membership
-/// changes cannot be verified.
+/// Rules for workers that use the <see cref="WorkerProtocol.Basic"/> protocol. Their heartbeats do not list running
+/// shards, members, epochs or log indexes. The driver therefore assumes that such a worker runs a shard if it reports
+/// a leader for that shard. Membership changes cannot be verified.
 /// </summary>
 internal static class BasicWorkers
 {

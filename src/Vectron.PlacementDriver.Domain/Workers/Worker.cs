@@ -34,7 +34,7 @@ public sealed record Worker
     /// <summary>The random id of the worker's data disk; empty if the worker did not report one.</summary>
     public string DataIncarnation { get; init; } = "";
 
-    /// <summary>Whether the worker has sent a heartbeat since it last started.</summary>
+    /// <summary>Ready if the worker has sent a heartbeat since it last started; otherwise Joining.</summary>
     public WorkerState State { get; init; }
 
     /// <summary>
@@ -123,9 +123,9 @@ public sealed record Worker
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
 
     /// <summary>
-    /// The id of a shard that the worker runs although the shard was never assigned to it; 0 for none. Such a shard
-    /// means that the disk holds data from another cluster, or data newer than the restored backup. The worker gets no
-    /// new replicas, and gets an empty assignment list so that it deletes nothing.
+    /// The id of a shard that is running on the worker but was never assigned to it; 0 for none. Such a shard means
+    /// that the worker's data is from another cluster, or is newer than the backup that the driver was restored from.
+    /// The worker gets no new replicas, and gets an empty assignment list so that it deletes nothing.
     /// </summary>
     public ulong StrangeShardId { get; init; }
 
@@ -137,14 +137,15 @@ public sealed record Worker
     public bool? ShowsLaterState { get; init; }
 
     /// <summary>
-    /// Shards that the worker does not serve although it sends heartbeats, see <see cref="MarkHungReplicas"/>; null for
-    /// none.
+    /// The shards whose replicas on this worker do not respond, even though the worker still sends heartbeats; null for
+    /// none. See <see cref="MarkHungReplicas"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.HungReplicas)]
     public ImmutableSortedSet<ulong>? HungShards { get; init; }
 
     /// <summary>
-    /// The state revision at which this worker's assignment list last changed. Equal revisions mean equal lists.
+    /// The state revision at which this worker's assignment list last changed. As long as this value stays the same, so
+    /// does the list.
     /// </summary>
     public long AssignmentsRevision { get; init; }
 
@@ -164,8 +165,8 @@ public sealed record Worker
     public WorkerRestartHistory? LastReturn { get; init; }
 
     /// <summary>
-    /// True from when the worker's disk reaches the high-water mark until its usage is below half of that mark;
-    /// otherwise null.
+    /// Set to true when the worker's disk usage reaches the high-water mark. Reset to null when the usage falls below
+    /// half of that mark.
     /// </summary>
     [SinceLevel(FeatureLevels.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
@@ -232,7 +233,7 @@ public sealed record Worker
     /// <summary>How many vectors the worker's replica of a shard holds; null when not reported.</summary>
     public long? CountVectors(ulong shardId) => IShardKeyed.Find(ShardLoads.AsSpan(), shardId)?.Vectors;
 
-    /// <summary>Whether the worker does not serve a shard although it sends heartbeats.</summary>
+    /// <summary>Whether the worker's replica of a shard has stopped responding while heartbeats continue.</summary>
     internal bool IsHungOn(ulong shardId) => HungShards?.Contains(shardId) == true;
 
     /// <summary>

@@ -9,14 +9,14 @@ public static class WorkerCapability
     public const string Write = "write";
 
     /// <summary>
-    /// The worker transfers a shard's leadership to the <c>preferred_leader</c> in the assignment. This field extends
-    /// the original protocol.
+    /// The worker transfers a shard's leadership to the <c>preferred_leader</c> in the assignment. That field is not
+    /// part of the original protocol.
     /// </summary>
     public const string LeaderTransfer = "leader_transfer";
 
     /// <summary>
-    /// The worker creates shards that copy from the <c>origins</c> in their assignment, and rejects writes to
-    /// <c>sealed</c> shards. These fields extend the original protocol.
+    /// The worker fills a new shard with data from the <c>origins</c> listed in the shard's assignment. It also rejects
+    /// writes to <c>sealed</c> shards. Those two fields are not part of the original protocol.
     /// </summary>
     public const string Split = "split";
 

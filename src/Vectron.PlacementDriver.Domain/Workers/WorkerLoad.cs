@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// The load that a worker last reported. Fractions are stored as whole thousandths so that every node computes the same
-/// results from them.
+/// The load that a worker last reported. Fractional values are stored as integers, in thousandths, so that every node
+/// computes the same results from them.
 /// </summary>
 /// <param name="VectorCount">The number of vectors that the worker holds.</param>
 /// <param name="MemoryBytes">Memory in use.</param>

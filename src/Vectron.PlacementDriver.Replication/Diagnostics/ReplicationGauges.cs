@@ -24,9 +24,9 @@ internal sealed class ReplicationGauges : IDisposable
         meter.CreateObservableGauge(
             "vectron.pd.proposal.queue.capacity", () => queue.Capacity, "{proposal}", "Maximum number of writes that the queue can hold.");
         meter.CreateObservableGauge(
-            "vectron.pd.peer.reachable", MeasureReachability, description: "1 for each other member that answered its last call, else 0, by peer; on the leader only.");
+            "vectron.pd.peer.reachable", MeasureReachability, description: "1 if the peer answered the last call, else 0, by peer; on the leader only.");
         meter.CreateObservableGauge(
-            "vectron.pd.peer.lag", MeasureLag, "{entry}", "Entries that each other member lacks, by peer; on the leader only.");
+            "vectron.pd.peer.lag", MeasureLag, "{entry}", "Number of log entries that the peer lacks, by peer; on the leader only.");
         meter.CreateObservableGauge(
             "vectron.pd.snapshot.index", () => node.SnapshotIndex, "{entry}", "The last entry that the newest snapshot contains.");
         meter.CreateObservableGauge(

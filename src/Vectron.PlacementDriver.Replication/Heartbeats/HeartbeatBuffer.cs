@@ -9,9 +9,9 @@ using Vectron.PlacementDriver.Domain.Workers.Liveness;
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 
 /// <summary>
-/// Buffers the worker heartbeats that needed no log entry, until the leader records many of them with one command. The
-/// buffer is lost when leadership changes, so a new leader waits for heartbeats before it declares a worker silent.
-/// This class is thread-safe.
+/// Buffers the worker heartbeats that need no log entry of their own. The leader later writes many of them to the log
+/// in one command. The buffer is lost when leadership changes, so a new leader waits for heartbeats before it declares
+/// a worker silent. This class is thread-safe.
 /// </summary>
 public sealed class HeartbeatBuffer
 {
@@ -71,8 +71,8 @@ public sealed class HeartbeatBuffer
 
     /// <summary>
     /// Returns the candidates that really are silent. A worker whose latest heartbeat is still in this buffer only
-    /// looks silent, and is left out until that heartbeat is written. A buffered heartbeat is ignored if it can no
-    /// longer be written, because the worker has registered again or is already marked as silent.
+    /// looks silent, so it is left out until that heartbeat is written. The exception is a worker that has registered
+    /// again or is already marked as silent. Its buffered heartbeat can no longer be written, and is ignored.
     /// </summary>
     public ImmutableArray<SilentWorker> FilterStillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
         silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } stored && HasUnwrittenHeartbeat(stored, worker));
@@ -108,8 +108,8 @@ public sealed class HeartbeatBuffer
     }
 
     /// <summary>
-    /// Builds a command for the heartbeats that must be written before these proposals. When a worker registers again,
-    /// the state machine needs the last reported progress of its replicas.
+    /// Builds a command for the heartbeats that must be written before the given proposals. If a proposal registers a
+    /// worker again, the state machine first needs the progress that the worker last reported for its replicas.
     /// </summary>
     /// <returns>Null when there is nothing to write.</returns>
     public RecordSteadyBeats? BuildPrerequisiteCommand(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)

@@ -14,18 +14,19 @@ internal delegate Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> 
 
 /// <summary>
 /// Handles worker heartbeats on the leader. A steady heartbeat changes nothing important, so it is answered like a
-/// read, without the queue or the log. Heartbeats sent directly to the leader are answered one by one. Heartbeats that
-/// a follower forwards in a batch are answered together.
+/// read: it bypasses the proposal queue and the log. Heartbeats sent directly to the leader are answered one by one.
+/// Heartbeats that a follower forwards in a batch are answered together.
 /// </summary>
 /// <remarks>
 /// A heartbeat must be evaluated against a state that contains every write acknowledged before it arrived. So the
 /// leader first confirms its leadership with a majority, and applies the log up to its commit index. The response is
-/// based on that state. A follower that forwarded the heartbeat may use a newer state. Concurrent heartbeats share one
-/// leadership check. Heartbeats are not urgent, so under light load the leader waits a few milliseconds between checks
-/// to collect a larger batch.
+/// based on the resulting state. If a follower forwarded the heartbeat, that follower may build the response from an
+/// even newer state. Concurrent heartbeats share one leadership check. Heartbeats are not urgent, so under light load
+/// the leader waits a few milliseconds between checks to collect a larger batch.
 /// </remarks>
 internal sealed class SteadyHeartbeatHandler
 {
+    // With at least this many callers, the leader does not pause between leadership checks.
     private const int BusyCallerCount = 64;
 
     private static readonly TimeSpan BatchingPause = TimeSpan.FromMilliseconds(5);
@@ -94,7 +95,8 @@ internal sealed class SteadyHeartbeatHandler
         var steadyWorkers = node.IsLeader ? EvaluateAll(current, proposals) : null;
         if (steadyWorkers is not null)
         {
-            // Other proposals in the batch must not wait for the next shared leadership check.
+            // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
+            // other proposal gets its own check immediately.
             var isAllSteady = !steadyWorkers.AsSpan().Contains(null);
             if (await (isAllSteady ? leadershipChecks.JoinAsync(cancellationToken) : GetConfirmedStateAsync()) is not { } confirmedState)
             {

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
 /// Handles the leader's side of the state comparison. It collects the nodes' hashes and notifies any node whose hash
-/// differs from the majority's. When there are no writes, it also requests a hash of the current state, so that the
-/// latest entries get compared too. If no majority agrees, it only logs the difference.
+/// differs from the majority's. If no hash has a majority, it only logs the difference. When there are no writes, it
+/// also asks the nodes to hash their current state, because their periodic hashes may not cover the latest entries.
 /// </summary>
 internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
@@ -131,7 +131,8 @@ internal sealed class StateComparison(
         }
     }
 
-    // A node that had not applied the entry yet is counted at the next comparison.
+    // The same index can match again with a higher node count, because a node that was lagging takes part in a later
+    // comparison.
     private void RecordMatch(long index, int nodeCount)
     {
         if ((index, nodeCount).CompareTo(lastCompared) > 0)

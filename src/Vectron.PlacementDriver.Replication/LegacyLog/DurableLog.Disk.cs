@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>Flushes the log, and keeps the replacement of entries safe against power failures.</summary>
+/// <summary>Flushes the log, and protects it against a power failure while entries are being replaced.</summary>
 internal sealed partial class DurableLog
 {
     // Detects failures: WaitForApplyAsync throws as soon as a flush or the state machine has failed.
@@ -37,7 +37,8 @@ internal sealed partial class DurableLog
     }
 
     // DotNext writes the new entries first and the new end of the log afterwards. After a power failure in between,
-    // leftover old entries would follow the new ones.
+    // leftover old entries would follow the new ones. So this method first records on disk where the replacement
+    // begins, which lets a restart discard the entries from there on.
     private async ValueTask PrepareReplacementAsync(long startIndex, CancellationToken cancellationToken)
     {
         if (startIndex <= LastEntryIndex)

@@ -99,8 +99,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         Location = path,
         ChunkSize = pageSize,
 
-        // With private memory, DotNext writes new data with O_SYNC, to the log and its index in parallel. Memory-mapped
-        // pages would be synced in full, one page at a time, which takes several times as long.
+        // With private memory, DotNext writes only the new data, using O_SYNC. It also writes the log and its index in
+        // parallel. Memory-mapped pages would be synced in full, one page at a time, which takes several times as long.
         MemoryManagement = MemoryManagementStrategy.PrivateMemory,
         HashAlgorithm = IntegrityHashAlgorithm.XxHash3,
     };

@@ -12,11 +12,14 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 internal static class LogCheck
 {
     /// <summary>
-    /// Repairs the checkpoint if it is behind the seal, and throws if a file cannot be repaired. If the checkpoint's last
-    /// index is too high, that is detected later, when the entries are verified. If entries were being replaced, the
-    /// seal determines where the log ends. The checkpoint's commit index is capped at the seal's commit index. That is
-    /// harmless, because the leader sends the commit index again.
+    /// Checks both files and repairs the checkpoint. Throws if a file cannot be repaired.
     /// </summary>
+    /// <remarks>
+    /// <para>The checkpoint takes the seal's last index if its own is lower, or if the node stopped while replacing
+    /// entries. Otherwise its last index is kept. If that index is too high, verifying the entries fails later.</para>
+    /// <para>The checkpoint's commit index is capped at the seal's commit index. That is harmless, because the leader
+    /// sends the commit index again.</para>
+    /// </remarks>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static void Run(string logPath, LogSealRecord seal, ILogger logger)
     {
@@ -35,8 +38,8 @@ internal static class LogCheck
             throw DataDirectoryException.CreateForDamage($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        // Entries that are being replaced cannot be committed. If the commit index is higher anyway, the node must have
-        // been rolled back to the first release in the meantime. That release ignores the IsReplacing flag.
+        // While IsReplacing is set, no entry after seal.LastIndex can be committed. If one is committed anyway, the
+        // node must have been rolled back to the first release in the meantime. That release ignores the flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);
@@ -55,7 +58,8 @@ internal static class LogCheck
     {
         if (!File.Exists(path))
         {
-            return; // There is no file before the first start. After that, the data directory checks that it exists.
+            // The file does not exist before the first start. On later starts, DataDirectory detects a missing file.
+            return;
         }
 
         var bytes = File.ReadAllBytes(path);

@@ -30,8 +30,8 @@ internal static class LogFiles
     }
 
     /// <summary>
-    /// Creates the checkpoint of an empty log. DotNext writes the checkpoint only at the first flush, and until then an
-    /// empty file would look truncated.
+    /// Creates the checkpoint file for an empty log. DotNext would leave that file empty until the first flush, and an
+    /// empty file looks truncated.
     /// </summary>
     /// <param name="logPath">The log's folder.</param>
     /// <param name="hasMarkerFile">

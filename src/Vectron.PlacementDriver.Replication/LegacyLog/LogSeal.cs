@@ -11,10 +11,13 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// </summary>
 /// <remarks>
 /// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
-/// may be behind the log after a power failure. The seal is a lower bound: log files that are behind it are damaged.
-/// However, the seal is exact while a new leader is replacing entries. Before the replacement starts, the index of the
-/// last entry to keep is flushed to both slots. That index is not updated until the new entries are on disk. If the
-/// power fails in between, the log is truncated at that index, so that old entries cannot reappear after the new ones.
+/// may be behind the log after a power failure. But if the log files are behind the seal, they are damaged.
+/// <para>
+/// While a new leader is replacing entries, the seal says exactly where the log ends. Before the replacement starts,
+/// the index of the last entry to keep is flushed to both slots. The seal keeps that index until the new entries are on
+/// disk. If the power fails in between, the log is truncated at that index, so that old entries cannot reappear after
+/// the new ones.
+/// </para>
 /// </remarks>
 internal sealed class LogSeal : IDisposable
 {

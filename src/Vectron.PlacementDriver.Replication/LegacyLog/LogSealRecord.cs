@@ -25,7 +25,8 @@ internal sealed record LogSealRecord(
     private const int VoteFlagOffset = 5 * NumberSize;
     private const int VoteOffset = VoteFlagOffset + 1;
 
-    // A member id has 28 bytes. The first release writes zeros into the three bytes after it and does not read them.
+    // The vote is a member id of 28 bytes. The flag is stored in the first of the three spare bytes that follow the
+    // vote. The first release writes zeros to those bytes and never reads them.
     private const int ReplacingFlagOffset = VoteOffset + 28;
     private const int ChecksumOffset = VoteOffset + 31;
 

@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
 /// Builds the member list on a node that has no list yet. Every initial member must either have no data yet, or
-/// already know this node by its current incarnation (the random id of its data directory). Otherwise this node may
-/// have lost its data directory, and its vote could undo writes that it acknowledged earlier. The node does not take
-/// part in Raft until it has built the list or received it from the leader.
+/// already know this node by its current incarnation (the random id of its data directory). If a member meets
+/// neither condition, this node may have lost its data directory. Its vote could then undo writes that it acknowledged
+/// earlier. The node does not take part in Raft until it has built the list or received it from the leader.
 /// </summary>
 internal sealed class FirstStart(
     ReplicationOptions options, LocalPeer local, MemberListStore members, PeerHelloClient hello, TimeProvider time, ILogger logger)

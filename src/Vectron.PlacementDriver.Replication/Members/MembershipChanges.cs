@@ -69,8 +69,8 @@ internal sealed class MembershipChanges(
         ChangeAsync(() => RemoveCoreAsync(nodeId, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Readmits a node that lost its data directory. The old incarnation is removed first, so that every committed entry is
-    /// on all remaining members; then the new incarnation is added.
+    /// Readmits a node that lost its data directory: removes the old incarnation, then adds the new one. This order
+    /// ensures that every committed entry is on all remaining members.
     /// </summary>
     public Task<MemberChangeOutcome> ReadmitAsync(PeerIdentity member, CancellationToken cancellationToken) => ChangeAsync(
         async () =>
@@ -101,8 +101,8 @@ internal sealed class MembershipChanges(
         try
         {
             // Commit an empty entry, so that any list from an earlier leader or an interrupted change is applied first.
-            // A restarted single node also needs this: a new member cannot catch up until the leader has an entry of
-            // its own term.
+            // A single-node cluster also needs this entry after a restart, because a new member cannot catch up until
+            // the leader has written an entry in its current term.
             await CommitEmptyEntryAsync(cancellationToken);
             await engine.SyncMembersAsync();
             return await change();

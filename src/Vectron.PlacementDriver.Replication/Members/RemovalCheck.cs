@@ -13,7 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// </summary>
 internal sealed class RemovalCheck(RaftEngine engine, LocalPeer local, PeerHelloClient hello, RaftTimings timings, TimeProvider time)
 {
-    /// <summary>Checks periodically until the node stops, because a removed node may be added again.</summary>
+    /// <summary>
+    /// Checks periodically until the node stops. The checks continue after a removal, because the node may be added
+    /// again.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(timings.WaitingLogInterval, time);

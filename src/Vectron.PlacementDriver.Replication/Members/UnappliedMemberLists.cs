@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// </summary>
 /// <remarks>
 /// Consecutive lists differ by one member, so their majorities overlap. Lists that are further apart give no such
-/// guarantee. A node that is two lists behind could be elected while another node is also the leader.
+/// guarantee. A node that is two lists behind could therefore be elected as a second leader.
 /// </remarks>
 internal static class UnappliedMemberLists
 {

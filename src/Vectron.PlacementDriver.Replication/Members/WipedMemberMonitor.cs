@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// <summary>
 /// Runs on the leader and automatically readmits a member that came back with an empty data directory. All other
 /// members must be serving, so that a majority still has every acknowledged write. The leader also waits for a while
-/// first, in case the old disk is only mounted late.
+/// first, in case the member's old disk still exists and has not been mounted yet.
 /// </summary>
 internal sealed class WipedMemberMonitor(
     RaftNode node, MemberSurvey survey, MemberAdministration administration, TimeProvider time, ILogger logger)
@@ -62,8 +62,8 @@ internal sealed class WipedMemberMonitor(
         }
     }
 
-    // Returns the member's new identity if exactly one member is not serving and that member has a new, empty
-    // directory.
+    // Checks whether exactly one member is not serving, and whether that member has a new, empty data directory. If so,
+    // returns the member's new identity.
     private async Task<PeerIdentity?> FindWipedMemberAsync(CancellationToken cancellationToken)
     {
         var members = node.Local.Members;

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// <summary>Commits a batch of proposals on the leader as one log entry that carries the leader's time.</summary>
 internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<int> getFeatureLevel, SteadyHeartbeatHandler? heartbeats = null)
 {
-    /// <summary>The cluster's feature level, as far as this node has applied its log.</summary>
+    /// <summary>The cluster's feature level, according to the log entries that this node has applied.</summary>
     public int FeatureLevel => getFeatureLevel();
 
     /// <summary>Proposes a batch in this node's current term as leader, never in a newer term.</summary>

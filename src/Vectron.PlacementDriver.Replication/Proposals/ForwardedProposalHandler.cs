@@ -16,8 +16,8 @@ internal sealed class ForwardedProposalHandler(BatchCommitter committer)
 {
     /// <summary>Commits a follower's proposals.</summary>
     /// <exception cref="RpcException">
-    /// FAILED_PRECONDITION: this node is not the leader and appended nothing. UNKNOWN: leadership was lost meanwhile.
-    /// INVALID_ARGUMENT: the request does not contain proposals.
+    /// FAILED_PRECONDITION: this node is not the leader and appended nothing. UNKNOWN: this node lost leadership during
+    /// the call. INVALID_ARGUMENT: the request does not contain proposals.
     /// </exception>
     public async Task<ProposeResponse> HandleAsync(ProposeRequest request, CancellationToken cancellationToken)
     {

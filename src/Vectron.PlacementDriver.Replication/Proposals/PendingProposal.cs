@@ -29,7 +29,8 @@ internal sealed class PendingProposal : IDisposable
     public int EstimatedBytes { get; }
 
     /// <summary>
-    /// Whether the proposal must be sent without delay. A heartbeat can wait, because its worker keeps serving.
+    /// Whether the proposal must be sent without delay. A heartbeat can wait, because the worker that sent it keeps
+    /// serving in the meantime.
     /// </summary>
     public bool IsUrgent => Proposal.Command is not RecordHeartbeat;
 

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// proposals accumulate while the maximum number of batches is in flight.
 /// </summary>
 /// <remarks>
-/// A follower keeps only one batch of heartbeats in flight, because each batch costs the leader as much as several heartbeats.
-/// Any other proposal is sent at once, together with the waiting heartbeats.
+/// A follower keeps only one batch of heartbeats in flight, because each batch adds overhead on the leader: as much
+/// work as processing several heartbeats. Any other proposal is sent at once, together with the waiting heartbeats.
 /// </remarks>
 internal sealed partial class ProposalBatcher(
     ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, TimeProvider time, ILogger logger) : IAsyncDisposable
@@ -31,8 +31,9 @@ internal sealed partial class ProposalBatcher(
     /// <summary>How long a call waits for a leader before it fails.</summary>
     public static readonly TimeSpan LeaderWaitTimeout = TimeSpan.FromSeconds(5);
 
-    // Leaves time for the response to reach the caller before its deadline. Otherwise the caller would never
-    // learn why the call failed. If the caller's timeout is under twice this margin, the wait is half the timeout.
+    // A call stops waiting for a leader this long before the caller's deadline, so that the response arrives in time.
+    // Otherwise the caller would never learn why the call failed. If the caller's timeout is less than twice this
+    // margin, the call waits for half of the timeout.
     private static readonly TimeSpan ResponseMargin = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);

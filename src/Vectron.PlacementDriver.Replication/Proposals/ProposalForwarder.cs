@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// <summary>Forwards a follower's batch to the leader, and waits until this node has applied it.</summary>
 internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMonitor, Func<int> getFeatureLevel)
 {
-    /// <summary>How long the leader may take; a leader that lost its quorum fails the call much sooner.</summary>
+    /// <summary>How long to wait for the leader's response. A leader without a quorum fails much sooner.</summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Sends the batch to the known leader, without retrying.</summary>
@@ -44,7 +44,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException or NodeFailedException)
         {
-            // This includes a node that stops before it has applied the committed entry.
+            // This also happens if the entry is committed, but this node stops before applying it.
             return (SendResult.Unknown, null);
         }
     }

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// A bounded first-in, first-out queue of proposals that are waiting to be sent. Bulk operations get at most half of the
-/// capacity, so that heartbeats still fit under overload.
+/// A bounded first-in, first-out queue of proposals that are waiting to be sent. Low-priority commands are refused once
+/// the queue is half full, so that there is still room for heartbeats when the node is overloaded.
 /// </summary>
 internal sealed class ProposalQueue(int capacity, TimeProvider time)
 {
@@ -15,7 +15,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private readonly Channel<PendingProposal> channel = Channel.CreateBounded<PendingProposal>(
         new BoundedChannelOptions(capacity) { SingleReader = true, AllowSynchronousContinuations = true });
 
-    private readonly int bulkCapacity = Math.Max(1, capacity / 2);
+    private readonly int lowPriorityCapacity = Math.Max(1, capacity / 2);
     private long queuedBytes;
     private int urgentCount;
     private TaskCompletionSource urgentArrived = new();
@@ -41,12 +41,12 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// <exception cref="ReplicationException">The queue is full, or closed because the node is stopping.</exception>
     public PendingProposal Enqueue(Proposal proposal, Activity? traceSpan, DateTime deadline, CancellationToken cancellationToken)
     {
-        if (Count >= bulkCapacity && proposal.Command.IsLowPriority() && !isClosed)
+        if (Count >= lowPriorityCapacity && proposal.Command.IsLowPriority() && !isClosed)
         {
             ReplicationMetrics.QueueFullRejections.Add(1);
             throw new ReplicationException(
                 ReplicationFailure.Overloaded,
-                $"the write queue is half full (queued writes: {bulkCapacity}), and the rest is reserved for heartbeats and registrations; try again later or raise -max-queue");
+                $"the write queue is half full (queued writes: {lowPriorityCapacity}), and the rest is reserved for heartbeats and registrations; try again later or raise -max-queue");
         }
 
         var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken) { TraceSpan = traceSpan, Deadline = deadline };

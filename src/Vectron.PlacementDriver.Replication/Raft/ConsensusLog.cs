@@ -21,7 +21,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2204, LogLevel.Critical, "The log or the state machine of node {NodeId} is broken; the node must stop")]
     public static partial void Broken(ILogger logger, Exception exception, ulong nodeId);
 
-    /// <summary>Warns that the cluster has an even number of members. "Odd" in the name means unusual.</summary>
+    /// <summary>Warns that the cluster has an even number of members.</summary>
     [LoggerMessage(2205, LogLevel.Warning, "The cluster has {Count} members. An even size should be temporary, because it tolerates no more failures than the next smaller odd size")]
     public static partial void OddSize(ILogger logger, int count);
 
@@ -60,6 +60,6 @@ internal static partial class ConsensusLog
     public static partial void NotMoved(ILogger logger, ulong nodeId, PeerAddress former, PeerAddress address);
 
     /// <summary>Reports that the Raft engine could not apply a new member list.</summary>
-    [LoggerMessage(2216, LogLevel.Error, "Raft could not apply the member list of log index {Version}")]
+    [LoggerMessage(2216, LogLevel.Error, "Raft could not apply the member list stored at log index {Version}")]
     public static partial void MembersNotFollowed(ILogger logger, Exception failure, long version);
 }

@@ -3,8 +3,9 @@ using Microsoft.Extensions.Logging;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Wraps DotNext's logger and lowers its messages about elections and failed calls to debug level. Without a majority,
-/// these messages would fill a hundred lines a minute. We log leader changes and unreachable members ourselves, once.
+/// Wraps DotNext's logger so that messages about elections and failed calls are logged at debug level. Otherwise they
+/// would fill a hundred lines a minute while the cluster has no majority. We write our own message, just once, when the
+/// leader changes or a member becomes unreachable.
 /// </summary>
 internal sealed class DotNextLogger(ILogger inner) : ILogger
 {

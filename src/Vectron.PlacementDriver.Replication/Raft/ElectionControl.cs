@@ -103,8 +103,9 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     }
 
     /// <summary>
-    /// Makes this node vote for any up-to-date candidate, even if it recently heard from a leader, until the result is
-    /// disposed. A leader uses this after resigning. Call this method only while the node is excluded from elections.
+    /// Makes this node vote for any up-to-date candidate, even if it recently heard from a leader. The effect lasts
+    /// until the returned object is disposed. A leader calls this method after resigning. Call it only while the node
+    /// is excluded from elections.
     /// </summary>
     public IDisposable AllowImmediateVoting() => ShortenTimeout(NoWaitMs);
 

@@ -59,8 +59,8 @@ internal sealed class FollowerReplicator : IDisposable
     }
 
     /// <summary>
-    /// Sends the commit index at once, because the member is waiting for this entry. Does nothing if that index was
-    /// already sent.
+    /// Sends the commit index at once, because the member is waiting to apply the entry at <paramref name="index"/>.
+    /// Does nothing if the member has already been told that this entry is committed.
     /// </summary>
     public void SendCommitIndex(long index)
     {
@@ -141,7 +141,8 @@ internal sealed class FollowerReplicator : IDisposable
         return remainingWait <= TimeSpan.Zero;
     }
 
-    // Only requests with entries count. Heartbeats and commit updates are answered at once, so entries need not wait for them.
+    // New entries wait only for earlier requests that carry entries. They need not wait for heartbeats or commit
+    // updates, because those are answered at once.
     private TimeSpan GetTimeUntilEntriesDue() => Sender.RequestsWithEntriesInFlight == 0 ? TimeSpan.Zero : MaxBatchDelay - time.GetElapsedTime(lastSentTimestamp);
 
     // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the

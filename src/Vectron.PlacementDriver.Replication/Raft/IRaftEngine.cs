@@ -35,8 +35,8 @@ internal interface IRaftEngine
     IReadOnlyCollection<IVotingMember> VotingMembers { get; }
 
     /// <summary>
-    /// Appends an entry on the leader and waits until its index is applied. By then, the index may hold a different
-    /// entry. Exceptions from DotNext and <see cref="Storage.INodeLog"/> pass through.
+    /// Appends an entry on the leader and waits until the log is applied up to that entry's index. By then, a new
+    /// leader may have overwritten the entry. Exceptions from DotNext and <see cref="Storage.INodeLog"/> pass through.
     /// </summary>
     ValueTask ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken);
 
@@ -50,8 +50,9 @@ internal interface IRaftEngine
     ValueTask<bool> ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Commits the entries up to an index. A majority must have the entries on disk, but this node may count itself
-    /// before it has flushed them. They are applied only after that flush. The commit index never decreases.
+    /// Commits the entries up to an index. A majority of the members must have the entries on disk. As an exception,
+    /// this node may count towards that majority before it has flushed the entries. It applies them only after the
+    /// flush. The commit index never decreases.
     /// </summary>
     ValueTask CommitAsync(long index, CancellationToken cancellationToken);
 

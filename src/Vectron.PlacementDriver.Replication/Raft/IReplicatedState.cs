@@ -10,8 +10,8 @@ internal interface IReplicatedState
     int FeatureLevel { get; }
 
     /// <summary>
-    /// Applies one committed entry. It must accept every entry and give the same result on every node. An exception is
-    /// a bug and ends the process.
+    /// Applies one committed entry. This method must accept every entry and give the same result on every node. If it
+    /// throws, that is a bug, and the process ends.
     /// </summary>
     void Apply(in AppliedEntry entry);
 

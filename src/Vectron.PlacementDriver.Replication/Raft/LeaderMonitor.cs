@@ -19,7 +19,10 @@ internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
     /// <summary>Whether no leader has been known for longer than the given time.</summary>
     public bool IsLeaderlessFor(TimeSpan duration) => !isLeaderKnown && time.GetElapsedTime(Volatile.Read(ref leaderLostTimestamp)) > duration;
 
-    /// <summary>Signals a change of leader. Called under Raft's lock, so waiting callers continue on other threads.</summary>
+    /// <summary>
+    /// Signals a change of leader. Raft holds its lock while this method runs, so the method resumes any waiting tasks
+    /// on other threads.
+    /// </summary>
     /// <param name="hasLeader">Whether a leader is known.</param>
     public void NotifyLeaderChanged(bool hasLeader = true)
     {

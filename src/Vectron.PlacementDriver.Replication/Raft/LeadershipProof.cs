@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// for a term needs no append, lock or disk access, so reads do not wait for writes.
 /// </summary>
 /// <remarks>
-/// DotNext's read barrier is not safe. On a follower it asks the leader without involving a majority, and forcing a
-/// replication round does not always start a new round.
+/// DotNext's read barrier is not safe, for two reasons. On a follower, it asks the leader without involving a majority.
+/// Also, DotNext does not always start a new replication round when it is asked to.
 /// </remarks>
 internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, TimeProvider time)
 {
@@ -27,8 +27,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<long?> GetReadIndexAsync(TermWitness witness, CancellationToken cancellationToken)
     {
-        // The token stays cancelled until an entry of this node's term is committed, which also commits all earlier
-        // entries.
+        // The engine returns a cancelled token until this node has committed an entry of its own term. Committing that
+        // entry also commits all earlier entries.
         var leadershipToken = engine.LeadershipToken;
         if (leadershipToken.IsCancellationRequested)
         {

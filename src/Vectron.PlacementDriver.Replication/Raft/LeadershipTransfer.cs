@@ -7,14 +7,14 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Transfers leadership to another node (Ongaro, Consensus: Bridging Theory and Practice, section 3.10). When DotNext
-/// resigns, it chooses no successor and may elect the same node again. This class waits for a follower that has every
-/// entry, keeps this node out of elections, asks the follower to start an election, and votes for that follower at
-/// once.
+/// Transfers leadership to another node (Ongaro, Consensus: Bridging Theory and Practice, section 3.10). DotNext does
+/// not choose a successor when a leader resigns, so the same node could be elected again. To prevent that, this class
+/// waits until a follower has every entry. It then keeps this node out of elections, asks the follower to start an
+/// election, and votes for that follower at once.
 /// </summary>
 internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, ElectionControl elections, EntryGate entryGate, ILogger logger)
 {
-    // The wait for a new leader allows for several elections, started by the successor or by the followers' timers.
+    // Electing a new leader may take several elections. They are started by the successor or by the followers' timers.
     private const int MaxElectionTimeoutsToWait = 4;
 
     private readonly Lock sync = new();
@@ -28,7 +28,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     public Task<bool> TransferBeforeShutdownAsync(CancellationToken cancellationToken) =>
         RunOrJoinTransferAsync(() => HandOverAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Transfers leadership and continues as a follower that may lead again.</summary>
+    /// <summary>Transfers leadership. This node continues as a follower and may be elected again later.</summary>
     public Task<bool> TransferAsync(CancellationToken cancellationToken) =>
         RunOrJoinTransferAsync(() => HandOverAndResumeAsync(cancellationToken), cancellationToken);
 

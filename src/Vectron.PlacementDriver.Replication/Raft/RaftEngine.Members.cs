@@ -19,7 +19,7 @@ internal sealed partial class RaftEngine
     /// </summary>
     public bool WasRemoved => Volatile.Read(ref removedInVersion) is not MemberListStore.NoVersion and var version && version == members.Current.Version;
 
-    /// <summary>Completes once Raft uses the newest member list that was saved.</summary>
+    /// <summary>Makes Raft use the newest saved member list. The task completes when that is done.</summary>
     public Task SyncMembersAsync()
     {
         var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -27,7 +27,8 @@ internal sealed partial class RaftEngine
     }
 
     /// <summary>
-    /// Adopts a member list that another node has saved, if it is newer than this node's. A saved list is always committed.
+    /// Adopts a member list that another node has saved, if it is newer than this node's. This is safe because
+    /// nodes save only committed lists.
     /// </summary>
     public async Task AdoptNewerMemberListAsync(MemberConfiguration list, long version)
     {

@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
-    // The term in which a leader last asked this node to take over. The initial value matches no vote request.
+    // The term in which a leader last asked this node to take over. It starts at -2 so that AskedToStand (see below) is
+    // false until a leader has asked.
     private long transferRequestTerm = -2;
 
     /// <summary>Decides how long this node waits for pre-votes and votes.</summary>

@@ -47,7 +47,10 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         LeaderChanged += OnLeaderChanged;
     }
 
-    /// <summary>Raised when the leader changes or is lost. Called under Raft's own lock: handlers must only signal.</summary>
+    /// <summary>
+    /// Raised when the leader changes or is lost. Handlers run under Raft's own lock, so they must do nothing but wake
+    /// up other tasks.
+    /// </summary>
     public event Action? LeadershipChanged;
 
     /// <summary>
@@ -66,14 +69,14 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public bool IsServing { get; private set; }
 
     /// <summary>
-    /// The term in which this node last became leader. Use this for new entries, not the log's term. The log's term may
-    /// already be the next leader's term, and two different entries with the same index and term would never be
-    /// reconciled.
+    /// The term in which this node last became leader. Give new entries this term rather than the log's current term,
+    /// which may already belong to the next leader. Otherwise two different entries could get the same index and term,
+    /// and Raft would never reconcile them.
     /// </summary>
     public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
 
     /// <summary>
-    /// The index at which DotNext would start this leader's first replication round, and the index that we use instead.
+    /// Where this leader's first replication round starts: DotNext's default index, and the index that we use instead.
     /// </summary>
     public (long DotNextStartIndex, long StartIndex) FirstRound { get; private set; }
 

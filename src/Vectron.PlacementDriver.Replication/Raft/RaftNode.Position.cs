@@ -21,7 +21,7 @@ internal sealed partial class RaftNode
     /// <inheritdoc />
     public IPeerCalls? LeaderClient => Engine.CurrentLeader?.Channel;
 
-    /// <summary>The log's term.</summary>
+    /// <summary>This node's current term, which the log stores.</summary>
     public long Term => log.Term;
 
     /// <summary>The index of the last entry in the log.</summary>
@@ -36,7 +36,7 @@ internal sealed partial class RaftNode
     /// <summary>The index of the newest snapshot; 0 when there is none.</summary>
     public long SnapshotIndex => Snapshots.Current?.Index ?? 0;
 
-    // Compare the terms here, because DotNext steps down only after it has written the newer term to disk. That never
-    // happens if the disk hangs.
+    // DotNext steps down only after it has written the newer term to disk. If the disk hangs, it never steps down, so
+    // this class compares the terms itself.
     private bool HasNewerTerm => log.Term != Engine.LeadershipTerm;
 }

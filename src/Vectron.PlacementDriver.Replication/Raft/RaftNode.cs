@@ -20,7 +20,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <para>
 /// To write, read <see cref="LeadershipTerm"/> once, put the proposal ids into the payload, and call
 /// <see cref="ReplicateAsync"/> with that term. Trust an outcome only if its proposal id and term are the ones that
-/// were sent. Keep one to four entries in flight.
+/// were sent. Keep at most four entries in flight.
 /// </para>
 /// <para>
 /// To read, get a read index from <see cref="ProveLeadershipAsync"/> or, on a follower, from the leader. Then call
@@ -125,7 +125,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Builds the member list of a new cluster.</summary>
     public FirstStart FirstStart { get; }
 
-    /// <summary>Changes the member list, on the leader.</summary>
+    /// <summary>Changes the member list when this node is the leader.</summary>
     public MembershipChanges Membership { get; }
 
     /// <summary>Transfers leadership to another node.</summary>
@@ -235,8 +235,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
         finally
         {
-            // Step down even if the write failed. As the leader, this node would return wrong outcomes to the callers
-            // of every node.
+            // Step down even if the write failed. If this node stayed the leader, clients would get wrong outcomes,
+            // whichever node they called.
             await elections.StepDownPermanentlyAsync(cancellationToken);
         }
     }

@@ -5,12 +5,13 @@ internal enum ReplicationOutcome
 {
     /// <summary>
     /// The entry's index was applied on this node. After a leader change, that index may hold a different entry.
-    /// Compare the proposal's id and the entry's term to find out.
+    /// To find out, check whether the applied entry has the expected term and proposal id.
     /// </summary>
     IndexApplied,
 
     /// <summary>
-    /// This node is not the leader in that term. Nothing was appended, so the proposal can be sent to the leader.
+    /// This node is not the leader in the term that the caller passed. Nothing was appended, so the proposal can be
+    /// sent to the leader.
     /// </summary>
     NotLeader,
 

@@ -2,16 +2,22 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Sends the leader's entries while earlier entries are still in flight, and commits the entries that a majority has
-/// stored (Ongaro, sections 3.5 and 10.2.2). DotNext waits for a member's answer before sending it more entries, so
-/// between distant nodes a write would take one and a half round trips. DotNext's replication rounds still run. They
-/// serve as heartbeats, and find where a member's log ends after an outage.
+/// stored (Ongaro, sections 3.5 and 10.2.2). DotNext on its own waits for a member's answer before sending it more
+/// entries. So without this pipeline, a write between distant nodes would take one and a half round trips. DotNext's
+/// replication rounds still run alongside the pipeline. They serve as heartbeats, and after an outage they find where a
+/// member's log ends.
 /// </summary>
 /// <remarks>
-/// As in DotNext, the leader counts itself towards the majority as soon as an entry is in its log, before the flush.
-/// The entry is applied and acknowledged only after that flush. The leader counts itself only if the log's term is
-/// unchanged after the append. This is safe because a node enters a newer term before it compares logs for a vote. So a
-/// newer leader either has the entry or did not get this node's vote. Therefore, an entry stored on a majority
-/// stays committed, even if leadership ends before the commit index is updated.
+/// <para>
+/// As in DotNext, the leader counts itself towards the majority as soon as an entry is in its log, even before the log
+/// is flushed to disk. However, the entry is applied and acknowledged only after that flush.
+/// </para>
+/// <para>
+/// The leader counts itself only if its term is still the same after it has appended the entry. A node always enters a
+/// candidate's newer term before it compares logs to decide its vote. So if the term is still the same, any such
+/// comparison will include the entry, and this node will not vote for a candidate that lacks it. Therefore, an entry
+/// stored on a majority stays committed, even if this node loses its leadership before it updates the commit index.
+/// </para>
 /// </remarks>
 internal sealed class ReplicationPipeline(IRaftEngine engine)
 {
@@ -39,7 +45,7 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         }
     }
 
-    /// <summary>Sends the commit index to a member that is waiting to apply this entry.</summary>
+    /// <summary>Sends the commit index to a member that is waiting to apply the entry at the given index.</summary>
     public void SendCommitIndex(ulong nodeId, long index)
     {
         foreach (var member in engine.VotingMembers)

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 {
-    // This many doublings reach the maximum timeout with any configured timings.
+    // After this many doublings, the timeout has reached its maximum, however the timings are configured.
     private const int MaxBackoffExponent = 16;
 
     private readonly Lock sync = new();

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 
 /// <summary>
 /// Delays a read until this node's state contains every write that was acknowledged before the read arrived. Concurrent
-/// reads share one request for the read index, called a round, so no read needs its own timer or request.
+/// reads are grouped into rounds. Each round requests the read index once, so no read needs its own timer or request.
 /// </summary>
 internal sealed class ReadBarrier
 {
@@ -35,7 +35,7 @@ internal sealed class ReadBarrier
         this.getUnavailableReason = getUnavailableReason;
         this.time = time;
 
-        // "here" is a metrics tag value. It marks reads that arrived at this node rather than at a follower.
+        // The metrics tag "here" marks this node's own reads, as opposed to read index requests from followers.
         rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(
             RunRoundAsync, callerCount => callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero, time, "here");
     }
@@ -55,7 +55,8 @@ internal sealed class ReadBarrier
         var startTimestamp = time.GetTimestamp();
         while (true)
         {
-            // Do not pass the caller's token. Thousands of callers would each need their own registration.
+            // Do not pass the caller's token. That would register a cancellation callback for each caller, and there
+            // can be thousands of callers.
             if (await rounds.JoinAsync(CancellationToken.None) is { } stateTask)
             {
                 return await stateTask;

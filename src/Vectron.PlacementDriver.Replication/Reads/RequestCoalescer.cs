@@ -8,15 +8,16 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// </summary>
 /// <remarks>
 /// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as
-/// serving it. An optional pause between rounds keeps a busy machine from running too many rounds. A caller that
-/// arrives after the pause starts a round at once.
+/// serving it. An optional pause between rounds keeps a busy machine from running too many rounds. If the pause is
+/// over and no round is running, a new caller starts a round at once.
 /// </remarks>
 /// <typeparam name="T">The result of a round.</typeparam>
 /// <param name="runRound">
 /// Does the work of one round. Rounds never overlap. An exception is passed to every caller of the round.
 /// </param>
 /// <param name="getPause">
-/// Returns the pause after a round, given the number of callers that it served; null for no pause.
+/// Returns how long to pause after a round, given the number of callers in that round. If this parameter is null, there
+/// are no pauses.
 /// </param>
 /// <param name="time">The clock for the pause.</param>
 /// <param name="requesterTag">

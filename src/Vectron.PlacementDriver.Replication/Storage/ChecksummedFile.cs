@@ -25,7 +25,7 @@ internal static class ChecksummedFile
     }
 
     /// <summary>Reads the file.</summary>
-    /// <exception cref="DataDirectoryException">The file is damaged, or has another kind or a newer version.</exception>
+    /// <exception cref="DataDirectoryException">The file is damaged, of the wrong kind, or too new.</exception>
     public static T Read<T>(string path, string kind, int maxVersion, JsonTypeInfo<T> typeInfo)
         where T : class
     {
@@ -41,7 +41,7 @@ internal static class ChecksummedFile
     /// <param name="kind">The expected kind.</param>
     /// <param name="maxVersion">The newest version that this program supports.</param>
     /// <param name="typeInfo">How to read the JSON.</param>
-    /// <exception cref="DataDirectoryException">The file is damaged, or has another kind or a newer version.</exception>
+    /// <exception cref="DataDirectoryException">The file is damaged, of the wrong kind, or too new.</exception>
     public static T Decode<T>(ReadOnlySpan<byte> bytes, string name, string kind, int maxVersion, JsonTypeInfo<T> typeInfo)
         where T : class
     {

@@ -10,8 +10,8 @@ internal sealed class DataDirectory : IDisposable
 {
     private const int FileVersion = 1;
 
-    // The marker file has this version if the log is in the segment format. The first release cannot read that format,
-    // and reports a clear error when it sees this unknown version.
+    // The version of the marker file when the log is in the segment format. The driver's first release cannot read such
+    // a log. It does not know this version either, so it reports a clear error.
     private const int SegmentLogMarkerVersion = 2;
 
     private const string IdentityKind = "vectron-identity";
@@ -152,7 +152,7 @@ internal sealed class DataDirectory : IDisposable
     /// <inheritdoc />
     public void Dispose() => directoryLock.Dispose();
 
-    /// <summary>The folder of a node in <c>-data-dir</c>.</summary>
+    /// <summary>The path of a node's folder inside the <c>-data-dir</c> directory.</summary>
     public static string GetNodePath(string root, ulong nodeId) => System.IO.Path.Combine(root, $"node-{nodeId}");
 
     private static string GetIdentityPath(string path) => System.IO.Path.Combine(path, "identity.json");
@@ -225,8 +225,8 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    // A node writes the marker before it votes or acknowledges anything. The files below are created only after the
-    // marker, so if any of them exists without a marker, the marker was lost.
+    // A node writes the marker before it votes or acknowledges anything. The files checked here are created only after
+    // the marker, so if any of them exists without a marker, the marker was lost.
     private void ThrowIfMarkerLost()
     {
         if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(LegacyLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
 /// Backs up the data directory before a leader's snapshot replaces its content. The offline commands can read a backup
-/// like any data directory. Snapshots and log segments are hard-linked, so a backup is fast and needs no more space
-/// than the node used before.
+/// like any data directory. Snapshots and log segments are hard-linked, so a backup is fast and takes only the space
+/// that these files already occupied.
 /// </summary>
 internal static class DataDirectoryBackups
 {
@@ -45,8 +45,8 @@ internal static class DataDirectoryBackups
         return backupPath;
     }
 
-    // Copy the files that record the log's end first, then the log, then the snapshot. In this order, the backup is
-    // complete even if a new snapshot finishes meanwhile.
+    // First copy the files that record where the log ends, then the log, then the snapshot. This order keeps the backup
+    // complete even if the node finishes writing a new snapshot in the meantime.
     private static void CopyFiles(string target, DataDirectory directory, SnapshotStore snapshots)
     {
         var space = new FreeSpaceGuard(directory.Path);

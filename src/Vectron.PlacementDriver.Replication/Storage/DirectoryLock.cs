@@ -8,7 +8,7 @@ internal sealed class DirectoryLock : IDisposable
     private const string LockFileName = "lock";
 
     // The lock holder's process id is stored in a separate file, because other processes cannot read the locked file.
-    // The file includes the machine name, because the process id is 1 in every container.
+    // The machine name is stored with it, because the process id is 1 in every container.
     private const string HolderFileName = "lock.pid";
 
     private const int LinuxWouldBlock = 11;

@@ -80,8 +80,8 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
         }
     }
 
-    // A write blocks a pool thread, and so does each caller that waits for it. On a machine with few cores, no thread
-    // would be left to answer the other nodes.
+    // A write blocks a pool thread, and so does each caller that waits for it. Without extra threads, a machine with
+    // few cores would have no thread left to answer the other nodes.
     private static void ReserveThreads()
     {
         ThreadPool.GetMinThreads(out var workerThreads, out var completionPortThreads);

@@ -27,7 +27,7 @@ internal static partial class DurableFile
         Options = FileOptions.WriteThrough,
     });
 
-    /// <summary>Writes a whole file and replaces an existing one.</summary>
+    /// <summary>Writes a whole file. If the file already exists, it is replaced.</summary>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
         var tempPath = path + TempSuffix;
@@ -82,7 +82,7 @@ internal static partial class DurableFile
         Synchronize(directory, $"directory {path}");
     }
 
-    /// <summary>Flushes what was written to an open file to disk.</summary>
+    /// <summary>Flushes an open file to disk.</summary>
     /// <exception cref="IOException">The disk reported an error.</exception>
     public static void Synchronize(SafeFileHandle file, string name)
     {

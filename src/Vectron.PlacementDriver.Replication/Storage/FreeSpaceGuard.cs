@@ -1,18 +1,24 @@
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Keeps the log from filling its disk. The node exits while some space is left, so it can restart cleanly once the
-/// operator has freed more.
+/// Keeps the log from filling its disk. The node exits before the disk is completely full, so that it can restart
+/// cleanly once the operator has freed some space.
 /// </summary>
 internal sealed class FreeSpaceGuard
 {
     /// <summary>The number of bytes that must stay free. It is well above the size of all writes in flight.</summary>
     public const long ReservedBytes = 16 * 1024 * 1024;
 
-    /// <summary>If at least this many bytes are free, <see cref="ThrowIfDiskFull"/> reuses its result for <see cref="RecheckInterval"/>.</summary>
+    /// <summary>
+    /// If <see cref="ThrowIfDiskFull"/> finds at least this many bytes free, it does not check the disk again until
+    /// <see cref="RecheckInterval"/> has passed.
+    /// </summary>
     public const long AmpleFreeBytes = 1L << 30;
 
-    /// <summary>How long a result is reused. The log cannot write <see cref="AmpleFreeBytes"/> bytes in this time.</summary>
+    /// <summary>
+    /// How long checks are skipped after ample free space was found. This time is too short for the log to write
+    /// <see cref="AmpleFreeBytes"/> bytes.
+    /// </summary>
     public static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(100);
 
     private const long Never = long.MinValue;

@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 internal interface INodeLog : IPersistentState, IAsyncDisposable
 {
     /// <summary>
-    /// The maximum number of entries per read. An append request rarely holds more entries. Without this limit, DotNext
-    /// would read everything that a follower lacks on every heartbeat, even while the follower is down.
+    /// The maximum number of entries per read. An append request rarely holds more than this anyway. Without the limit,
+    /// every heartbeat would make DotNext read all the entries that a follower lacks, even while the follower is down.
     /// </summary>
     const int MaxEntriesPerRead = 4096;
 
@@ -38,7 +38,7 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// Copies entries into an append request until the request reaches its size limit. Returns false if a snapshot has
     /// replaced those entries.
     /// </summary>
-    /// <exception cref="OperationCanceledException">Also thrown when the log is about to be closed.</exception>
+    /// <exception cref="OperationCanceledException">The call was canceled, or the log is being closed.</exception>
     ValueTask<bool> TryCopyEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>Whether a term or a vote is being written.</summary>

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Replication.Members;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// The cluster's members as of one log entry. The entry stores the members as JSON, sorted by node id. The list's
+/// The cluster's member list as of one log entry. The entry stores the members as JSON, sorted by node id. The list's
 /// version is not stored, because it equals the entry's index.
 /// </summary>
 internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
@@ -27,7 +27,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
         bytes = ChecksummedFile.Encode(FormatName, FormatVersion, new EntryContent(sortedMembers), StorageJson.Default.EntryContent);
     }
 
-    /// <summary>The empty list of a node that has not been admitted yet.</summary>
+    /// <summary>The empty member list, which a node uses until it is admitted.</summary>
     public static MemberConfiguration Empty { get; } = new([]);
 
     /// <summary>

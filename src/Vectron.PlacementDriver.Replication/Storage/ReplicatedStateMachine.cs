@@ -19,11 +19,14 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// much as writing the log.
 /// </para>
 /// <para>
-/// The time spent applying entries also triggers snapshots. A restart must replay the log, and that can be slow even
-/// for a few entries, because they may place a million shards. A snapshot is due when the apply time exceeds both
-/// <see cref="ReplayTimeLimit"/> and the duration of the last snapshot. For a large state, the limit drops to
-/// <see cref="IdleReplayTimeLimit"/> after 30 seconds without a snapshot, or after ten times the last snapshot's
-/// duration if that is longer. This lets an idle cluster restart quickly.
+/// The time spent applying entries also triggers snapshots. A restart must replay the log, and that can be slow: just a
+/// few entries may place a million shards. So a snapshot is due when applying the entries since the last snapshot took
+/// longer than <see cref="ReplayTimeLimit"/>, and also longer than it took to write that snapshot.
+/// </para>
+/// <para>
+/// A lower limit, <see cref="IdleReplayTimeLimit"/>, lets an idle cluster restart quickly. It applies if the last
+/// snapshot is both large and old. A snapshot is old when its age is at least 30 seconds and at least ten times the
+/// time it took to write.
 /// </para>
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
@@ -95,7 +98,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>Completes when the snapshot that is being written, if any, is on disk or has failed.</summary>
     public Task PendingSnapshot => Volatile.Read(ref pendingSnapshot);
 
-    /// <summary>Deletes the snapshots below an index, which the log no longer needs.</summary>
+    /// <summary>Deletes the snapshots below the given index. The log no longer needs them.</summary>
     public void DeleteSnapshotsBelow(long index) => snapshots.DeleteBelow(index);
 
     /// <summary>Requests a snapshot after the next entry, regardless of the snapshot interval.</summary>

@@ -8,7 +8,9 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <param name="Index">The index of the last entry that the snapshot covers; always positive.</param>
 /// <param name="Term">That entry's term.</param>
 /// <param name="Length">The size in bytes of the state that follows the header.</param>
-/// <param name="Checksum">A SHA-256 over the other header fields plus the hash of the state, as 64 lower-case hex digits.</param>
+/// <param name="Checksum">
+/// A SHA-256 hash, as 64 lower-case hex digits. Its input consists of the other header fields and the state's own hash.
+/// </param>
 internal sealed record SnapshotFileHeader(long Index, long Term, long Length, string Checksum)
 {
     /// <summary>The size of the header in bytes.</summary>

@@ -49,7 +49,7 @@ internal sealed class SnapshotStore
     public string CreateUnfinishedPath() =>
         Path.Combine(directory, Guid.NewGuid().ToString("N") + DurableFile.TempSuffix);
 
-    /// <summary>Whether the disk can hold this many more bytes and still has enough room for the log.</summary>
+    /// <summary>Whether the disk would still have enough room for the log after this many bytes are written.</summary>
     public bool HasRoomFor(long bytes) => space.HasRoomFor(bytes);
 
     /// <summary>Writes a captured state and makes it the current snapshot, unless a newer one exists by then.</summary>
@@ -91,7 +91,7 @@ internal sealed class SnapshotStore
     }
 
     /// <summary>
-    /// Opens the current snapshot, or returns null if it does not have this index. The stream stays readable even if
+    /// Opens the current snapshot if it has the given index; otherwise returns null. The stream stays readable even if
     /// the file is deleted.
     /// </summary>
     public FileStream? OpenCurrent(long index) =>

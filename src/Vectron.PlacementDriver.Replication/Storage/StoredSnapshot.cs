@@ -4,7 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>A snapshot file, which the log sends to followers unchanged, including its header.</summary>
+/// <summary>A snapshot file. The whole file, including its header, is sent to followers unchanged.</summary>
 internal sealed class StoredSnapshot(string path, long index, long term) : ISnapshot
 {
     /// <summary>The path of the file.</summary>

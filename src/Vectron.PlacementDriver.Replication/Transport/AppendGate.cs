@@ -58,8 +58,8 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         PeerRequestValidator.Validate(request);
         if (isInstalling && request.Term >= engine.Term)
         {
-            // Answer at once, so that the leader knows that this node is alive. This node cannot vote for another node
-            // until the snapshot is installed.
+            // A snapshot is being installed. Answer without waiting for it, so that the leader knows that this node is
+            // alive. The leader can rely on that answer: this node cannot vote for anyone else during the installation.
             return new AppendEntriesResponse { Term = engine.Term, Outcome = AppendOutcome.Rejected, LastIndex = engine.LastIndex };
         }
 
@@ -77,9 +77,9 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
 
             var result = await engine.ReceiveEntriesAsync(caller, request, overlap);
 
-            // After a log mismatch, the leader continues from the index in the response, so return the commit index.
-            // Otherwise the leader would go back only one entry per replication round. That is slow, because each round
-            // takes a second while another member is unresponsive.
+            // If the logs do not match, return the commit index, so that the leader jumps straight back to that index.
+            // Otherwise the leader would go back only one entry per replication round. That would be slow, because a
+            // round takes a full second whenever another member is unresponsive.
             var isMismatch = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term
                 && request.PrevIndex <= result.Value.LastIndex;
             return new AppendEntriesResponse

@@ -4,11 +4,14 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Describes the entries of an append that this node already has, so that they are skipped. DotNext writes the
-/// entries that it is given and truncates the rest of the log without checking for a conflict, so a repeated or late
-/// append would remove acknowledged entries. Entries with a matching index and term are skipped (Raft's Log Matching
-/// property). Entries up to the commit index are skipped too, because every newer leader has them (Raft's Leader
-/// Completeness property). <see cref="HistoryCheck"/> verifies that the leader really has the committed entries.
+/// Describes which entries in an append request are already in this node's log. These entries must be skipped, because
+/// DotNext writes the entries that it is given and truncates the rest of the log without checking for a conflict. A
+/// repeated or late request would otherwise remove acknowledged entries.
+/// <para>
+/// Entries with a matching index and term are skipped (Raft's Log Matching property). Entries up to the commit index
+/// are skipped too, because every newer leader has them (Raft's Leader Completeness property).
+/// <see cref="HistoryCheck"/> verifies that the leader really has the committed entries.
+/// </para>
 /// </summary>
 /// <param name="SkippedCount">The number of entries in the request that this node already has.</param>
 /// <param name="PrevIndex">The index before the first entry that is missing from this node's log.</param>

@@ -13,7 +13,7 @@ using LogEntry = Vectron.PlacementDriver.Protocol.Peer.V1.LogEntry;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends entries to one member, in requests of about one <see cref="PeerChannel.ChunkSize"/>, each with its own
+/// Sends entries to one member. Each request holds about <see cref="PeerChannel.ChunkSize"/> bytes and has its own
 /// deadline. The entries are copied first, because the log may unmap their pages after the read. DotNext's periodic
 /// replication rounds and the <see cref="FollowerReplicator"/> both send through this class. This keeps all requests in
 /// order, and keeps a round from resending what the replicator has sent. The peer checks each request's position in the
@@ -36,8 +36,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public event Action? RequestCompleted;
 
     /// <summary>
-    /// When this leader sent the latest append request that the member answered without reporting a newer term. The
-    /// member still accepted this leader at that time.
+    /// The send time of the latest confirmed append request. A request is confirmed if the member's response reports no
+    /// newer term. So at that time, the member still accepted this node as its leader.
     /// </summary>
     public long LastConfirmedSendTimestamp => progress.LastConfirmedSendTimestamp;
 
@@ -129,8 +129,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
 
         // Read the entries before taking the send lock, to avoid a deadlock. A DotNext round may hold the log's read
-        // lock while it waits for the send lock. If the log's cleanup is waiting for that round, the log blocks all new
-        // readers.
+        // lock while it waits for the send lock. If the log's cleanup is waiting for that read lock, the log blocks all
+        // new readers. A read under the send lock would then wait forever.
         var request = new AppendEntriesRequest { Term = term, PrevIndex = lastSent.Index, PrevTerm = lastSent.Term };
         var hasEntriesInLog = engine.LastIndex is var lastIndex && lastIndex <= lastSent.Index
             || await engine.ReadEntriesAsync(lastSent.Index + 1, lastIndex, request, cancellationToken);

@@ -26,7 +26,8 @@ internal sealed class AppendStream : IDisposable
     /// <summary>Wraps a call that has just been started.</summary>
     /// <param name="call">The call; disposed of with this stream.</param>
     /// <param name="timeout">
-    /// How long a response may take, counted from its append or from the previous response, whichever is later.
+    /// How long to wait for each response. The wait starts when the append is queued or when the previous response
+    /// arrives, whichever is later.
     /// </param>
     /// <param name="time">The clock for the timeout.</param>
     public AppendStream(

@@ -18,7 +18,9 @@ internal static class AppendStreamReceiver
     /// <param name="responses">The responses to the leader.</param>
     /// <param name="appendAsync">Handles one append, which may consist of several merged requests.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
-    /// <exception cref="RpcException"><paramref name="appendAsync"/> refused an append; the stream has then ended.</exception>
+    /// <exception cref="RpcException">
+    /// <paramref name="appendAsync"/> refused an append, which ends the stream.
+    /// </exception>
     public static async Task RunAsync(
         IAsyncStreamReader<AppendEntriesRequest> requests, IAsyncStreamWriter<AppendEntriesResponse> responses,
         Func<AppendEntriesRequest, Task<AppendEntriesResponse>> appendAsync, CancellationToken cancellationToken)

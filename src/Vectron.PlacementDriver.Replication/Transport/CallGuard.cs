@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Accepts a peer's call only if each node knows the other's current incarnation (the random id of its data directory).
-/// A node that lost its directory has a new incarnation, so it can neither receive nor make calls as the old one.
+/// A node that lost its directory has a new incarnation, so it cannot make or receive calls under its old identity.
 /// </summary>
 internal sealed class CallGuard(LocalPeer local, ILogger logger)
 {

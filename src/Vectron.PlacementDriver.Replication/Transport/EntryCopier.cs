@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Copies entries into an append request until the request holds about <see cref="PeerChannel.ChunkSize"/> bytes. The
-/// result is false if a snapshot has replaced those entries.
+/// result is false if the entries cannot be copied because a snapshot has replaced them.
 /// </summary>
 internal sealed class EntryCopier(AppendEntriesRequest request) : ILogEntryConsumer<IRaftLogEntry, bool>
 {

@@ -98,7 +98,7 @@ internal sealed class FollowerProgress
     /// <param name="Term">The entry's own term, which is never above the leader's.</param>
     public readonly record struct LogPosition(long LeaderTerm, long Index, long Term)
     {
-        /// <summary>Whether this position has a newer leader term, or the same term and a higher index.</summary>
+        /// <summary>Whether this position has a newer leader term, or a higher index in the same leader term.</summary>
         public bool IsAfter(LogPosition other) =>
             LeaderTerm > other.LeaderTerm || (LeaderTerm == other.LeaderTerm && Index > other.Index);
     }

@@ -20,8 +20,8 @@ internal static class HistoryCheck
             return null;
         }
 
-        // Logs that agree on an entry also agree on all earlier entries, so compare only the term of the request's last
-        // entry that this node has committed.
+        // Logs that agree on an entry also agree on all earlier entries, so it is enough to compare one term. Of the
+        // request's entries, use the last one whose index this node has committed.
         var committedCount = (int)Math.Min(commitIndex - request.PrevIndex, request.Entries.Count);
         var term = committedCount == 0 ? request.PrevTerm : request.Entries[committedCount - 1].Term;
         return await FindConflictAsync(engine, request.PrevIndex + committedCount, term, leaderNodeId, cancellationToken)

@@ -22,8 +22,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public string ClusterUid => directory.BoundClusterUid ?? string.Empty;
 
     /// <summary>
-    /// The names of sibling directories that belong to other nodes and are not in use. Empty unless this node's data
-    /// directory is new.
+    /// The names of other nodes' data directories that are in the same parent folder as this node's and are not in use.
+    /// Empty unless this node's data directory is new.
     /// </summary>
     public string UnusedSiblingDirectories => directory.UnusedSiblingNames;
 
@@ -52,7 +52,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public GrpcChannel Connect(ulong nodeId, PeerAddress address) =>
         PeerConnection.Open(nodeId, address, options.Timings, options.ConfigureTls, options.ConnectCallback);
 
-    /// <summary>Returns the identities of both ends for a call to a peer.</summary>
+    /// <summary>Identifies the caller (this node) and the recipient of a call to a peer.</summary>
     public PeerCaller CreateCallerFor(PeerIdentity peer) => new(
         ClusterNumber, ClusterUid, Identity.NodeId, Identity.Incarnation, members.Current.Version, peer.NodeId, peer.Incarnation);
 

@@ -40,7 +40,8 @@ internal static class PeerCallFailure
         EnumerateCauses(failure).Any(cause => cause is AuthenticationException { InnerException: null }
             && cause.Message.Contains("frame", StringComparison.Ordinal));
 
-    // A TLS listener answers plain text with this error. In the first release, nodes just close the connection.
+    // A TLS listener answers plain text with INADEQUATE_SECURITY. A node that runs the first release just closes the
+    // connection instead.
     private static bool IsTlsRequiredByPeer(RpcException failure) =>
         EnumerateCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity })
         || failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
@@ -54,8 +55,8 @@ internal static class PeerCallFailure
     }
 
     /// <summary>
-    /// Returns why this node rejected the other node's certificate, without the messages of the wrapping exceptions.
-    /// Returns null for any other failure.
+    /// Returns why this node rejected the other node's certificate; null for any other failure. The result is the
+    /// message of the authentication exception alone, without the messages of the outer exceptions.
     /// </summary>
     public static string? FindCertificateRejection(RpcException failure) => EnumerateCauses(failure).OfType<AuthenticationException>().FirstOrDefault()?.Message;
 }

@@ -7,8 +7,8 @@ using Client = Vectron.PlacementDriver.Protocol.Peer.V1.PeerService.PeerServiceC
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// The connections to one peer and the calls over them, each with its own deadline. There are two connections, so that
-/// snapshots, reads and proposals never delay a vote or a heartbeat. Failed calls throw an <see cref="RpcException"/>.
+/// Makes calls to one peer. Each call has its own deadline. The channel uses two connections, so that snapshots, reads
+/// and proposals never delay a vote or a heartbeat. Failed calls throw an <see cref="RpcException"/>.
 /// </summary>
 internal sealed class PeerChannel : IPeerCalls, IDisposable
 {
@@ -52,8 +52,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         CallAsync(options => controlClient.VoteAsync(request, options), deadline, cancellationToken);
 
     /// <summary>
-    /// Sends entries or a heartbeat. The next call may start before the response has arrived: requests reach the peer
-    /// in the order of the calls.
+    /// Sends entries or a heartbeat. The caller need not wait for the response before calling again. Requests reach the
+    /// peer in the order of the calls.
     /// </summary>
     public async Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken) =>
         await GetOrOpenStream().SendAsync(request).WaitAsync(cancellationToken);
@@ -77,7 +77,9 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         (await CallAsync(options => controlClient.AskTermAsync(EmptyAskTermRequest, options), timings.AppendTimeout, cancellationToken)).Term;
 
     /// <summary>Asks the leader for the index that a linearizable read must wait for.</summary>
-    /// <param name="term">This node's term, sampled after all waiting reads have arrived.</param>
+    /// <param name="term">
+    /// This node's term. The caller must fetch it after the arrival of every read that will use the result.
+    /// </param>
     /// <param name="deadline">How long the leader may take.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">

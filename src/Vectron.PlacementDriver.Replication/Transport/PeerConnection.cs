@@ -16,7 +16,7 @@ internal static class PeerConnection
         {
             ConnectCallback = (context, cancellationToken) => ConnectAsync(dial ?? DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
 
-            // This limit includes the TLS handshake, which needs extra round trips and CPU time.
+            // This timeout also covers the TLS handshake. It is doubled because of the extra round trips and CPU time.
             ConnectTimeout = configureTls is null ? Timeout.InfiniteTimeSpan : timings.ConnectTimeout * 2,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
@@ -38,10 +38,10 @@ internal static class PeerConnection
             });
     }
 
-    // With a connect callback, the gRPC library leaves connections to HttpClient. The library's own connection handling
-    // can hang permanently, with every call waiting for a connection that is never opened. That happens if a connection
-    // is closed right after it was accepted, for example by a proxy whose target is down, while another call needs a
-    // connection.
+    // When a connect callback is set, the gRPC library lets HttpClient manage the connections. This avoids the
+    // library's own connection handling, which can hang permanently: every call waits for a connection that is never
+    // opened. The hang occurs if a connection is accepted and immediately closed while another call needs a connection.
+    // For example, a proxy closes connections in this way when its target is down.
     private static async ValueTask<Stream> ConnectAsync(
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan connectTimeout, CancellationToken cancellationToken)
     {

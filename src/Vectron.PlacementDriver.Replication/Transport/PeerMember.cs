@@ -21,8 +21,9 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVotingMember
 {
     // In each replication round, DotNext waits until a majority has responded, and commits the median index of those
-    // responses. With more members than this limit, that is safe only if each response acknowledges all entries of the
-    // round. A response to a snapshot, or to part of a long list of entries, is partial: it acknowledges only some.
+    // responses. A response is partial if it acknowledges only some of the round's entries. This happens when the
+    // member was sent a snapshot, or only part of a long list of entries. If the cluster has more members than this
+    // limit, it is not safe to count partial responses towards a commit.
     private const int MaxMembersForPartialResponses = 3;
 
     private readonly RaftEngine engine;
@@ -103,20 +104,20 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     public void MarkAsRemoved() => isRemoved = true;
 
     /// <summary>
-    /// The send timestamp of the latest append that this member answered; see
+    /// When this node sent the latest append request that the member answered; see
     /// <see cref="AppendSender.LastConfirmedSendTimestamp"/>.
     /// </summary>
     public long LastConfirmedSendTimestamp => appendSender?.LastConfirmedSendTimestamp ?? long.MaxValue;
 
-    /// <summary>The last entry that this member is known to have on disk in the current leader's term.</summary>
+    /// <summary>The index of the last entry of this leader's log that the member is known to have on disk.</summary>
     public long MatchIndex => appendSender?.MatchIndex ?? long.MaxValue;
 
     ulong IVotingMember.NodeId => Identity.NodeId;
 
     // Tells DotNext where to start its next replication round. If a follower is far behind, a round sends only part of
-    // the missing entries, and the pipeline sends the rest. The next round must skip the entries that the pipeline has
-    // delivered. Otherwise every round would be partial: it would not count towards a commit, and it would wait for
-    // unresponsive nodes.
+    // the missing entries. Our own ReplicationPipeline sends the rest, so the next round must skip the entries that the
+    // pipeline has delivered. Otherwise the follower's response would be partial in every round. It would not count
+    // towards a commit, so the round would have to wait for other nodes, even unresponsive ones.
     ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
     {
         get
@@ -130,7 +131,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                 replicationState.NextIndex = startIndex;
             }
 
-            // After a refused append there is no sent index, so DotNext can go back as far as it needs to.
+            // Skip the entries that were already delivered. After the member refuses an append, GetSentIndex returns
+            // null. Nothing is skipped then, so DotNext can go back in the log as far as it needs to.
             if (engine.Members.Count > MaxMembersForPartialResponses && appendSender?.GetSentIndex(term) is { } sentIndex)
             {
                 replicationState.NextIndex = Math.Max(replicationState.NextIndex, Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);

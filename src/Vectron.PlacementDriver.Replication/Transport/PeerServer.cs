@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// The gRPC service that peers call on the Raft address. Each error status names the node and the reason. Register it
-/// as a singleton, with no limit on the size of received messages.
+/// The gRPC service that peers call on the Raft address. Its errors name the node and give the reason. Register the
+/// service as a singleton, with no limit on the size of received messages.
 /// </summary>
 internal sealed class PeerServer(
     RaftEngine engine, ElectionControl elections, LocalPeer local, CallGuard guard, AppendGate gate, SnapshotReceiver snapshotReceiver,

@@ -117,7 +117,7 @@ internal sealed class SnapshotReceiver(
         {
             var reason = $"the disk has no room for the snapshot: installing it needs {neededBytes} bytes in addition to the log. Free some space";
 
-            // "Not taken" means that this node refused the leader's snapshot.
+            // Refuse the leader's snapshot.
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
         }

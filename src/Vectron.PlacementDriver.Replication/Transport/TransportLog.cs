@@ -41,6 +41,7 @@ internal static partial class TransportLog
     public static partial void StrangerCalls(
         ILogger logger, string from, ulong nodeId, string claimed, PeerAddress address, string initialMembers);
 
+    // A new cluster is starting for the first time, and some of its initial members are not ready yet.
     [LoggerMessage(2010, LogLevel.Warning, "First start of {Members}: waiting for {Waiting}")]
     public static partial void FirstStartWaits(ILogger logger, string members, string waiting);
 
@@ -52,6 +53,7 @@ internal static partial class TransportLog
         "only supplies this node's address: correct the setting, and change members with 'vectron-pd members'")]
     public static partial void InitialMembersIgnored(ILogger logger, string given, string members);
 
+    // This node refused the leader's snapshot, for example because its disk is full.
     [LoggerMessage(2013, LogLevel.Error, "The leader's snapshot of index {Index} cannot be received: {Reason}")]
     public static partial void SnapshotNotTaken(ILogger logger, long index, string reason);
 }

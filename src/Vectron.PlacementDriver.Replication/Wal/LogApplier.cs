@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// Applies committed entries to the state machine in order, and wakes the callers that wait for those entries. The work
-/// runs on the first thread that calls <see cref="Signal"/>.
+/// Applies committed entries to the state machine in order, and wakes the callers that wait for those entries. This
+/// class has no thread of its own: a thread that calls <see cref="Signal"/> does the work, unless another thread is
+/// already doing it.
 /// </summary>
 /// <param name="stateMachine">The state machine, already restored.</param>
 /// <param name="findCommittedEntry">Returns the entry at an index once it is committed and on this node's disk; null before that.</param>

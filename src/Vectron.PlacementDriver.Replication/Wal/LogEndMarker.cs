@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
 /// A small file that records the log's last known end position and the last applied index. Only the first write is
-/// flushed, so the file may be out of date after a power failure. A log that ends before the recorded position was
-/// truncated.
+/// flushed, so the file may be out of date after a power failure. If the log ends before the recorded position, the log
+/// has been truncated.
 /// </summary>
 internal sealed class LogEndMarker : IDisposable
 {

@@ -10,14 +10,17 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
 /// The segment files of the log. Each file is named after its byte position in the log and is only ever appended to,
-/// one <see cref="LogFrame"/> per write. A write is on disk when it returns.
+/// one <see cref="LogFrame"/> per write. A write does not return until its frame is on disk.
 /// </summary>
 /// <remarks>
-/// Only the last frame can be incomplete after a power failure, because each write waits for the previous write. That
-/// frame was never acknowledged, so it is removed. Any other invalid frame means that the log is corrupt. The last
-/// frame may also look valid although its write failed, because the kernel keeps the frame in the page cache until the
-/// next boot. Rewriting that frame in place may not get it onto the disk, so its file is replaced with a copy when the
-/// log is opened.
+/// Only the last frame can be incomplete after a power failure, because each write waits for the previous write. An
+/// incomplete last frame was never acknowledged, so it is removed. Any other invalid frame means that the log is
+/// corrupt.
+/// <para>
+/// If a write fails, the kernel keeps the frame in the page cache until the next boot. So the last frame may look valid
+/// without being on disk, and rewriting it in place might not fix that. Instead, when the log is opened, the file that
+/// holds such a frame is replaced with a fresh copy.
+/// </para>
 /// </remarks>
 internal sealed class LogSegments : IDisposable
 {
@@ -227,7 +230,10 @@ internal sealed class LogSegments : IDisposable
         }
 
         EndPosition = position + validLength;
-        var isOldestSegmentLost = validLength == 0 && segments.Count == 0 && position > 0; // Earlier files are deleted only after this one has a frame.
+
+        // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining
+        // file must have a valid frame.
+        var isOldestSegmentLost = validLength == 0 && segments.Count == 0 && position > 0;
         if (isLast && EndPosition < knownEndPosition && validLength > 0 && validLength == bytes.Length)
         {
             throw DataDirectoryException.CreateForDamage($"the last {knownEndPosition - EndPosition} bytes of the log are lost: {GetSegmentPath(EndPosition)} is missing, or {path} was truncated");

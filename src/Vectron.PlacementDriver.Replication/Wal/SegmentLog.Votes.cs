@@ -50,9 +50,9 @@ internal sealed partial class SegmentLog
         return ValueTask.CompletedTask;
     }
 
-    // Returns the candidate that this node will probably vote for. DotNext stores the term first and the vote second,
-    // so storing the predicted vote with the term saves the second write. DotNext still decides whether to grant the
-    // vote, and a stored vote that is never granted is harmless.
+    // Returns the candidate that this node will probably vote for. DotNext, the Raft library, stores the term and
+    // the vote in two separate writes. Storing the predicted vote along with the term makes the second write
+    // unnecessary. DotNext still decides whether to grant the vote. A stored vote that is never granted is harmless.
     private ClusterMemberId? PredictVote(long term) =>
         Volatile.Read(ref expectedCandidate) is { } candidate && candidate.Term == term && term > content.Vote.Term
         && (candidate.LastTerm, candidate.LastIndex).CompareTo((content.LastTerm, content.LastIndex)) >= 0

@@ -57,8 +57,8 @@ internal sealed partial class SegmentLog
             {
                 BeginWriting();
 
-                // Clear the flag inside the lock. If the disk stalls, at most one more background write then waits for
-                // the lock, instead of one write per entry.
+                // Clear isWriteScheduled only after taking the lock. That way, if the disk stalls, at most one
+                // background write is waiting for the lock, instead of one write per entry.
                 Volatile.Write(ref isWriteScheduled, 0);
                 WritePending();
                 CompactLog();
@@ -104,8 +104,8 @@ internal sealed partial class SegmentLog
         return count;
     }
 
-    // The caller must hold the write lock. After a failed write the end of the log is unknown, so no further write is
-    // allowed.
+    // The caller must hold the write lock. If isWriting is still set, an earlier write failed before it could clear the
+    // flag. The end of the log is then unknown, so no further write is allowed.
     private void BeginWriting()
     {
         if (isWriting)
@@ -175,7 +175,8 @@ internal sealed partial class SegmentLog
         }
     }
 
-    // Snapshots are written in the background. The entries that they replace are removed after the next write.
+    // Removes the entries that the latest snapshot replaces. Snapshots are created in the background, so this method
+    // checks for a new one after each write to the log.
     private void CompactLog()
     {
         // Skip a snapshot that is still being installed.

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
 /// Manages the scheduled backup files of one node. The folder may also hold other nodes' backups and unrelated files,
-/// so only files with this node's name pattern are touched. Names start with the time, so the newest backup sorts last.
+/// so only files with this node's name pattern are touched. File names start with the time, so a directory listing
+/// shows the newest backup last.
 /// </summary>
 internal sealed partial class BackupFolder(string path, ulong nodeId)
 {
@@ -17,7 +18,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     private const string UnfinishedSuffix = ".unfinished";
     private const int BufferBytes = 1 << 20;
 
-    // The cluster's identity is on the second line of a backup, which ends well within this many bytes.
+    // The cluster's identity is on the second line of a backup. The first two lines are much shorter than this limit.
     private const int MaxHeaderBytes = 1 << 20;
 
     /// <summary>Returns the time of this node's newest backup of a cluster; null if there is no backup.</summary>
@@ -78,7 +79,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         }
     }
 
-    // Compares hashes instead of reading the state back, which would double the node's memory use.
+    // Only compares hashes. Loading the state from the file would double the node's memory use.
     private static void VerifyFile(string file, PlacementSnapshot state)
     {
         using var input = File.OpenRead(file);

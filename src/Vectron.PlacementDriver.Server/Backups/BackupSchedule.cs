@@ -57,8 +57,8 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // Skip an empty cluster, which is the only kind that has no obstacle to a restore. The cluster may be waiting
-        // for a restore, and its empty backup would become the newest file in the folder.
+        // Do not back up an empty cluster. It may be waiting for a restore, and its empty backup would become the
+        // newest file in the folder. A cluster counts as empty if a backup could be restored into it.
         if (RestoreRule.FindObstacle(replication.Current) is null)
         {
             SetAgeOrigin(time.GetUtcNow());
@@ -96,8 +96,8 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
-    // The schedule continues from the newest file, so that frequent restarts neither skip backups nor cause all the old
-    // backups to be deleted.
+    // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
+    // would either prevent backups, or create so many that all the older backups would be deleted.
     private bool IsBackupDue(BackupFolder backups, ClusterIdentity cluster)
     {
         newestBackupTime ??= backups.FindNewestBackupTime(cluster);

@@ -10,7 +10,10 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
-/// <content>Restores a backup: each part becomes a command in the log, and the last command assembles the parts.</content>
+/// <content>
+/// Restores a backup, which is uploaded in parts. Each part becomes a command in the log, and a final command assembles
+/// the parts.
+/// </content>
 internal sealed partial class BackupService
 {
     /// <inheritdoc/>

@@ -22,8 +22,8 @@ internal static class LibraryMetrics
 
     /// <summary>Returns the export configuration for an instrument of any meter; null to use the defaults.</summary>
     public static MetricStreamConfiguration? ConfigureView(Instrument instrument) =>
-        // Drop this Kestrel metric: it is updated twice per call with four labels, and requests never wait in that
-        // queue.
+        // Drop Kestrel's count of queued requests, because requests never wait in Kestrel's queue. The metric is also
+        // costly: it has four labels and is updated twice per call.
         instrument.Name == "kestrel.queued_requests" ? MetricStreamConfiguration.Drop
         : Array.Exists(HighCardinalityPrefixes, name => instrument.Name.StartsWith(name, StringComparison.Ordinal)) ? null
         : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? new() { CardinalityLimit = MaxSeries }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Recent problems on this node that only an operator can fix. <c>vectron-pd doctor</c> and the page show these
+/// Recent problems on this node that only an operator can fix. <c>vectron-pd doctor</c> and the web page show these
 /// notices, no matter which node they connect to.
 /// </summary>
 internal sealed class OperatorNotices(TimeProvider time)

@@ -16,8 +16,8 @@ internal sealed class SchedulingMetrics
     {
         this.replication = replication;
         var meter = meters.Create(ServerMetrics.MeterName);
-        meter.CreateObservableGauge("vectron.pd.moves", ObserveMoves, "{move}", "Moves of replicas in progress, by kind.");
-        meter.CreateObservableGauge("vectron.pd.reshapes", ObserveReshapes, "{reshape}", "Splits and merges of shards in progress, by kind.");
+        meter.CreateObservableGauge("vectron.pd.moves", ObserveMoves, "{move}", "Replica moves in progress, by kind.");
+        meter.CreateObservableGauge("vectron.pd.reshapes", ObserveReshapes, "{reshape}", "Shard splits and merges in progress, by kind.");
         meter.CreateObservableGauge("vectron.pd.scheduling.paused", ObservePauses, description: "1 while an operator has paused a kind of scheduling, by kind.");
         meter.CreateObservableGauge(
             "vectron.pd.frozen", () => replication.Current.Freeze is null ? 0 : 1, description: "1 while the cluster is frozen because its state may be out of date.");

@@ -64,7 +64,7 @@ internal static class HealthProbe
         return response.IsSuccessStatusCode ? ServerExitCode.Ok : ServerExitCode.Unexpected;
     }
 
-    // A node explains why it is not ready only to authenticated callers. So the probe presents the node's own
+    // Only authenticated callers are told why a node is not ready. So the probe presents the node's own
     // certificate if that file is readable, and calls anonymously otherwise.
     private static X509Certificate2? TryLoadCertificate(SettingReader reader)
     {

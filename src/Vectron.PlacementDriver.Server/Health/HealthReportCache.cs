@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// </summary>
 internal sealed class HealthReportCache(TimeProvider time)
 {
-    // For periodic readers, a report stays valid for its build time multiplied by this factor. This limits the time
-    // spent building reports to 5% of one core.
+    // GetRecent reuses a report until it expires. Its lifetime is its build time multiplied by this factor. This limits
+    // the time spent building reports to 5% of one core.
     private const int LifetimeFactor = 20;
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
@@ -37,7 +37,8 @@ internal sealed class HealthReportCache(TimeProvider time)
     }
 
     /// <summary>
-    /// Returns a recent health report. In a large cluster it may describe a snapshot that is a few seconds older.
+    /// Returns a recent health report. In a large cluster, the report may be a few seconds older than the given
+    /// snapshot.
     /// </summary>
     public EvaluatedState GetRecent(PlacementSnapshot snapshot)
     {

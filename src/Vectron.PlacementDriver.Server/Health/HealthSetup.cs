@@ -13,7 +13,9 @@ internal static class HealthSetup
     // Some load balancers send HEAD requests.
     private static readonly string[] ProbeMethods = [HttpMethods.Get, HttpMethods.Head];
 
-    /// <summary>Registers readiness, the gRPC health service, and the reports and logs of the cluster's health.</summary>
+    /// <summary>
+    /// Registers the readiness check, the gRPC health service, and the services that report and log cluster health.
+    /// </summary>
     public static IServiceCollection AddNodeHealth(this IServiceCollection services)
     {
         services.AddSingleton<ReadinessChecker>().AddSingleton<HealthReportCache>().AddHostedService<WorkerHealthMonitor>();

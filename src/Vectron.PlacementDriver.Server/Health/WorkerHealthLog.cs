@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Server.Page;
 namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>
-/// Logs the workers whose health changes from one state to the next. If many workers change at once, only the first few
-/// are named and the rest are counted.
+/// Logs changes in the workers' health, by comparing each cluster state with the previous one. If many workers change
+/// at once, only the first few are named and the rest are counted.
 /// </summary>
 /// <param name="initialState">The initial state. Only changes after this state are logged.</param>
 /// <param name="time">The clock.</param>
@@ -26,8 +26,8 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     private readonly Dictionary<string, int> loggedCounts = [];
     private readonly Dictionary<string, int> suppressedCounts = [];
 
-    // Workers whose recovery has not been logged yet. The previous state alone does not identify them, because a
-    // restarted worker is Joining before it is Up.
+    // Workers that became unhealthy and are not Up again yet. Comparing two consecutive states is not enough to detect
+    // a recovery, because a restarted worker passes through Joining on its way to Up.
     private readonly HashSet<ulong> unhealthyWorkerIds = [.. initialState.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id)];
 
     private PlacementSnapshot previousState = initialState;

@@ -37,7 +37,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
         };
         if (target is { CaFile: null } and not { CertificateFile: null, TokenFile: null })
         {
-            errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert or -token-file: these flags only work with TLS");
+            errors.Add(values[NodeSettings.TlsCa], "must be set if -tls-cert or -token-file is set: those two flags only work with TLS");
         }
         else if (target.CertificateFile is null != target.KeyFile is null)
         {

@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// Protects the node from connections that cause load without making calls. A connection that sends many control frames
 /// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). If connections
 /// from one address keep flooding the node, or keep ending early without an answered call, new connections from that
-/// address are served with an increasing delay. Open connections are not affected, so other clients behind the same
-/// address keep working.
+/// address are served with an increasing delay. This delay does not apply to connections that are already open, so
+/// other clients behind the same address keep working.
 /// </summary>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
@@ -66,8 +66,9 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     }
 
     /// <summary>
-    /// Middleware that adds to a connection's frame budget for each answered call. Skips calls to the placement service:
-    /// <see cref="RpcInterceptor"/> adds their budget, because it already runs code when they end.
+    /// Middleware that increases a connection's frame budget for each answered call. It skips calls to the placement
+    /// service. For those, <see cref="RpcInterceptor"/> increases the budget, because it already runs code at the end
+    /// of each call.
     /// </summary>
     public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next) =>
         context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : InvokeAndAddBudgetAsync(context, next);
@@ -165,7 +166,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     {
         private const double StrikeDecayPerSecond = 1;
 
-        // Limits memory use: the data that delayed connections send stays buffered.
+        // Limits memory use: while a connection waits, everything that its client sends stays in a buffer.
         private const int MaxWaitingConnections = 16;
 
         private readonly Lock sync = new();

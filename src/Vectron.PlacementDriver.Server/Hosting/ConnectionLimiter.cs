@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Immediately closes connections over the limit. All listeners share the limit, because they share the process's file
-/// descriptors, and the Raft log needs free descriptors for every flush. Clients get a lower limit, so that the
-/// other nodes and health checks still get through.
+/// Closes a new connection at once if too many are already open. All listeners share one limit, because they share the
+/// process's file descriptors, and the Raft log needs free descriptors for every flush. Clients get a lower limit, so
+/// that the other nodes and health checks still get through.
 /// </summary>
 internal sealed class ConnectionLimiter(RefusalLog refusalLog)
 {

@@ -3,8 +3,8 @@ using System.IO.Pipelines;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Counts the bytes sent on a connection for its <see cref="FrameBudget"/>: a client that receives a lot of data has to
-/// send many window updates.
+/// Counts the bytes sent to a client and reports them to the connection's <see cref="FrameBudget"/>. The budget grows
+/// with these bytes, because a client that receives a lot of data has to send many HTTP/2 window updates.
 /// </summary>
 /// <param name="inner">The underlying writer.</param>
 /// <param name="budget">Limits the frames that the client may send.</param>

@@ -6,10 +6,11 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// to the client, because the client acknowledges those bytes with window updates. Only the connection's reader may
 /// spend the budget; any thread may add to it.
 /// <para>
-/// A stream reset costs more than other frames. It wastes the work on its call, and frees a stream slot, so a client
-/// could use resets to start any number of calls. But well-behaved clients also reset each call whose deadline passes,
-/// and reset hundreds at once when this node stalls. So a connection gets one free reset for each recently answered
-/// call. Resetting a call that has been running for a while is also free, because that call did occupy its stream slot.
+/// A stream reset costs more than other frames. It cancels a call, so the work already done for that call is wasted. It
+/// also frees a stream slot, so a client could use resets to start any number of calls. But well-behaved clients also
+/// reset each call whose deadline passes, and reset hundreds at once when this node stalls. So a connection gets one
+/// free reset for each recently answered call. Resetting a call that has been running for a while is also free, because
+/// that call did occupy its stream slot.
 /// </para>
 /// </summary>
 internal sealed class FrameBudget(TimeProvider time)
@@ -29,7 +30,8 @@ internal sealed class FrameBudget(TimeProvider time)
     // Covers two window updates, a ping acknowledgement and one spare frame.
     private const int FramesPerAnsweredCall = 4;
 
-    // Clients send at most one window update per 8 KiB received (an eighth of the 64 KiB window).
+    // Clients send at most one window update per 8 KiB received (an eighth of the 64 KiB window). Earning one frame per
+    // 4 KiB allows twice that rate.
     private const int SentBytesPerEarnedFrame = 4_096;
 
     private static readonly TimeSpan MinAgeForFreeReset = TimeSpan.FromMilliseconds(20);

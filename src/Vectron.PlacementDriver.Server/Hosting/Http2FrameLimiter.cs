@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
 /// Counts the frames that a client sends on an HTTP/2 connection (RFC 9113, section 4.1) as the server reads them.
-/// Reading pauses when the connection's <see cref="FrameBudget"/> is spent, so that a flood waits in the client's own
-/// buffers. HEADERS frames and non-empty DATA frames are not counted, because they carry the calls.
+/// Reading pauses when the connection's <see cref="FrameBudget"/> is spent, so that excess frames pile up in the
+/// client's own buffers. HEADERS frames and non-empty DATA frames are not counted, because they carry the calls.
 /// </summary>
 /// <param name="inner">The underlying reader.</param>
 /// <param name="budget">Limits the frames that the client may send.</param>

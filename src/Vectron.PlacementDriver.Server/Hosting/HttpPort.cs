@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Decides whether the node serves HTTP. Several nodes on one host share the default port, so only the first node gets
-/// that port, and the other nodes run without HTTP. The sockets are opened here and handed to Kestrel, so that no other
-/// process can take the port in between.
+/// Decides whether the node serves HTTP. If several nodes on one machine try to use the default port, the first node
+/// gets it and the others run without HTTP. This class opens the sockets and later hands them to Kestrel, so that no
+/// other process can take the port before Kestrel starts.
 /// </summary>
 internal sealed partial class HttpPort : IDisposable
 {

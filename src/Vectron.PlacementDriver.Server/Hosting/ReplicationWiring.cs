@@ -11,8 +11,8 @@ internal static class ReplicationWiring
 {
     /// <summary>Registers the replication host, the hosted service that runs it, and the incarnation of its data directory.</summary>
     /// <remarks>
-    /// Hosted services stop in reverse order of registration, and these services are registered first. So when the
-    /// node hands over leadership, calls in flight have ended and the listeners are still up.
+    /// Hosted services stop in reverse order of registration, and these services are registered first. So by the time
+    /// the node hands over leadership, all calls have ended, but the listeners are still up.
     /// </remarks>
     public static void AddReplicationServices(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services

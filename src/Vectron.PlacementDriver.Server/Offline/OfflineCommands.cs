@@ -27,7 +27,7 @@ internal static class OfflineCommands
           vectron-placementdriver {DumpCommand} PATH [INDEX]
               prints the whole state as JSON lines, in the backup format
           vectron-placementdriver {DiffCommand} PATH FROM [TO]
-              prints the objects that differ between two indexes or two backups: - old value, + new value
+              prints the objects that differ between two indexes or two backups (- marks old values, + new ones)
           vectron-placementdriver {SalvageCommand} PATH FILE [{AcceptLossFlag}]
               after a majority of the nodes is lost: reports what may be missing, and writes a backup from a
               surviving node's data directory, to restore into a new cluster

@@ -46,7 +46,7 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
     {
         lock (sync)
         {
-            // Delayed ticks can arrive together. A rate over such a short time would show a false peak.
+            // Delayed timer ticks can arrive in quick succession. A rate measured between them would show a false peak.
             var elapsed = time.GetElapsedTime(lastSampleTimestamp);
             if (elapsed < Period / 2)
             {
@@ -59,8 +59,8 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
                 queriesPerSecond = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / MilliQueriesPerQuery);
             }
 
-            // The first state that a node loads contains the cluster's whole history, so its changes do not count
-            // towards the rate.
+            // When a node first loads the state, the revision jumps from 0 to its current value. That jump covers the
+            // cluster's whole history, so it does not count towards the rate of changes.
             var changes = lastSampledState.Revision == 0 ? 0 : Math.Max(0, state.Revision - lastSampledState.Revision);
             samples.Enqueue(new ChartSample(++sequence, time.GetUtcNow().ToUnixTimeMilliseconds(), changes / elapsed.TotalSeconds, queriesPerSecond));
             if (samples.Count > MaxSamples)

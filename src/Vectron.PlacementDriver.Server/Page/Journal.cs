@@ -38,7 +38,7 @@ internal sealed class Journal
         }
     }
 
-    /// <summary>Seeds the journal with the latest decisions from the cluster's history, which predate the journal.</summary>
+    /// <summary>Fills a new journal with the latest decisions that are already in the cluster's history.</summary>
     public void SeedFromHistory(PlacementSnapshot state)
     {
         lock (sync)

@@ -2,7 +2,10 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>Updates the journal once a second. An unchanged state is detected by a cheap reference comparison.</summary>
+/// <summary>
+/// Adds the cluster's latest events to the <see cref="Journal"/> once a second. A cheap reference comparison shows
+/// whether the state has changed.
+/// </summary>
 internal sealed class JournalUpdater(Journal journal, IReplicationHost replication, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);

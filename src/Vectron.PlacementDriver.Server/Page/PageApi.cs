@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
-/// Handles the page's API requests, except for the feed. Uses this node's own state, without asking the leader.
+/// Handles the web page's API requests, except those that <see cref="PageFeed"/> serves. Uses this node's own state,
+/// without asking the leader.
 /// </summary>
 internal sealed class PageApi(IReplicationHost replication, TimeProvider time)
 {

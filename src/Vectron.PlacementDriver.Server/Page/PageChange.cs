@@ -2,7 +2,10 @@ using Vectron.PlacementDriver.Domain;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>One message to the page: the full state when <see cref="Whole"/>, otherwise the changes since the last message.</summary>
+/// <summary>
+/// One message to the page. It holds the full state if <see cref="Whole"/> is true. Otherwise it holds the changes
+/// since the last message.
+/// </summary>
 internal sealed record PageChange
 {
     /// <summary>Whether this message holds the full state, and so replaces all earlier messages.</summary>

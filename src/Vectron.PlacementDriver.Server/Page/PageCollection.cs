@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Dimension">The number of components in each vector.</param>
 /// <param name="Distance">The distance metric, in lower case.</param>
 /// <param name="Factor">The replication factor: the number of replicas that each shard should have.</param>
-/// <param name="Created">The creation time, in Unix milliseconds by the cluster clock.</param>
+/// <param name="Created">The creation time according to the cluster clock, in Unix milliseconds.</param>
 internal sealed record PageCollection(string Name, int Dimension, string Distance, int Factor, long Created)
 {
     /// <summary>Describes a collection.</summary>

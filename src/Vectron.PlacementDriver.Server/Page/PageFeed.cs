@@ -28,8 +28,8 @@ internal sealed class PageFeed(
 
     private static readonly TimeSpan MinEventInterval = TimeSpan.FromSeconds(1);
 
-    // Comparing large states takes time. The pause before the next event is at least the comparison's duration
-    // multiplied by this factor.
+    // Finding the changes in a large state takes time. So the pause after an event is at least this many times as long
+    // as it took to build and send the event.
     private const int PauseFactor = 20;
 
     private readonly Lock sync = new();
@@ -73,7 +73,7 @@ internal sealed class PageFeed(
         var chartSequence = 0L;
         while (true)
         {
-            // This call is not included in the measured time, because waiting for other nodes uses no CPU on this node.
+            // Start timing only after this call. It waits for other nodes, which uses no CPU on this node.
             var nodes = await DescribeMembersAsync(replication.Current, cancellationToken);
             var startTimestamp = time.GetTimestamp();
             var state = GetCurrentState();

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Shards">The number of shards, by status.</param>
 /// <param name="Retiring">The number of shards that belong to deleted collections.</param>
 /// <param name="Leaderless">The number of shards without a serving leader.</param>
-/// <param name="Replicas">The total number of replicas of all shards that serve requests.</param>
+/// <param name="Replicas">The total number of replicas, excluding those of retiring and forming shards.</param>
 internal sealed record PageHealth(
     IReadOnlyList<PageFinding> Findings,
     int Omitted,

@@ -21,7 +21,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 internal sealed record PageShard(
     ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, PageMove? M)
 {
-    /// <summary>Describes a shard of a state.</summary>
+    /// <summary>Describes a shard, using the given state for its health and its move.</summary>
     public static PageShard Of(PageState state, Shard shard) => new(
         shard.Id,
         shard.Collection,

@@ -14,7 +14,8 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<GetLeaderResponse> GetLeader(GetLeaderRequest request, ServerCallContext context)
     {
-        // Read first: a successful read proves that the cluster has a leader and that this node knows the leader's id.
+        // Read the state before looking up the leader. A successful read proves that the cluster has a leader and that
+        // this node knows the leader's id.
         var snapshot = await calls.ReadAsync(context);
         var leaderId = replication.Status.LeaderNodeId;
         return snapshot.Peers.TryGetValue(leaderId, out var peer)

@@ -44,9 +44,10 @@ internal sealed partial class PlacementService
             return RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
-        // A worker that runs an unassigned shard is refused, unless the driver's state may be outdated and the shard
-        // may really belong to the worker. The state may be outdated if the cluster is frozen, or if the worker reports
-        // a newer state. In both cases the worker gets an empty assignment list instead.
+        // A worker is normally refused if it runs a shard that was never assigned to it. There are two exceptions: the
+        // cluster is frozen, or the worker reports a state newer than the driver's. In both cases the driver's state
+        // may be outdated, and the shard may really belong to the worker. So the worker gets an empty assignment list
+        // instead of being refused.
         if (worker.ShowsLaterState == true && snapshot.Freeze is null)
         {
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
@@ -68,7 +69,8 @@ internal sealed partial class PlacementService
         };
     }
 
-    // When Ok is false, a worker only logs Message, so that field can carry the reason instead of an assignment list.
+    // The Message field normally holds the assignment list, but here it holds the reason for the refusal. This is safe:
+    // when Ok is false, a worker does nothing with the field except log it.
     private static HeartbeatResponse RefuseHeartbeat(string reason, PlacementSnapshot snapshot) =>
         new() { Message = reason, AssignmentsEpoch = snapshot.AssignmentsEpoch };
 

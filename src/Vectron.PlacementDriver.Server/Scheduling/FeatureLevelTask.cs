@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: raises the cluster's feature level once every member supports the next level. A member that does not
-/// respond blocks the upgrade, because that member may come back online with its old version.
+/// On the leader: raises the cluster's feature level once every member supports the next level. An unreachable member
+/// blocks the upgrade, because that member may come back online with its old version.
 /// </summary>
 internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDriverOptions options, TimeProvider time) : IScheduledTask
 {

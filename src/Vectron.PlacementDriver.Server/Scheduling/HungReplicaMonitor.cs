@@ -9,9 +9,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: finds replicas that do not serve although their workers send heartbeats. A shard's leader is hung if
-/// it stops sending its membership report, which is due every 15 s. A follower is hung if it makes no progress while
-/// other replicas do.
+/// Finds hung replicas: replicas that have stopped working even though their workers still send heartbeats. A shard's
+/// leader is hung if it stops sending its membership report, which is due every 15 s. A shard's follower is hung if it
+/// makes no progress while other replicas do. This task runs only on the driver's leader.
 /// </summary>
 /// <remarks>Observations are kept in memory. A command is proposed only when a worker's hung replicas change.</remarks>
 internal sealed class HungReplicaMonitor : IScheduledTask
@@ -21,11 +21,12 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     private const long ReportOverdueMs = 30_000;
     private const long LeaderStallMs = 60_000;
 
-    // A replica's applied index may be recorded a minute late if nothing else about its worker changes.
+    // Followers get more time, because a replica's applied index may be recorded a minute late. That happens when
+    // nothing else about its worker changes.
     private const long FollowerStallMs = 150_000;
 
-    // The workers are divided into groups, and one group is checked per second. Each worker is therefore checked twice
-    // a minute, which keeps the cost low even with a million shards.
+    // The workers are divided into 30 groups, and one group is checked per second. Each worker is therefore checked
+    // only twice a minute, which keeps the cost low even with a million shards.
     private const ulong WorkerGroupCount = 30;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -107,6 +108,9 @@ internal sealed class HungReplicaMonitor : IScheduledTask
 
         var isAlreadyHung = worker.HungShards?.Contains(shardId) == true;
         var stallMs = LeaderStallMs;
+
+        // A value that changes when the replica makes progress: a follower's applied index, or the time of a leader's
+        // last report. It is null if there is no reason to suspect the replica.
         long? progressMarker;
         if (shard.LeaderId != worker.Id)
         {

@@ -67,6 +67,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return new ReviewReshapes(overdueReshapes);
         }
 
+        // Shards that hold no data and can never elect a leader are replaced with new shards.
         var replaceableShards = ShardBootstrap.FindReplaceableShards(snapshot);
         return replaceableShards.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(replaceableShards);
     }

@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Tracks how long this leader has been able to receive heartbeats without interruption. Only silence within that
-/// period counts against a worker. The period starts when the node becomes the leader, and restarts after a process
-/// pause or a jump of the cluster clock.
+/// Tracks the period during which this leader has been able to receive heartbeats without interruption. A worker's
+/// silence is counted only within that period. The period starts when the node becomes the leader, and restarts after a
+/// process pause or a jump of the cluster clock.
 /// </summary>
 internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvider time)
 {

@@ -14,8 +14,8 @@ internal sealed partial class SchedulerLoop(
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    // Keep this short. After a longer pause, the task's ObservationPeriod would assume that this node had missed
-    // heartbeats, and would start again.
+    // Keep this short. If a task backed off for longer, its ObservationPeriod would assume that this node had missed
+    // heartbeats, and would begin a new period.
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
@@ -90,7 +90,7 @@ internal sealed partial class SchedulerLoop(
         }
         else if (command is not RecordSteadyBeats)
         {
-            // Batches of heartbeats are too frequent to log.
+            // RecordSteadyBeats (a batch of heartbeats) is not logged, because it is proposed too often.
             Log.CarriedOut(logger, command.GetType().Name);
         }
     }

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class AccessControl(
     CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog, SecurityMetrics metrics)
 {
-    // Nothing runs after the next handler, so this method is not async. That avoids the cost of an async state machine.
+    // This method has nothing to do once the next handler has finished, so it is not async. That avoids the cost of an
+    // async state machine.
     /// <summary>Calls the next handler, or refuses the call.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {

@@ -20,7 +20,7 @@ internal sealed class CallerRateLimiter : IDisposable
 
     /// <summary>Takes a token from the caller's bucket; false if the caller is over its limit.</summary>
     /// <param name="identity">
-    /// The caller's identity; null for anonymous callers, which share one bucket per address.
+    /// The caller's identity; null for anonymous callers, which are limited by address instead.
     /// </param>
     /// <param name="address">The caller's address.</param>
     /// <param name="allowsAnonymous">Whether the call allows anonymous access.</param>
@@ -43,7 +43,7 @@ internal sealed class CallerRateLimiter : IDisposable
             AutoReplenishment = true,
         });
 
-    // Calls that allow anonymous access have their own bucket, so that refused calls cannot make a health check from
-    // the same address fail.
+    // Each address has a separate bucket for calls that allow anonymous access, such as health checks. Otherwise, calls
+    // that are refused for lack of valid credentials could use up the limit, and the health checks would fail.
     private sealed record AnonymousEndpointKey(IPAddress Address);
 }

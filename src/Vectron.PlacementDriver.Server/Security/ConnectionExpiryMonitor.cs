@@ -12,7 +12,7 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
 {
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(1);
 
-    // A timer cannot wait longer than 49 days.
+    // Stays safely below 49 days, which is the longest that a timer can wait.
     private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromDays(30);
 
     /// <summary>Monitors a connection until it closes.</summary>
@@ -47,7 +47,7 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
     {
         for (TimeSpan remaining; (remaining = deadline - time.GetUtcNow()) > TimeSpan.Zero;)
         {
-            // Rounded up, because timers count whole milliseconds and would not wait for less than a millisecond.
+            // Round up, because timers count whole milliseconds. A delay of less than a millisecond would end at once.
             var delay = remaining < MaxTimerDelay ? TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)) : MaxTimerDelay;
             await Task.Delay(delay, time, cancellationToken);
         }

@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Reloads changed certificates and tokens once a second, and warns when a certificate is about to expire.
+/// Checks the certificates and tokens once a second, and reloads them if they have changed. Also warns when a
+/// certificate is about to expire.
 /// </summary>
 internal sealed partial class CredentialReload(Credentials credentials, TimeProvider time, ILogger<CredentialReload> logger)
     : BackgroundService

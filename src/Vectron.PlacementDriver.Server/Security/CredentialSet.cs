@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>One version of the credentials, loaded from the files together.</summary>
+/// <summary>One version of the credentials. All of its files were loaded at the same time.</summary>
 internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
 {
     private readonly TaskCompletionSource superseded = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -3,16 +3,16 @@ using System.Net;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Protects a node that listens on loopback without TLS from DNS rebinding. In that attack, a web page points its own
-/// host name to 127.0.0.1, so that the browser lets the page read from the node. Such requests still carry the page's
-/// host name in the Host header, so only requests to localhost or an IP address are served.
+/// Prevents DNS rebinding attacks on a node that listens on loopback without TLS. In such an attack, a web page points
+/// its own host name to 127.0.0.1, so that the browser lets the page read from the node. The page's requests still
+/// carry its host name in the Host header, so only requests to localhost or an IP address are served.
 /// </summary>
 internal static class DnsRebindingGuard
 {
     /// <summary>Calls the next handler, or refuses the request.</summary>
     public static Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        // Browsers always send the Host header, so an empty host is harmless.
+        // A request without a host is harmless: it cannot come from a browser, which always sends the Host header.
         var host = context.Request.Host.Host;
         if (host.Length == 0 || host.TrimEnd('.').Equals("localhost", StringComparison.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _))
         {

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Refuses a gRPC call whose path is not exactly the method's name. Routing ignores letter case and a trailing slash,
-/// but the audit log, the metrics and load shedding look up a call by its exact name.
+/// Refuses a gRPC call whose path is not exactly the method's name. ASP.NET Core routing ignores letter case and a
+/// trailing slash. However, the audit log, the metrics and load shedding all need the exact name to identify a call.
 /// </summary>
 internal static class ExactMethodPathMiddleware
 {

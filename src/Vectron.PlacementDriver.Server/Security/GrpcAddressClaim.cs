@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// Prevents a worker from registering another worker's gRPC address and receiving that worker's requests. A worker's
 /// credentials prove only its Raft address. So if two workers claim a gRPC address, the winner is the worker whose Raft
 /// address is on the same host as the gRPC address. If that is true of both or neither, the current owner keeps the
-/// address as long as it sends heartbeats. After that the address is free, because networks reassign addresses.
+/// address as long as it sends heartbeats. Once the heartbeats stop, another worker may take the address, because the
+/// network may have reassigned it.
 /// </summary>
 internal static class GrpcAddressClaim
 {

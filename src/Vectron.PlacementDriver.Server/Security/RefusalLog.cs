@@ -5,11 +5,12 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Logs refused connections and calls, at most once a minute for each address and reason. Refused clients keep
-/// retrying, so the number of lines per address is limited and further refusals are only counted. As a result, one
-/// client cannot flood the log or hide the refusals of other clients.
+/// retrying, so each address also has a limit on its total number of lines per minute. Refusals beyond that limit are
+/// only counted. As a result, one client cannot flood the log or hide the refusals of other clients.
 /// </summary>
 internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> logger) : IDisposable
 {
+    // Log lines are counted per source. A source is usually the address of a client.
     private const int MaxLinesPerSource = 20;
     private const int MaxSources = 200;
     private const int MaxMethodLength = 256;

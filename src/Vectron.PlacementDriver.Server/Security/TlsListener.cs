@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Configures TLS on a listener. Each new connection gets the current certificate. On the Raft listener, the handshake
-/// fails unless the client is a node of this cluster. The other listeners accept any handshake, so that a client can
-/// still send a token or get a readable error.
+/// fails unless the client is a node of this cluster. The other listeners also complete the handshake for a client
+/// without a valid certificate, so that the client can still send a token or get a readable error.
 /// </summary>
 internal sealed class TlsListener(Credentials credentials, ListenerKind kind, RefusalLog refusalLog, TimeProvider time)
 {

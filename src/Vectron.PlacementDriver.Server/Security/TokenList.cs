@@ -21,7 +21,8 @@ internal sealed class TokenList
     // Longer tokens are rejected without being hashed.
     private const int MaxTokenLength = 4_096;
 
-    // If the command that creates a token fails, the file ends up with the hash of an empty string or an empty line.
+    // If the shell command that generates a token fails, its output is empty or just a line break. The hash of that
+    // output then ends up in the token file.
     private static readonly FrozenSet<string> EmptyTokenHashes =
         new[] { "", "\n", "\r\n" }.Select(ComputeHash).ToFrozenSet(StringComparer.Ordinal);
 

@@ -9,9 +9,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Ensures that a worker only registers and sends heartbeats for itself. A worker's identity is its Raft address, which
-/// is permanently bound to its id. So a certificate or token can be issued before the worker has an id, and the driver
-/// needs no extra state to check the credential.
+/// Prevents a worker from registering or sending heartbeats as another worker. A worker's identity is its Raft address,
+/// which is permanently bound to its id. So a certificate or token can be issued before the worker has an id, and the
+/// driver needs no extra state to check the credential.
 /// </summary>
 internal sealed class WorkerIdentityInterceptor(IReplicationHost replication) : Interceptor
 {
@@ -77,8 +77,8 @@ internal sealed class WorkerIdentityInterceptor(IReplicationHost replication) : 
     private async ValueTask<string> GetAddressAsync(
         Func<PlacementSnapshot, ulong, string?> findAddress, ulong id, ServerCallContext context)
     {
-        // An id's address never changes, so the local state is good enough. A linearizable read is needed only for a
-        // new id.
+        // An id's address never changes, so the local state is good enough. A linearizable read is needed only if
+        // the local state does not contain the id.
         return findAddress(replication.Current, id) ?? findAddress(await ReadLatestStateAsync(context), id) ?? "";
     }
 

@@ -13,8 +13,9 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// </list>
 /// </summary>
 /// <remarks>
-/// System.CommandLine is not used, because it consumes the next token after <c>-flag=</c> and after a switch, also
-/// splits at a colon, and rejects a repeated flag. Version 2.0 has no options to turn these behaviours off.
+/// System.CommandLine is not used, because its syntax differs. It consumes the next token after <c>-flag=</c> and after
+/// a switch. It treats <c>-flag:value</c> like <c>-flag=value</c>, and it rejects a repeated flag. Version 2.0 has no
+/// options to turn these behaviours off.
 /// </remarks>
 internal sealed record CommandLine
 {
@@ -63,7 +64,7 @@ internal sealed record CommandLine
                     break;
                 }
 
-                return new CommandLine { Error = $"unexpected argument {SettingErrors.Quote(args[i])}: every setting is a flag" };
+                return new CommandLine { Error = $"unexpected argument {SettingErrors.Quote(args[i])}: settings must be given as flags" };
             }
 
             if (flag is HelpFlag or ShortHelpFlag or VersionFlag)

@@ -18,8 +18,8 @@ internal static class HelpText
               vectron-placementdriver [-flag value | -flag=value | --flag value | --flag=value]...
               vectron-placementdriver healthcheck [the same flags]   exit 0 when the node on this machine is ready
               vectron-placementdriver readmit -grpc-addr HOST:PORT NODE_ID INCARNATION
-                  readmit a node that lost its data directory. The command can be sent to any node. The waiting node logs
-                  its incarnation. Exit 0 if the node is a member again, 1 if not, 2 for a usage error
+                  readmit a node that lost its data directory. That node logs its INCARNATION while it waits. The
+                  command can be sent to any node. Exit 0 if the node is a member again, 1 if not, 2 for a usage error
             {OfflineCommands.Usage}
 
             Each setting can also be given as an environment variable or in the section "{NodeSettings.Section}" of

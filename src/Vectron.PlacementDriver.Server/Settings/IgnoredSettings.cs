@@ -11,7 +11,8 @@ internal static partial class IgnoredSettings
     // These variables belong to the command-line tool (vectron-pd) and to Vectron's gateway.
     private static readonly string[] OtherProgramsVariables = ["VECTRON_PD_ADDRESS", "VECTRON_PD_WORKER_CACHE_MS"];
 
-    // Prefixes that suggest a variable was meant for this program. The second prefix follows the .NET convention.
+    // A variable with one of these prefixes was probably meant for this program. The second prefix is the section name,
+    // because .NET programs usually read variables such as PlacementDriver__NodeId.
     private static readonly string[] Prefixes = [Spelling.Normalized(NodeSettings.VariablePrefix), Spelling.Normalized(NodeSettings.Section)];
 
     /// <summary>Returns a warning for each variable that seems meant for this program but is not a setting.</summary>
@@ -60,7 +61,7 @@ internal static partial class IgnoredSettings
 
         foreach (var setting in NodeSettings.All.Where(setting => file.GetSection(NodeSettings.Section).GetSection(setting.Key).GetChildren().Any()))
         {
-            yield return $"{NodeSettings.Section}:{setting.Key} in appsettings.json is ignored: it must be one value, written as for -{setting.Flag}";
+            yield return $"{NodeSettings.Section}:{setting.Key} in appsettings.json is ignored: it must be a single value, in the same format as the flag -{setting.Flag}";
         }
     }
 

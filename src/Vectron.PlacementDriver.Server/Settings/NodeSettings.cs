@@ -14,10 +14,10 @@ internal static class NodeSettings
     public const string Section = "PlacementDriver";
 
     public static readonly Setting GrpcAddr = new(
-        "grpc-addr", "localhost:6001", "Address to serve workers and gateways on (gRPC).");
+        "grpc-addr", "localhost:6001", "Address to listen on for workers and gateways (gRPC).");
 
     public static readonly Setting RaftAddr = new(
-        "raft-addr", "localhost:7001", "Address to serve the other placement driver nodes on.");
+        "raft-addr", "localhost:7001", "Address to listen on for the other placement driver nodes.");
 
     public static readonly Setting NodeId = new("node-id", "1", "This node's id in the cluster, at least 1.");
 
@@ -93,10 +93,10 @@ internal static class NodeSettings
         "max-streams", "250", "Maximum number of concurrent calls on one connection; clients queue further calls.");
 
     public static readonly Setting WorkerRateLimit = new(
-        "worker-rate-limit", "100", "Calls per second allowed to each worker, and to each address without an identity. With TLS only.");
+        "worker-rate-limit", "100", "Maximum calls per second from each worker. Anonymous callers have the same limit per address. Applies only with TLS.");
 
     public static readonly Setting GatewayRateLimit = new(
-        "gateway-rate-limit", "50000", "Calls per second allowed to each gateway or operator. With TLS only.");
+        "gateway-rate-limit", "50000", "Maximum calls per second from each gateway or operator. Applies only with TLS.");
 
     public static readonly Setting ShutdownTimeout = new(
         "shutdown-timeout", "8s", "Time to finish calls and transfer leadership when asked to stop.");

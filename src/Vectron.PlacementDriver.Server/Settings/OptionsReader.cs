@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>Turns the merged values into validated options, or reports everything that is wrong with them.</summary>
+/// <summary>Turns the setting values from all sources into validated options, or reports all their errors.</summary>
 internal static class OptionsReader
 {
     private const int MaxShardsPerCollection = 4_096;

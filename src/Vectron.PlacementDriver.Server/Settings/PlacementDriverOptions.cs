@@ -30,7 +30,7 @@ internal sealed record PlacementDriverOptions
     /// <summary>The address that the other nodes call: this node's entry in <see cref="InitialMembers"/>.</summary>
     public required HostPort RaftAdvertised { get; init; }
 
-    /// <summary>This node's id: at least 1, and one of <see cref="InitialMembers"/>.</summary>
+    /// <summary>This node's id. It is at least 1 and appears in <see cref="InitialMembers"/>.</summary>
     public required ulong NodeId { get; init; }
 
     /// <summary>The cluster's id, at least 1.</summary>
@@ -65,7 +65,10 @@ internal sealed record PlacementDriverOptions
     /// <summary>The percentage of calls to trace (0 to 100) if the caller made no sampling decision.</summary>
     public int TracePercent { get; init; } = 1;
 
-    /// <summary>The shortest election timeout: the time without a leader heartbeat before an election.</summary>
+    /// <summary>
+    /// The shortest election timeout. A node starts an election if it gets no heartbeat from a leader within its
+    /// election timeout.
+    /// </summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The longest election timeout.</summary>
@@ -86,10 +89,12 @@ internal sealed record PlacementDriverOptions
     /// <summary>Maximum number of HTTP/2 streams per connection.</summary>
     public int MaxStreams { get; init; } = 250;
 
-    /// <summary>Calls per second allowed for each worker's identity, and for each address without an identity.</summary>
+    /// <summary>
+    /// Calls per second allowed for each worker identity. The same limit applies to anonymous callers, per IP address.
+    /// </summary>
     public int WorkerRateLimit { get; init; } = 100;
 
-    /// <summary>Calls per second allowed for each gateway's or operator's identity.</summary>
+    /// <summary>Calls per second allowed for each gateway identity and each operator identity.</summary>
     public int GatewayRateLimit { get; init; } = 50_000;
 
     /// <summary>How long a graceful stop may take.</summary>

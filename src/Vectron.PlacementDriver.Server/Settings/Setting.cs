@@ -6,13 +6,17 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <param name="Flag">The flag name without leading dashes, for example <c>grpc-addr</c>.</param>
 /// <param name="Default">The default value as text; empty if there is none or it depends on other settings.</param>
 /// <param name="Description">One line for <c>-help</c>.</param>
-/// <param name="IsSwitch">Whether the value is optional, as in <c>-insecure</c> or <c>-insecure=false</c>.</param>
+/// <param name="IsSwitch">
+/// Whether the flag may be given without a value. For example, both <c>-insecure</c> and <c>-insecure=false</c> work.
+/// </param>
 internal sealed record Setting(string Flag, string Default, string Description, bool IsSwitch = false)
 {
     /// <summary>The name of the environment variable, for example <c>VECTRON_PD_GRPC_ADDR</c>.</summary>
     public string Variable { get; } = NodeSettings.VariablePrefix + Flag.Replace('-', '_').ToUpperInvariant();
 
-    /// <summary>The Go driver's environment variable, used as a fallback for this setting; null for none.</summary>
+    /// <summary>
+    /// The environment variable that the earlier Go driver used for this setting, read as a fallback; null for none.
+    /// </summary>
     public string? GoVariableName { get; init; }
 
     /// <summary>The key in the appsettings section <c>PlacementDriver</c>, for example <c>GrpcAddr</c>.</summary>

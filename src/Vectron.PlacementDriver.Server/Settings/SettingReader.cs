@@ -39,8 +39,9 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     }
 
     /// <summary>
-    /// Reads the Go driver's variable for a setting that was not given. Returns null if the variable is unset or
-    /// invalid. An invalid value causes only a warning, because the Go driver starts with any value.
+    /// Reads a setting from the environment variable that the original Go driver uses. Returns null if the setting was
+    /// given explicitly, or if the variable is unset or invalid. An invalid value causes only a warning, because it
+    /// does not prevent the Go driver from starting either.
     /// </summary>
     public int? ReadIntFromGoVariable(Setting setting, int min, int max, bool mustBeOdd = false)
     {
@@ -149,7 +150,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         }
         else if (path.Any(char.IsControl) && !System.IO.Path.Exists(path))
         {
-            errors.Add(values[setting], "must be a path without control characters; a file saved on Windows may end its lines with a carriage return");
+            errors.Add(values[setting], "must be a path without control characters; if the value comes from a file, check that file for Windows line endings");
         }
 
         return path;

@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>The value of every setting, from the source with the highest priority: flag, environment, appsettings, default.</summary>
+/// <summary>
+/// The value of every setting. Each value comes from the first of these sources that provides one: a command-line flag,
+/// an environment variable, appsettings.json, or the setting's default.
+/// </summary>
 internal sealed class SettingValues
 {
     private readonly ImmutableDictionary<Setting, RawSettingValue> values;

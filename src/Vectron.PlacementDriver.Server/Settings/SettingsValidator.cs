@@ -35,7 +35,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     {
         if (options.Seed.ReplicationFactor % 2 == 0)
         {
-            AddError(NodeSettings.ReplicationFactor, "must be odd: an even group needs a larger majority and survives no more failures");
+            AddError(NodeSettings.ReplicationFactor, "must be odd: an even number of replicas needs a larger majority than the odd number below it, but tolerates only the same number of failures");
         }
 
         // These settings apply only to a new cluster. Skip the check for an existing node, so that it can always
@@ -166,7 +166,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
         if (options.RaftListen.IsLoopback && !entry.RaftAddress.IsLoopback)
         {
-            AddError(NodeSettings.RaftAddr, $"only this machine can reach it, but the other nodes dial {entry.RaftAddress}");
+            AddError(NodeSettings.RaftAddr, $"is reachable only from this machine, but the other nodes dial {entry.RaftAddress}");
         }
 
         if (entry.RaftAddress.IsLoopback && options.InitialMembers.Any(member => !member.RaftAddress.IsLoopback))

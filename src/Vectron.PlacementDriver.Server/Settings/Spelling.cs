@@ -8,8 +8,8 @@ internal static class Spelling
     private const int MinPrefixLength = 6;
 
     /// <summary>
-    /// Finds the setting whose flag is closest to a name; null if none is close. The name must not include the prefix
-    /// of the environment variables.
+    /// Finds the setting whose flag is closest to a name; null if none is close. For an environment variable, pass
+    /// the name without its prefix (such as <c>VECTRON_PD_</c>).
     /// </summary>
     public static Setting? FindSetting(string name)
     {

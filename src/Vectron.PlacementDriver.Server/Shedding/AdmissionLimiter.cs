@@ -5,9 +5,9 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
 /// Under sustained overload, limits how many calls of one kind are in flight. The expected latency of a new call is the
-/// number in flight divided by the number finished per second (Little's law). Short bursts of any size are admitted.
-/// Shedding starts once that latency has been too high for half a second, and stops after half a second without a
-/// refusal. This follows CoDel (RFC 8289).
+/// number in flight divided by the number finished per second (Little's law). Shedding starts once that latency has
+/// been too high for half a second, so short bursts of any size are admitted. Shedding stops after half a second
+/// without a refusal. This follows CoDel (RFC 8289).
 /// </summary>
 /// <remarks>
 /// The limiter measures only when a call ends, so it costs nothing while idle. If no call ends, as during an election,

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Assigns each call of the placement service to a limiter. Reads and writes have separate limiters, because they
-/// compete for no resource except the CPU. Admin calls are not limited, because they are rare and are needed most
-/// during overload.
+/// Assigns each call of the placement service to a limiter. Reads and writes have separate limiters, because the CPU is
+/// the only resource that they share. Admin calls are not limited, because they are rare and are needed most during
+/// overload.
 /// </summary>
 internal sealed class AdmissionLimiters
 {
@@ -24,7 +24,7 @@ internal sealed class AdmissionLimiters
     /// <summary>The limiters.</summary>
     public ImmutableArray<AdmissionLimiter> All { get; }
 
-    /// <summary>Whether any limiter refuses calls.</summary>
+    /// <summary>Whether any limiter is currently shedding load.</summary>
     public bool IsShedding => All[0].IsShedding || All[1].IsShedding;
 
     /// <summary>Finds the rule for a path such as "/package.Service/Method"; null if there is none.</summary>

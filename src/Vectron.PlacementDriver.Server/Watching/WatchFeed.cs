@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// The latest changes of the state, in order, shared by all watchers. The number of changes is bounded: a watcher that
-/// falls behind the oldest change must receive a full snapshot. A revision is kept only if it has changes that watchers
-/// can see.
+/// The latest changes of the state, in order, shared by all watchers. The changes made by one log entry form a step,
+/// which is kept only if watchers can see any of them. The feed holds a limited number of changes. A watcher that needs
+/// a change that was already dropped must receive a full snapshot instead.
 /// </summary>
 internal sealed class WatchFeed
 {
@@ -52,9 +52,7 @@ internal sealed class WatchFeed
         }
     }
 
-    /// <summary>
-    /// Returns a limited number of the steps that follow a revision. A step holds the changes made by one log entry.
-    /// </summary>
+    /// <summary>Returns the steps that follow a revision, up to <see cref="MaxStepsPerLookup"/> of them.</summary>
     /// <param name="revision">The last revision that the watcher has received.</param>
     public WatchLookup FindStepsAfter(long revision)
     {
@@ -69,8 +67,8 @@ internal sealed class WatchFeed
 
             var next = node is null ? steps.First : node.Next;
 
-            // A watcher also cannot resume from a revision in the middle of a log entry, because no state was ever
-            // published at that revision.
+            // A watcher cannot resume from a revision that is too old, too new, or in the middle of a log entry. In the
+            // last case, no state was ever published at that revision.
             var needsSnapshot = revision < oldestRevision || revision > latestState.Revision || next?.Value.Changes.FromRevision < revision;
             return new WatchLookup(needsSnapshot, needsSnapshot ? [] : GetStepsFrom(next), latestState, changeSignal.Task);
         }

@@ -28,7 +28,8 @@ internal sealed class WatchService(
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, gate.ClosingToken);
         try
         {
-            // Read first: a node that was partitioned must not start the stream with an outdated state.
+            // Begin with a linearizable read. Otherwise a node that was cut off from the others could start the stream
+            // with an outdated state.
             var snapshot = await calls.ReadAsync(context);
             await RunAsync(request, FindResumeRevision(request, snapshot), responseStream, linkedSource.Token);
         }

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Server.Watching;
 internal sealed class WatchSession(
     WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, IServerStreamWriter<WatchResponse> output)
 {
-    // The last revision that was sent. The session may have read further in the feed if there was nothing to send.
+    // The last revision that was sent. The session may already have read later revisions that contained nothing for
+    // this watcher.
     private long sentRevision;
 
     /// <summary>Streams the state and its changes until the watch is cancelled.</summary>

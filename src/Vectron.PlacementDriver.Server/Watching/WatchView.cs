@@ -20,7 +20,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     public bool IsFiltered => Collection.Length > 0 || WorkerId != 0;
 
     /// <summary>
-    /// The source of the shards' health in full snapshots; null if the watcher did not ask for health.
+    /// Provides each shard's health for snapshots of the whole state. Null if the watcher did not ask for health.
     /// </summary>
     public HealthReportCache? Health { get; init; }
 

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// Searches like the real gateway. The hash of the query selects one worker among a shard's replicas and its leader.
-/// If that worker is down, the search fails without trying another worker.
+/// Searches like the real gateway. It lists a shard's replicas, appends the shard's leader, and uses the query's hash
+/// to pick one worker from that list. If that worker is down, the search fails without trying another worker.
 /// </summary>
 /// <param name="findWorker">Returns the worker that listens at an address, or null.</param>
 internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// The network between a simulated cluster and its driver. It delays and drops messages at random, based on the seed,
-/// and runs the contract checks on every response.
+/// The network between a simulated cluster and its driver. It delays and drops messages at random, using the scenario's
+/// random seed. It also runs the contract checks on every response.
 /// </summary>
 internal sealed class Network(
     IDriver driver, Timeline timeline, ContractInspector inspector, Random random, NetworkQuality quality)

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// A real driver, reached over gRPC. Calls run in the background, and their results are queued until the timeline's
-/// thread processes them.
+/// A real driver, reached over gRPC. Calls run in the background. Their results are queued for the thread that runs the
+/// timeline (the simulation's event queue).
 /// </summary>
 internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> promptUser) : IDriver
 {
@@ -26,7 +26,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         DriverFault.Backup => "now take a backup of the driver",
         DriverFault.Restore => $"now destroy the driver, and after {duration.TotalSeconds:0} s restore the backup into a new cluster at the same addresses",
         DriverFault.LeaveFreeze => "now unfreeze the cluster",
-        _ => "now replace the driver's data with the backup, without declaring a restore",
+        _ => "now replace the driver's data with the backup, without telling the driver that it was restored",
     });
 
     /// <inheritdoc/>

@@ -7,7 +7,9 @@ internal sealed class RequestTally
 {
     private readonly int[] counts = new int[Enum.GetValues<RequestOutcome>().Length];
 
-    /// <summary>The number of requests that reached no worker, because it was down or no address was known.</summary>
+    /// <summary>
+    /// The number of requests that did not reach a worker, because the worker was down or no address was known.
+    /// </summary>
     public int UnreachableCount { get; private set; }
 
     /// <summary>

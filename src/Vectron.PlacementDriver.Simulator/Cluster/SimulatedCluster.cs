@@ -46,7 +46,7 @@ internal sealed class SimulatedCluster
     /// <summary>All shard groups.</summary>
     public ShardGroups Groups { get; }
 
-    /// <summary>All workers, including the spare ones, ordered by number.</summary>
+    /// <summary>All workers, ordered by number. Includes the extra workers that a step can start later.</summary>
     public ImmutableArray<WorkerProcess> Processes { get; }
 
     /// <summary>Writes, reads and searches vectors.</summary>
@@ -58,7 +58,7 @@ internal sealed class SimulatedCluster
     /// <summary>Runs the contract checks on every response.</summary>
     public ContractInspector Inspector { get; } = new(ContractChecks.ForConcurrentCalls());
 
-    /// <summary>The collections that exist, by their full names.</summary>
+    /// <summary>The full names of the existing collections.</summary>
     public IReadOnlyList<string> Collections => collections;
 
     /// <summary>The number of operator requests that the driver refused as impossible.</summary>

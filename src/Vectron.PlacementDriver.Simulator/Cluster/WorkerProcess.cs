@@ -9,8 +9,8 @@ internal sealed class WorkerProcess(
 {
     private static readonly TimeSpan RegistrationRetryDelay = TimeSpan.FromSeconds(1);
 
-    // At startup, the real worker tries all driver addresses for this long in total. Then it exits, and its
-    // supervisor restarts it.
+    // At startup, the real worker has this much time in total to register at any of the driver's addresses. If it
+    // fails, it exits, and its supervisor restarts it.
     private static readonly TimeSpan RegistrationTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SupervisorRestartDelay = TimeSpan.FromSeconds(10);
 

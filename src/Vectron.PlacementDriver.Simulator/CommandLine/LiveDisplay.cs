@@ -58,7 +58,7 @@ internal static class LiveDisplay
         $"shards {run.Counters.ShardsWithLeader} with a leader, {options.Collections * options.ExpectedShardsPerCollection} expected",
         $"heartbeats {run.Counters.Heartbeats}",
         $"lookups {run.Counters.Lookups}",
-        $"wrong {run.Counters.WrongLookups}",
+        $"wrong-routes {run.Counters.WrongLookups}",
         $"breaches {run.BreachCount}",
         $"retries {run.Counters.Retries}",
     ];

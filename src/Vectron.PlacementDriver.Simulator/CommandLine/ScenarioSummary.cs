@@ -28,7 +28,10 @@ internal static class ScenarioSummary
         SummaryWriter.PrintResult(report.MissedGoals, "every shard is fully replicated, replicas are balanced, no needed data was deleted");
     }
 
-    /// <summary>Returns the report's figures by JSON name. A duration is null if its event never happened.</summary>
+    /// <summary>
+    /// Returns the report's figures, each with its name in the JSON output. The time to heal is null if the cluster
+    /// never healed.
+    /// </summary>
     private static (string Name, double? Value)[] GetFigures(ScenarioReport report) =>
     [
         ("seconds", report.Duration.TotalSeconds),

@@ -15,7 +15,10 @@ internal static class SummaryWriter
     private const int MaxBreachesShownPerCheck = 10;
 
     /// <summary>Prints a table of figures.</summary>
-    /// <param name="figures">The figures by JSON name. A duration is null if its event never happened.</param>
+    /// <param name="figures">
+    /// The figures, each with its name in the JSON output. Null stands for the time of an event that never happened,
+    /// and is printed as "never".
+    /// </param>
     /// <param name="format">The numeric format string.</param>
     /// <param name="extraRows">Additional rows.</param>
     public static void PrintFigures(

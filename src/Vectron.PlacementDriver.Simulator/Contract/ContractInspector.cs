@@ -74,7 +74,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
 
     /// <summary>
     /// Records that the driver's state was replaced by an older copy without the driver's knowledge. The driver may
-    /// therefore not know the latest epochs that it sent.
+    /// therefore have forgotten the latest epochs that it sent.
     /// </summary>
     public void RecordSilentRestore()
     {

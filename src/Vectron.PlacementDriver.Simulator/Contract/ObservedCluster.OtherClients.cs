@@ -16,8 +16,8 @@ internal sealed partial class ObservedCluster
     public int DeletionCount { get; private set; }
 
     /// <summary>
-    /// Returns a counter that grows each time the driver reports whether the collection exists. If the counter changes
-    /// during a call, that call's response may be outdated.
+    /// Returns how many times the driver has reported that the collection does or does not exist. If this number
+    /// changes during a call, that call's response may be outdated.
     /// </summary>
     public int GetCollectionVersion(string name) => versions.GetValueOrDefault(name);
 
@@ -92,8 +92,9 @@ internal sealed partial class ObservedCluster
         && collection.Dimension == item.Dimension
         && collection.Distance == item.Distance;
 
-    // Records each shard's last epoch from GetCollectionStatus, which always predates the deletion. An epoch from an
-    // assignment list is not safe to use, because the deletion may already have raised it.
+    // Records each shard's epoch from before the deletion. The last epoch that GetCollectionStatus returned is always
+    // such an epoch. An epoch from an assignment list is not safe to use, because the deletion may already have
+    // raised it.
     private void MarkShardsDeleted(IReadOnlyCollection<ulong> shards)
     {
         if (shards.Count == 0)

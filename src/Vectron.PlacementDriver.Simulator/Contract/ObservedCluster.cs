@@ -40,7 +40,7 @@ internal sealed partial class ObservedCluster
     public ObservedCollection? FindExistingCollection(string name) =>
         Collections.GetValueOrDefault(name) is { IsDeleted: false, IsUncertain: false } collection ? collection : null;
 
-    /// <summary>Whether it is unknown if the collection exists.</summary>
+    /// <summary>Returns true if the run cannot tell whether the collection exists.</summary>
     public bool IsUncertain(string name) => Collections.GetValueOrDefault(name) is { IsUncertain: true };
 
     /// <summary>Announces that a collection is about to be created: from now on it may exist.</summary>

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
-/// <summary>A collection that the driver acknowledged.</summary>
+/// <summary>A collection that the simulator has asked to create, or has seen in the driver's responses.</summary>
 internal sealed class ObservedCollection(string name, int dimension, string distance)
 {
     /// <summary>The collection's name.</summary>

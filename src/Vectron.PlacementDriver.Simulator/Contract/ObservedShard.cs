@@ -18,7 +18,8 @@ internal sealed class ObservedShard(ulong id, string collection, KeyRange range)
     public ulong Epoch { get; set; }
 
     /// <summary>
-    /// The highest epoch returned by GetCollectionStatus, or 0. This epoch always predates the collection's deletion.
+    /// The highest epoch returned by GetCollectionStatus, or 0. Deleting a collection raises its shards' epochs, but
+    /// this value never includes that increase.
     /// </summary>
     public ulong HighestStatusEpoch { get; set; }
 

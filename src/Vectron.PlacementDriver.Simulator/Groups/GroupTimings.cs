@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// The minimum time that a group needs to elect a new leader. The actual time is up to twice as long, depending on the
 /// seed.
 /// </param>
-/// <param name="CatchUpTime">Time from a new member's start until it has all data of the group.</param>
+/// <param name="CatchUpTime">How long a new member takes, after it starts, to receive all of the group's data.</param>
 internal sealed record GroupTimings(TimeSpan ElectionTime, TimeSpan CatchUpTime)
 {
     /// <summary>Elections and catching up take no time.</summary>

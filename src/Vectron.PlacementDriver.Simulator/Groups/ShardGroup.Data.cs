@@ -1,13 +1,13 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// Tracks which vectors each replica holds. A replica that needs compacted log entries gets a snapshot instead. If that
-/// snapshot contains no vectors, the replica never gets the vectors from those entries. The replica still reports the
-/// right index, and may become leader.
+/// Tracks which vectors each replica holds. If a replica needs log entries that compaction has already removed, it gets
+/// a snapshot instead. If that snapshot contains no vectors, the replica never gets the vectors from those entries. It
+/// still reports the same log index as a complete replica, and may become leader.
 /// </summary>
 internal sealed partial class ShardGroup
 {
-    // The worker's dragonboat settings SnapshotEntries and CompactionOverhead.
+    // These mirror the settings SnapshotEntries and CompactionOverhead of dragonboat, the real worker's Raft library.
     private const int SnapshotInterval = 100;
     private const int CompactionOverhead = 50;
 
@@ -116,7 +116,8 @@ internal sealed partial class ShardGroup
         var snapshotPosition = log.Count / SnapshotInterval * SnapshotInterval;
         if (replica == leader)
         {
-            // The elected leader has the most entries, so no other member can supply the leader's missing entries.
+            // This replica won the election because it has the most entries. So if it lacks any entries, no other
+            // member can supply them.
             AddGapUpTo(replica, log.Count);
         }
         else if (replica.AppliedCount < Math.Max(leader.LogStart, snapshotPosition - CompactionOverhead))

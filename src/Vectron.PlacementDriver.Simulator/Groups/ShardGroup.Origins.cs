@@ -60,7 +60,7 @@ internal sealed partial class ShardGroup
         }
     }
 
-    /// <summary>Seals the group against writes, or reopens it if the epoch is 0. Needs a quorum.</summary>
+    /// <summary>Seals the group against writes, or reopens it if the epoch is 0. Fails without a quorum.</summary>
     public bool TrySeal(ulong epoch)
     {
         if (!CanCommit)
@@ -80,9 +80,9 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>
-    /// Records that a worker deleted its replica as instructed. If the worker was a member, the deletion decides the
-    /// outcome of the split or merge. Deleting a superseded origin means that the successors are needed from now on.
-    /// Deleting an unused successor means that the origins are still needed.
+    /// Records that a worker deleted its replica as instructed. If the worker was a member of this group, the deletion
+    /// decides the outcome of the split or merge. If this group is a superseded origin, its successors are needed from
+    /// now on. If this group is an unused successor, it is abandoned, and its origins are still needed.
     /// </summary>
     public void RecordReplicaDeleted(ulong workerId)
     {

@@ -16,7 +16,7 @@ internal sealed partial class ShardGroup
     public StoredVector? FindVector(ulong workerId, ulong key) => FindLatestAppliedWrite(key, [.. GetMissingEntries(workerId)])?.Vector;
 
     /// <summary>
-    /// Whether a worker lacks vectors that a running member has, so that the member would give better search results.
+    /// Whether some running member has vectors that this worker lacks. That member would give better search results.
     /// </summary>
     public bool HasWorseCopy(ulong workerId) => log.Count > 0 && !IsLiveWithoutGaps(workerId) && memberIds.Any(IsLiveWithoutGaps);
 

@@ -60,7 +60,7 @@ internal sealed partial class ShardGroup(
         memberIds.Count(IsLive),
         memberIds.Count(workerId => replicas.GetValueOrDefault(workerId) is { IsComplete: true }));
 
-    // A member that is still catching up votes, but does not yet confirm writes.
+    // While a member is still catching up, it can vote but cannot confirm writes.
     private bool HasQuorum => memberIds.Count(IsRunning) > Members.Count / 2;
 
     private bool CanCommit => Leader != 0 && memberIds.Count(IsLive) > Members.Count / 2;
@@ -85,7 +85,7 @@ internal sealed partial class ShardGroup(
         return StartOutcome.Running;
     }
 
-    /// <summary>Starts a replica, as a member or waiting to become one.</summary>
+    /// <summary>Starts a replica. The replica is either a member already or waits to become one.</summary>
     public void Start(ulong workerId, DateTimeOffset now)
     {
         var replica = GetOrAddReplica(workerId);

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <content>Writes and reads the vectors of the groups.</content>
+/// <content>Writes and reads the vectors that each shard's Raft group stores.</content>
 internal sealed partial class ShardGroups
 {
     /// <summary>Writes a vector.</summary>

@@ -18,7 +18,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     private readonly SortedSet<string> deletedCollections = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// The shards that have lost data: their group has formed, but some of its data is on no member's disk.
+    /// The shards that have lost data: their group has formed, but some data is missing from every member's disk.
     /// </summary>
     public ImmutableArray<ulong> ShardsWithDataLoss
     {
@@ -154,19 +154,19 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         }
     }
 
-    /// <summary>Records when any worker first saw the given shard epoch in an assignment list.</summary>
+    /// <summary>Records when the given shard epoch first appeared in any worker's assignment list.</summary>
     public void RecordEpochSeen(ulong shardId, ulong epoch) => WithGroup(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
 
     /// <summary>
-    /// Adds a member through the leader. The epoch identifies the assignment list that requested the change; 0 for a
-    /// request made just now.
+    /// Adds a member through the leader. The epoch identifies the assignment list that requested the change, and so
+    /// tells when the request was made. If the epoch is 0, the current time is used.
     /// </summary>
     public GroupChangeResult TryAddMember(ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
 
     /// <summary>
-    /// Removes a member through the leader. The epoch identifies the assignment list that requested the change; 0 for a
-    /// request made just now.
+    /// Removes a member through the leader. The epoch identifies the assignment list that requested the change, and so
+    /// tells when the request was made. If the epoch is 0, the current time is used.
     /// </summary>
     public GroupChangeResult TryRemoveMember(ulong shardId, ulong leader, ulong workerId, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) =>
@@ -179,7 +179,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public GroupChangeResult TryTransferLeadership(ulong shardId, ulong leader, ulong targetId) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryTransferLeadership(targetId, now));
 
-    /// <summary>Makes a worker's replicas hang in the groups that it leads, or resumes all its replicas.</summary>
+    /// <summary>Causes a worker's leader replicas to hang, or resumes all of the worker's replicas.</summary>
     public void SetHanging(ulong workerId, bool isHanging)
     {
         ulong[] shardIds;

@@ -13,7 +13,8 @@ internal enum StartOutcome
     NotAnInitialMember,
 
     /// <summary>
-    /// Refused, because the replica had data in this group before. After a second bootstrap it could vote twice.
+    /// Refused, because the replica has already taken part in this group and then lost its data. If it were
+    /// bootstrapped again, it could vote twice.
     /// </summary>
     AlreadyBootstrapped,
 }

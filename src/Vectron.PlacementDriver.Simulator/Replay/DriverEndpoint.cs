@@ -37,7 +37,7 @@ internal sealed class DriverEndpoint : IDisposable
     public string Address { get; }
 
     /// <summary>Sends a call once.</summary>
-    /// <returns>The response, or null and the error status.</returns>
+    /// <returns>The response and the status. The response is null if the call failed.</returns>
     public async Task<(IMessage? Response, Status Status)> CallAsync(
         PlacementMethod method, IMessage request, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Simulator.Contract;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
-/// <summary>Sends calls as the recorded clients would, trying one node after another until a node answers.</summary>
+/// <summary>Sends calls. Like the recorded clients, it tries one node after another until one answers.</summary>
 internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan PauseBetweenRounds = TimeSpan.FromMilliseconds(100);

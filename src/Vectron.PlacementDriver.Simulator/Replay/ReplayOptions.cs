@@ -23,6 +23,9 @@ internal sealed record ReplayOptions
     /// <summary>How long to wait for one node before trying the next.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The number of lookups per collection and node in the final probe.</summary>
+    /// <summary>
+    /// How many vector ids of each collection are looked up on each node after the replay (see
+    /// <see cref="FinalProbe"/>).
+    /// </summary>
     public int LookupsPerCollection { get; init; } = 200;
 }

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
-/// Maps the worker ids in a recording to the ids that the driver under test assigned to the same workers. Each pair
-/// comes from the recorded and the actual response to the same registration.
+/// Maps the worker ids in a recording to the ids that the driver under test assigned to the same workers. Each
+/// registration provides one pair of ids: one from the recorded response, and one from the response in this run.
 /// </summary>
 internal sealed class WorkerIdMap
 {

@@ -9,7 +9,9 @@ internal static class MinimumMoves
     /// Every replica on an unusable worker must be replaced, and every usable worker must reach its even share. One
     /// move can serve both purposes, so the result is the larger of the two counts.
     /// </summary>
-    /// <param name="initialReplicaCounts">The replica count by worker number before the first step.</param>
+    /// <param name="initialReplicaCounts">
+    /// How many replicas each worker held before the scenario's first step. The key is the worker's number.
+    /// </param>
     /// <param name="usableWorkers">The workers that may hold replicas at the end.</param>
     public static int Compute(ImmutableSortedDictionary<int, int> initialReplicaCounts, ImmutableSortedSet<int> usableWorkers)
     {

@@ -18,7 +18,7 @@ internal sealed record Scenario
     /// <summary>The number of workers that start at the beginning, 1 to 10,000.</summary>
     public required int Workers { get; init; }
 
-    /// <summary>The number of additional workers that steps can start, 0 to 10,000.</summary>
+    /// <summary>The number of additional workers that the scenario's steps can start later, 0 to 10,000.</summary>
     public int Spare { get; init; }
 
     /// <summary>

@@ -27,6 +27,6 @@ internal sealed record ScenarioEndState
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int? Refusals { get; init; } = 0;
 
-    /// <summary>Maximum number of members that may be added to groups; null for any number.</summary>
+    /// <summary>The maximum number of moves, counted as members added to shards' groups; null for no limit.</summary>
     public int? Moves { get; init; }
 }

@@ -32,7 +32,9 @@ internal sealed record ScenarioReport
     /// <summary>The number of members added to groups after the initial collections were ready.</summary>
     public required int Moves { get; init; }
 
-    /// <summary>The minimum number of moves needed to reach an equally complete and even placement.</summary>
+    /// <summary>
+    /// The minimum number of moves needed to replace all replicas on unusable workers and spread the replicas evenly.
+    /// </summary>
     public required int MinimumMoves { get; init; }
 
     /// <summary>Counts of the workers' actions.</summary>

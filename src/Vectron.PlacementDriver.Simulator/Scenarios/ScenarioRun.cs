@@ -45,7 +45,7 @@ internal sealed class ScenarioRun
     /// <summary>Fails the run because a safety rule was violated.</summary>
     public void Fail(string reason) => Finish([reason], null, isPermanentFailure: true);
 
-    // The workers that start at the beginning.
+    // The workers that are started when the run begins.
     private IEnumerable<WorkerProcess> InitialWorkers =>
         Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
 

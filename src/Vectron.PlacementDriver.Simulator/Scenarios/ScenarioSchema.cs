@@ -3,7 +3,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>Checks the fields and types of a scenario file. The serializer's own errors name .NET types, which mean nothing to users.</summary>
+/// <summary>
+/// Checks the fields and types of a scenario file. This is not left to the serializer, because its error messages
+/// mention .NET types that mean nothing to users.
+/// </summary>
 internal static class ScenarioSchema
 {
     private const int MaxShownLength = 60;

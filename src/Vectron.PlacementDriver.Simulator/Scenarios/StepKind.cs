@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
 /// <summary>
-/// The action of a step. Scenario files use these names in snake_case. Below, <c>for</c> refers to the step's "for"
-/// field, which holds a duration.
+/// The action of a step. Scenario files use these names in snake_case. Below, "the step's duration" is the value of
+/// the step's <c>for</c> field.
 /// </summary>
 internal enum StepKind
 {
@@ -12,28 +12,30 @@ internal enum StepKind
     /// <summary>Starts workers.</summary>
     Start,
 
-    /// <summary>Kills workers and starts them again after the duration <c>for</c>.</summary>
+    /// <summary>Kills workers and starts them again after the step's duration.</summary>
     Restart,
 
     /// <summary>
-    /// Restarts workers one at a time. Each is put into maintenance and stays down for the duration <c>for</c>.
+    /// Restarts workers one at a time. Each is put into maintenance and stays down for the step's duration.
     /// </summary>
     RestartInTurn,
 
-    /// <summary>Kills workers, erases their disks, and starts them again after the duration <c>for</c>.</summary>
+    /// <summary>Kills workers, erases their disks, and starts them again after the step's duration.</summary>
     Wipe,
 
-    /// <summary>Disconnects workers from the driver but not from each other, forever or for the duration <c>for</c>.</summary>
+    /// <summary>
+    /// Disconnects workers from the driver but not from each other, forever or for the step's duration.
+    /// </summary>
     Cut,
 
-    /// <summary>Makes workers send false reports, forever or for the duration <c>for</c>.</summary>
+    /// <summary>Makes workers send false reports, forever or for the step's duration.</summary>
     Lie,
 
-    /// <summary>Prevents workers from starting any replica, forever or for the duration <c>for</c>.</summary>
+    /// <summary>Prevents workers from starting any replica, forever or for the step's duration.</summary>
     Stall,
 
     /// <summary>
-    /// Makes the workers' leader replicas hang, forever or for the duration <c>for</c>. Heartbeats continue, but
+    /// Makes the workers' leader replicas hang, forever or for the step's duration. Heartbeats continue, but
     /// writes time out.
     /// </summary>
     Hang,

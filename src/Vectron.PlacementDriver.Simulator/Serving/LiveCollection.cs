@@ -6,7 +6,10 @@ using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
-/// <summary>Writes and deletes the vectors of a collection, directly in the shard groups of its workers. Safe for concurrent callers.</summary>
+/// <summary>
+/// Writes and deletes a collection's vectors by appending directly to the logs of its shard groups. Safe for concurrent
+/// callers.
+/// </summary>
 public sealed class LiveCollection
 {
     private static readonly TimeSpan LoadInterval = TimeSpan.FromMilliseconds(5);

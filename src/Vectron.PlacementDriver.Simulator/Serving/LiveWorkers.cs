@@ -55,8 +55,8 @@ public sealed class LiveWorkers : IAsyncDisposable
         AddAsync(new WorkerProfile("", "") { Kind = WorkerKind.Today, IsSearchOnly = true }, cancellationToken);
 
     /// <summary>
-    /// Creates a collection. Returns once the driver knows every shard's leader and has sent the leaders to the
-    /// workers.
+    /// Creates a collection. Returns once the driver knows every shard's leader and has told the workers who the
+    /// leaders are.
     /// </summary>
     public async Task<LiveCollection> CreateCollectionAsync(
         string name, int dimension = 4, string distance = "cosine", CancellationToken cancellationToken = default)

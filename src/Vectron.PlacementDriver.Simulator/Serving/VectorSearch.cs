@@ -11,8 +11,8 @@ internal static class VectorSearch
     private const int SegmentSize = 100_000;
     private const int MaxResultsPerSegment = 100;
 
-    // In a segment that is too large to scan fully, a search misses one in this many vectors. The rate is an
-    // assumption, not a measurement.
+    // If a segment is too large to scan fully, a search misses 1 in 50 vectors. This rate is an assumption, not a
+    // measurement.
     private const ulong VectorsPerMiss = 50;
 
     /// <summary>Finds the nearest vectors. The same query on the same worker always misses the same vectors.</summary>

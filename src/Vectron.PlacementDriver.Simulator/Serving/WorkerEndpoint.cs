@@ -61,8 +61,8 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         }
     }
 
-    // A stopped worker keeps its port, so that no other program can take it. Calls to the stopped worker return
-    // UNAVAILABLE, like a refused connection.
+    // The simulator keeps a stopped worker's port open, so that no other program can take the port. Calls to the
+    // stopped worker return UNAVAILABLE, as if the connection had been refused.
     private void BeginCall()
     {
         CallCount++;

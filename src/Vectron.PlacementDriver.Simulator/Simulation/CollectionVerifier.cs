@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInspector inspector, ShardGroups groups)
 {
     /// <summary>
-    /// Verifies every collection whose shards unexpectedly appear in a heartbeat response or are missing from it.
+    /// Looks for shards that are unexpectedly present in a heartbeat response, or unexpectedly missing from it. Asks
+    /// the driver whether their collections exist.
     /// </summary>
     /// <returns>
     /// False if the driver did not answer. The heartbeat response cannot be checked then, and is treated as lost.

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 internal sealed class GatewayLoop(
     CheckedDriverClient driver,
     SimulationOptions options,
-    KnownRoutes known,
+    KnownRoutes knownRoutes,
     ShardGroups groups,
     RunCounters counters,
     ContractInspector inspector,
@@ -49,12 +49,12 @@ internal sealed class GatewayLoop(
         {
             var listResult = await driver.CallAsync(
                 "ListCollections", new ListCollectionsRequest(), driver.Client.ListCollectionsAsync, cancellationToken);
-            foreach (var name in known.All.Select(routes => routes.Collection).Union(listResult?.Response.Collections ?? []))
+            foreach (var name in knownRoutes.All.Select(routes => routes.Collection).Union(listResult?.Response.Collections ?? []))
             {
                 await FetchRoutesAsync(name, cancellationToken);
             }
 
-            counters.SetShardsWithLeader(known.ShardsWithLeader);
+            counters.SetShardsWithLeader(knownRoutes.ShardsWithLeader);
             await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
@@ -68,7 +68,7 @@ internal sealed class GatewayLoop(
         using var timer = new PeriodicTimer(interval, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            var routes = known.All;
+            var routes = knownRoutes.All;
             if (routes.Length > 0)
             {
                 var vectorId = $"vector-{random.NextInt64()}";
@@ -83,7 +83,7 @@ internal sealed class GatewayLoop(
         var (exists, response) = await collectionVerifier.VerifyAsync(collection, triggeringResponse: null, cancellationToken);
         if (exists == false)
         {
-            known.Remove(collection);
+            knownRoutes.Remove(collection);
         }
 
         if (response is null)
@@ -94,7 +94,7 @@ internal sealed class GatewayLoop(
         try
         {
             var routes = CollectionRoutes.From(response);
-            known.Set(routes);
+            knownRoutes.Set(routes);
             return routes;
         }
         catch (ArgumentException failure)
@@ -107,7 +107,7 @@ internal sealed class GatewayLoop(
 
     private async Task LookUpAsync(string collection, string vectorId, CancellationToken cancellationToken)
     {
-        var cachedRoutes = known.Find(collection);
+        var cachedRoutes = knownRoutes.Find(collection);
         var (response, status, latency) = await driver.TryCallAsync(
             "GetWorker",
             new GetWorkerRequest { Collection = collection, VectorId = vectorId },

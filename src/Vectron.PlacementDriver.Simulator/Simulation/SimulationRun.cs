@@ -29,8 +29,8 @@ internal sealed class SimulationRun : IAsyncDisposable
         this.time = time;
         startTimestamp = time.GetTimestamp();
         groups = new ShardGroups((ulong)options.Seed, time);
-        // Create one client per node, each starting at a different address. This spreads the load over all nodes with
-        // few connections.
+        // Create one client per node. Each client tries a different node first. This spreads the load over all nodes
+        // and needs only a few connections.
         clients =
         [
             .. options.Addresses.Select((_, firstIndex) => new PlacementDriverClient(
@@ -65,7 +65,8 @@ internal sealed class SimulationRun : IAsyncDisposable
     /// <summary>Restarts every worker's process; disks are kept.</summary>
     public async Task RestartWorkersAsync()
     {
-        // Do not dispose the old source: loops may still link to its token, and it holds no timer.
+        // Do not dispose the old source, because a worker loop may still use its token. The source has no timer, so
+        // nothing leaks.
         var oldLifetime = Interlocked.Exchange(ref processLifetime, new CancellationTokenSource());
         await oldLifetime.CancelAsync();
     }
@@ -198,7 +199,7 @@ internal sealed class SimulationRun : IAsyncDisposable
                 TimeSpan.FromSeconds((double)options.Gateways / options.LookupsPerSecond),
                 stopToken);
 
-    // The driver places shards on a worker only after its first heartbeat.
+    // The driver places shards on a worker only after that worker has sent a heartbeat.
     private async Task WaitForWorkersAsync(CancellationToken stopToken)
     {
         while (Counters.RegisteredWorkers < options.Workers || Counters.Heartbeats < options.Workers)

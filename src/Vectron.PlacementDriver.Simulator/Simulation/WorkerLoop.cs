@@ -24,7 +24,9 @@ internal sealed class WorkerLoop(
     private int consecutiveRefusals;
 
     /// <summary>Runs the worker until cancelled. The worker's disk is retained.</summary>
-    /// <param name="startDelay">How long the process takes to start, so that workers do not send heartbeats in sync.</param>
+    /// <param name="startDelay">
+    /// How long to wait before starting. Each worker gets a different delay, so that their heartbeats are not in sync.
+    /// </param>
     /// <param name="cancellationToken">Kills the process.</param>
     public async Task RunAsync(TimeSpan startDelay, CancellationToken cancellationToken)
     {

@@ -2,7 +2,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>Converts requests to those of a basic worker, which sends only the fields of the original specification.</summary>
+/// <summary>
+/// Converts requests to the form that a basic worker sends, which has only the fields of the original specification.
+/// </summary>
 internal static class BasicWorkerRequests
 {
     public static RegisterWorkerRequest From(RegisterWorkerRequest request) => new()

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>Falsifies a heartbeat, to simulate a misbehaving worker.</summary>
 internal static class HeartbeatFalsifier
 {
-    // The worker falsely claims to run the shards with ids from 1 to this number, which exist in every test cluster.
+    // The worker falsely claims to run shards 1 to 6. These shards exist in every test cluster.
     // Unknown ids are avoided, because the driver would treat them as a sign that its own state is outdated.
     private const ulong ForeignShardCount = 6;
     private const ulong NonMemberLeaderId = 1_000_000;

@@ -24,7 +24,7 @@ internal enum RequestOutcome
     Incomplete,
 
     /// <summary>
-    /// A search was served by an initial member of the shard's Raft group that is still catching up. The driver
+    /// A search was served by one of the shard's initial members while that member was still catching up. The driver
     /// cannot detect this state from the member's heartbeats.
     /// </summary>
     Behind,

@@ -98,8 +98,8 @@ internal sealed partial class SimulatedWorker
         return true;
     }
 
-    // A search-only worker copies data from the leader in its assignment. It gets an empty snapshot, and then
-    // every new write.
+    // A search-only worker copies data from the leader that the assignment names. The leader sends it an empty
+    // snapshot, and then every new write.
     private void ConnectIfSearchOnly(Assignment assignment)
     {
         if (Profile.IsSearchOnly && assignment.LeaderId != 0)

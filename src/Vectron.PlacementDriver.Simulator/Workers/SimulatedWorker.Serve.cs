@@ -41,8 +41,8 @@ internal sealed partial class SimulatedWorker
         runningReplicas.TryGetValue(shardId, out var replica) ? replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id) : groups.GetEntryCount(shardId) == 0;
 
     /// <summary>
-    /// The searchable vectors of a shard. Null if the worker does not run the shard, or is search-only and not yet
-    /// connected.
+    /// The searchable vectors of a shard. Null if the worker does not run the shard, or is search-only and has not yet
+    /// connected to the shard's leader.
     /// </summary>
     public StoredVector[]? FindSearchableVectors(ulong shardId) => runningReplicas.GetValueOrDefault(shardId) switch
     {

@@ -111,7 +111,8 @@ internal sealed partial class SimulatedWorker(
     }
 
     /// <summary>
-    /// Hangs the replicas that this worker leads, as in a deadlock, or resumes them. A restart also ends the hang.
+    /// Starts or ends a simulated deadlock. The deadlock affects only this worker's replicas that are shard leaders. A
+    /// restart also ends it.
     /// </summary>
     public void SetHanging(bool isHanging) => groups.SetHanging(Id, isHanging);
 

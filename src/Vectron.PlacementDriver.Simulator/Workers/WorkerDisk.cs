@@ -3,12 +3,12 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>The state of a worker that survives a restart.</summary>
+/// <summary>The data that a worker keeps across restarts.</summary>
 internal sealed class WorkerDisk
 {
     /// <summary>
-    /// The replica directories by shard id. Each holds the Raft addresses of the group's initial members by worker id,
-    /// or is empty if the replica joined the group later.
+    /// The replica directories, keyed by shard id. Each value lists the initial members of the shard's Raft group, as a
+    /// map from worker id to Raft address. The map is empty if this replica joined the group later.
     /// </summary>
     public SortedDictionary<ulong, ImmutableSortedDictionary<ulong, string>> Directories { get; } = [];
 

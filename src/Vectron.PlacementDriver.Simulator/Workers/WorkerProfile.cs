@@ -43,7 +43,7 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>The worker's zone; may be empty.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>The reported memory. Real workers report their process's memory, not the machine's.</summary>
+    /// <summary>The memory size to report. Real workers report their process's memory, not the machine's.</summary>
     public long MemoryBytes { get; init; } = 13L << 20;
 
     /// <summary>Whether the worker reports the id of its data disk. Current Vectron workers do not.</summary>

@@ -25,7 +25,7 @@ public sealed class StopForecasterTests
             "No shard would lose its quorum.",
             $"{replicaCount} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
             $"Gateways send requests to these workers for {replicaCount} shards. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.",
-            "If they did not return, the other eligible workers (3) could take over every lost replica.",
+            "If the stopped workers did not return, the other eligible workers (3) could take over every lost replica.",
             "They may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
     }
 

@@ -274,7 +274,7 @@ public sealed class WorkerLifecycleTests
         cluster.Current.History.Entries.Where(entry => entry.WorkerId == 2).Select(entry => entry.Text.ToString()).Should().Equal(
             "worker 2 registered: gRPC worker-2:9190, raft worker-2:9191",
             "worker 2 is unhealthy: silent for 30 s",
-            "worker 2 is down: silent for 630 s; its 0 replica(s) will be replaced unless new ones might be empty",
+            "worker 2 is down: silent for 630 s; its 0 replica(s) will be replaced, except where the replacement might end up empty",
             "worker 2 is back after 630 s and is no longer down",
             "worker 2 is draining: its 0 replica(s) will be moved away");
     }

@@ -43,11 +43,11 @@ public sealed class CommandLineTests
         CommandLine.Parse(args.Split(' ')).Values["insecure"].Should().Be(expected);
 
     [Theory]
-    [InlineData("-insecure false", "unexpected argument \"false\": every setting is a flag")]
-    [InlineData("x", "unexpected argument \"x\": every setting is a flag")]
-    [InlineData("-", "unexpected argument \"-\": every setting is a flag")]
-    [InlineData("-insecure -- -node-id", "unexpected argument \"-node-id\": every setting is a flag")]
-    [InlineData("---node-id=1", "unexpected argument \"---node-id=1\": every setting is a flag")]
+    [InlineData("-insecure false", "unexpected argument \"false\": settings must be given as flags")]
+    [InlineData("x", "unexpected argument \"x\": settings must be given as flags")]
+    [InlineData("-", "unexpected argument \"-\": settings must be given as flags")]
+    [InlineData("-insecure -- -node-id", "unexpected argument \"-node-id\": settings must be given as flags")]
+    [InlineData("---node-id=1", "unexpected argument \"---node-id=1\": settings must be given as flags")]
     [InlineData("-nope", "unknown flag -nope")]
     [InlineData("-node-id:2", "unknown flag -node-id:2 (did you mean -node-id?)")]
     [InlineData("-NODE-ID=2", "unknown flag -NODE-ID (did you mean -node-id?)")]

@@ -49,7 +49,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("""{"PlacementDriver": "d"}""", "\"PlacementDriver\" in appsettings.json is ignored: it must be an object with a key for each setting")]
     [InlineData(
         """{"PlacementDriver": {"InitialMembers": ["1:a:7001"]}}""",
-        "PlacementDriver:InitialMembers in appsettings.json is ignored: it must be one value, written as for -initial-members")]
+        "PlacementDriver:InitialMembers in appsettings.json is ignored: it must be a single value, in the same format as the flag -initial-members")]
     public void FindInFile_IgnoredSection_WarnsWithTheSectionName(string json, string warning) => GetFileWarnings(json).Should().Equal(warning);
 
     [Theory]

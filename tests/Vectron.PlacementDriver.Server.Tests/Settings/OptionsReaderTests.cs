@@ -160,7 +160,7 @@ public sealed class OptionsReaderTests
     [InlineData("-worker-rate-limit 0", "must be a whole number from 1 to 10000000")]
     [InlineData("-gateway-rate-limit x", "must be a whole number from 1 to 10000000")]
     [InlineData("-http-addr localhost:6001", "clashes with -grpc-addr = \"localhost:6001\"")]
-    [InlineData("-initial-members 1:pd1:7001,2:pd2:7001,3:pd3:7001", "only this machine can reach it, but the other nodes dial pd1:7001")]
+    [InlineData("-initial-members 1:pd1:7001,2:pd2:7001,3:pd3:7001", "is reachable only from this machine, but the other nodes dial pd1:7001")]
     [InlineData("-initial-members 1:localhost:7001,2:pd2:7001,3:pd3:7001", "is a loopback address, which nodes on other machines cannot reach")]
     public void Read_InvalidSetting_ReportsTheNameValueAndViolatedRule(string flags, string expected) =>
         TestSettingsReader.Read(flags).Errors.Should().Contain(expected);

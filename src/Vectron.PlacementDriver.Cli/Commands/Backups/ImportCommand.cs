@@ -82,7 +82,7 @@ internal static class ImportCommand
             if (firstRead.FindDifference(otherRead) is { } difference)
             {
                 differences.Add(address == addresses[0]
-                    ? $"{address} changed while it was read, so a shard is being moved or a collection is being created: {difference}"
+                    ? $"the state of {address} changed between two reads, which suggests that a shard is being moved or a collection is being created: {difference}"
                     : $"{addresses[0]} and {address} return different states: {difference}. Specify only the leader's address");
             }
         }

@@ -27,7 +27,7 @@ internal static class HistoryCommand
                 Collection = session.Get(collection) ?? "",
                 Subject = session.Get(subject) ?? "",
                 AfterRevision = session.Get(after),
-                // The driver treats 0 as the default.
+                // Reject an explicit 0, because the driver would treat it as "use the default".
                 Limit = session.Get(limit) is 0
                     ? throw new UsageException("--limit is 0, must be at least 1")
                     : session.Get(limit) ?? 0,

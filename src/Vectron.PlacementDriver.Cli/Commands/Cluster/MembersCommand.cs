@@ -34,7 +34,7 @@ internal static class MembersCommand
             DescribeIrreversibleEffects = (session, _) => Task.FromResult<string?>(
                 $"Node {session.GetRequired(id)} will no longer be a member, and its data directory will be unusable."),
             Execute = ExecuteAsync,
-        }.AttachTo(new Command("remove", "Removes a node, running or dead; refused when the others would have no majority") { id });
+        }.AttachTo(new Command("remove", "Removes a running or dead node, unless the remaining nodes would have no majority") { id });
     }
 
     private static Command BuildReplace()
@@ -50,9 +50,9 @@ internal static class MembersCommand
                 var (add, remove) = (CreateAddRequest(newId, session.GetRequired(address)), CreateRemoveRequest(oldId));
                 var transfer = new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() };
 
-                // The leader cannot remove itself, so it must transfer leadership first. A dry run does not really
-                // transfer leadership, so it skips the removal. If the leader is the only member, a dry run also skips
-                // the transfer.
+                // The leader cannot remove itself, so it must transfer leadership first. In a dry run, the old node
+                // remains the leader, so its removal cannot be checked. If it is the only member, the transfer cannot
+                // be checked either.
                 return status.LeaderNodeId != oldId ? [add, remove]
                     : !session.Get(ChangeCommand.DryRun) ? [add, transfer, remove]
                     : status.Nodes.Count(node => node.Member) == 1 ? [add]
@@ -71,8 +71,8 @@ internal static class MembersCommand
         (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.LeaderNodeId == nodeId;
 
     // Validates both node ids before changing anything. Otherwise a typo in the old id would be found only after the
-    // new node had been added. The new node may already be a member if an earlier replacement was interrupted, which
-    // leaves an even number of members. In that case, the command resumes the replacement.
+    // new node had been added. If an earlier replacement was interrupted, the new node may already be a member, and
+    // the number of members is then even. In that case, the command resumes the replacement.
     private static void ValidateReplacement(GetClusterStatusResponse status, ulong oldId, ulong newId, string address)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();

@@ -49,8 +49,8 @@ internal static class SettingsCommand
         async (session, cancellationToken) => SettingsHistoryReport.Of(
             (await session.Admin.GetSettingsHistoryAsync(null, cancellationToken)).Value));
 
-    // Call the driver only for shell completion. The help output also asks for completions, but not with a
-    // TextCompletionContext.
+    // This method runs both for shell completion and for the help output. Only shell completion should call the driver,
+    // and only shell completion passes a TextCompletionContext.
     private static IEnumerable<string> CompleteNames(CompletionContext context)
     {
         if (context is not TextCompletionContext)

@@ -73,8 +73,8 @@ internal static class DrainCommand
     }
 
     /// <summary>
-    /// Creates a function that returns a message once a cluster state shows that the drain was cancelled, and null
-    /// until then. Older drivers report draining only in the worker's <c>State</c> field, or not at all.
+    /// Creates a function that checks whether the drain was cancelled. The function returns a message if so, and null
+    /// otherwise. Older drivers report draining only in the worker's <c>State</c> field, or not at all.
     /// </summary>
     internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong worker)
     {

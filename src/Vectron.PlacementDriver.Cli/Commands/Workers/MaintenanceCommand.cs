@@ -64,7 +64,7 @@ internal static class MaintenanceCommand
     private static long ComputeEndUnixMs(string text, TimeSpan routeWait) => text == "0" ? 0
         : Durations.Parse(text) is not { } duration ? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0")
         : routeWait > TimeSpan.Zero && duration < routeWait + MinRestartTime
-            ? throw new UsageException($"a maintenance of {text} leaves no time for a restart after --wait: the time must be at least a minute longer than --route-ttl")
+            ? throw new UsageException($"a maintenance of {text} leaves no time for a restart: with --wait, the maintenance must be at least a minute longer than --route-ttl")
         : duration > MaxDuration ? throw new UsageException($"a maintenance of {text} is longer than 7 days: drain the worker instead")
         : (TimeProvider.System.GetUtcNow() + (duration + RoundingMargin > MaxDuration ? MaxDuration - RoundingMargin : duration + RoundingMargin)).ToUnixTimeMilliseconds();
 }

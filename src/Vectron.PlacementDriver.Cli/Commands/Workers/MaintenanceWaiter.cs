@@ -14,9 +14,10 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>, so that no gateway has it
-    /// cached. If the worker stays in a route or a shard would lose its majority, the wait fails, but only after
-    /// <paramref name="routeTtl"/> has passed. This gives other workers time to finish their own restarts.
+    /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>. By then, no gateway has a
+    /// cached route to it. The wait fails if the worker stays in a route, or if stopping it would leave a shard without
+    /// a majority. Even a failing wait lasts for <paramref name="routeTtl"/>, which gives other workers time to finish
+    /// their own restarts.
     /// </summary>
     /// <param name="routeTtl">How long gateways cache routes.</param>
     /// <param name="untilUnixMs">The end of the maintenance.</param>
@@ -57,6 +58,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         while (true)
         {
             var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
+
+            // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
             var remaining = listing.GetCopiesOnWorker(workerId).Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0);
             reportProgress(remaining);
             if (remaining == 0)

@@ -13,7 +13,7 @@ internal static class WorkerCommand
 {
     private const int MaxListedShards = 5;
 
-    // A retired worker needs a new id, and cannot start under that id while it still has its old data.
+    // A retired worker needs a new id. It cannot start with a new id until its old data has been deleted.
     private const string RestartAdvice = "start it with an empty data directory to get a new id";
 
     /// <summary>Builds the command and its subcommands.</summary>

@@ -12,6 +12,7 @@ internal sealed class ForeignDiskChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
+    // Skips a worker whose heartbeat showed a newer state than the driver has.
     public override Violation? Check(HealthContext context, Worker worker) => worker is { StrangeShardId: not 0, ShowsLaterState: not true }
         ? new Violation(
             Severity.Error,

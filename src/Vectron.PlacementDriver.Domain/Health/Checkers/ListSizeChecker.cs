@@ -16,8 +16,8 @@ internal sealed class ListSizeChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Error,
-                $"no assignment list can be delivered to {Wording.FormatWorkers(workers)}, because it would be longer than the 4 MiB that clients accept",
-                "delete collections, or add workers that take over shards; lower shards_per_collection for new collections");
+                $"no assignment list can be delivered to {Wording.FormatWorkers(workers)}, because such a list would be longer than the 4 MiB that clients accept",
+                "delete collections, or add workers to take over some shards; lower shards_per_collection for new collections");
         }
     }
 }

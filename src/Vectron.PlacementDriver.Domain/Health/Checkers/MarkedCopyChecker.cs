@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports copies in which a scrub found missing vectors, including those of search-only workers.</summary>
+/// <summary>
+/// Reports copies that lack vectors, according to a scrub. Copies on search-only workers are reported too.
+/// </summary>
 internal sealed class MarkedCopyChecker : ShardChecker
 {
     public override string Name => "copies-marked";

@@ -20,7 +20,7 @@ internal sealed class RackSpreadChecker : SpreadChecker
         $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one rack",
         "add workers to the other racks; former members of a shard cannot rejoin it");
 
-    // With one rack per zone, ZoneSpreadChecker finds the same shards.
+    // If each zone has only one rack, this check is skipped, because it would only duplicate ZoneSpreadChecker.
     protected override bool HasEnoughLocations(Topology workers) => workers.RackCount > workers.ZoneCount;
 
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) => colocated.InRack > 1;

@@ -12,9 +12,10 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// Replaces dead replicas, then adds missing replicas. Shards with the fewest live replicas come first.
 /// </summary>
 /// <remarks>
-/// If several replicas are dead, all but one are removed first, because no member is added while another member is
-/// down. A silent worker keeps its replica if a new replica might be empty, because the worker's disk may hold a
-/// complete copy and a removed member can never rejoin.
+/// <para>No member is added while another member is down. So if several replicas are dead, all but the last are removed
+/// without a replacement. Only then is the last one replaced.</para>
+/// <para>A silent worker keeps its replica if the replacement might be empty. The worker's disk may still hold a
+/// complete copy, and a removed member can never rejoin.</para>
 /// </remarks>
 internal sealed class RedundancyChecker : ShardChecker
 {

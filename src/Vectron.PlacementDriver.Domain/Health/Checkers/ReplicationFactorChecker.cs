@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Domain.Answers;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports a cluster with fewer healthy workers than the replication factor. This alone does not count as degraded,
-/// because every new cluster starts that way.
+/// Reports a cluster with fewer healthy workers than the replication factor. This error alone does not make the cluster
+/// count as degraded, because every new cluster starts with too few workers.
 /// </summary>
 internal sealed class ReplicationFactorChecker : ClusterChecker
 {

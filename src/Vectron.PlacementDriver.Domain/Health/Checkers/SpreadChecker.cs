@@ -17,8 +17,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </remarks>
 internal abstract class SpreadChecker : ShardChecker
 {
-    // Planning stops once the concurrency limits have blocked this many moves. The target workers are busy then, so the
-    // remaining shards are left for a later plan.
+    // Planning stops once the concurrency limits have blocked this many moves. That means that the target workers are
+    // busy, so the remaining shards are left for a later plan.
     private const int MaxThrottledMoves = 1_000;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
@@ -60,9 +60,10 @@ internal abstract class SpreadChecker : ShardChecker
     protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated);
 
     /// <summary>
-    /// Computes the exclusive upper limit for the target's neighbour counts from the source's neighbour counts.
-    /// A replica's neighbours are the shard's other replicas in the same zone or rack.
+    /// Returns the neighbour limit for a move. A replica's neighbours are the shard's other replicas in the same zone
+    /// or rack. After the move, the replica must have fewer neighbours than this limit.
     /// </summary>
+    /// <param name="neighbours">How many neighbours the replica has before the move.</param>
     protected abstract (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours);
 
     /// <summary>The reason for moving a replica away from a location.</summary>

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports unsteady workers, which are those that keep restarting. See <see cref="WorkerRestartHistory"/>.</summary>
+/// <summary>Reports workers that keep restarting. See <see cref="WorkerRestartHistory"/>.</summary>
 internal sealed class UnsteadyWorkerChecker : WorkerChecker
 {
     public override string Name => "worker-unsteady";

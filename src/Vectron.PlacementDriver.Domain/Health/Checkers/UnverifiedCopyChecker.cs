@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports replicas that might lack vectors. The new replica of a move is expected to be unverified for a while.</summary>
+/// <summary>
+/// Reports unverified replicas, which might lack vectors. Skips shards with a move in progress, because it is normal
+/// for a move's new replica to be unverified for a while.
+/// </summary>
 internal sealed class UnverifiedCopyChecker : ShardChecker
 {
     public override string Name => "copies";

@@ -32,8 +32,9 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
         colocated.InZone > (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
 
-    // Neighbours are the shard's other replicas in the same zone or rack. The limit is exclusive and zone counts are
-    // compared first, so the target's zone must have fewer neighbours than the source's zone.
+    // A replica's neighbours are the shard's other replicas in the same zone or rack. The replica must end up with
+    // fewer neighbours in its zone than it has now. The limit is exclusive and zone counts are compared first, so a
+    // rack limit of 0 rules out a zone with the same number of neighbours.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
 
     protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>

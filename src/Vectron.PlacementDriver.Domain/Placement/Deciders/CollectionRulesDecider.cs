@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Enforces the capabilities that a collection requires, and the zones that it uses or avoids.</summary>
+/// <summary>Enforces a collection's placement rules: required capabilities, zones to use and zones to avoid.</summary>
 internal sealed class CollectionRulesDecider : IDecider
 {
     /// <inheritdoc/>

@@ -22,6 +22,7 @@ internal sealed class CopyDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>
         Evaluate(request) == Verdict.Yes
+            // The placement is allowed, because it puts no complete copy at risk.
             ? MessageCode.DeciderCopy.With(request.Worker.Id, request.Shard!.Id)
             : CopyRule.ExplainWhyKept(request.Context.State, request.Shard!, request.SourceId);
 }

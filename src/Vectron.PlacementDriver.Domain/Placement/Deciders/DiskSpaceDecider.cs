@@ -7,11 +7,12 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
 /// <remarks>
-/// <para>Balancing must not refill a worker whose replicas were moved away to free space. So balancing stops at a
-/// low-water mark. If the disk was full before, balancing also stops when one more replica of average size would fill
-/// the disk again.</para>
-/// <para>In all other cases, only reported sizes can reject a move. An estimated size only delays the move until
-/// earlier moves have finished and the disk usage shows their real size.</para>
+/// <para>Balancing must not refill a worker whose replicas were moved away to free space. So balancing stops adding
+/// replicas at a lower disk usage than other moves do. If the disk was full before, balancing also stops when one more
+/// replica of average size would fill the disk again.</para>
+/// <para>Apart from these balancing rules, a move is rejected only if the reported sizes show that the replica does not
+/// fit. If only the estimated sizes suggest this, the move is delayed. It waits until earlier moves have finished,
+/// because the disk usage then shows how much space they really took.</para>
 /// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {

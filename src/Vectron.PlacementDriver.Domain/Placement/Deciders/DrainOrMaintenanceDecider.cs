@@ -4,15 +4,14 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects workers that are draining or in maintenance.</summary>
 /// <remarks>
-/// The decider is called "staying" because it accepts only workers that stay in service. Despite its name,
-/// <see cref="MessageCode.WorkersStaying"/> is the message for the rejected workers.
+/// Operators see this decider as "staying", because it accepts only workers that stay in service.
 /// </remarks>
 internal sealed class DrainOrMaintenanceDecider : IDecider
 {
     /// <inheritdoc/>
     public string Name => "staying";
 
-    /// <inheritdoc/>
+    /// <summary>Describes the rejected workers as "draining or in maintenance".</summary>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersStaying.With();
 
     /// <inheritdoc/>

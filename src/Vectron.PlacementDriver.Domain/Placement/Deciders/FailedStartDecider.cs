@@ -14,7 +14,10 @@ internal sealed class FailedStartDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersThatFailed.With();
 
-    /// <summary>Whether necessary moves should prefer other workers, because a shard recently failed to start on this one.</summary>
+    /// <summary>
+    /// Whether other workers should be preferred, because a shard recently failed to start on this one. This matters
+    /// for moves such as repairs. Balancing moves reject the worker outright.
+    /// </summary>
     public static bool ShouldAvoid(IPlacementState state, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailure(worker, state.ClockUnixMs);
 
@@ -41,9 +44,9 @@ internal sealed class FailedStartDecider : IDecider
     }
 
     /// <inheritdoc/>
-    /// <remarks><c>DeciderStartsWell</c> means that no shard has recently failed to start on the worker.</remarks>
     public CodedMessage Explain(in PlacementRequest request) =>
         Evaluate(request) == Verdict.Yes
+            // The worker is allowed. The message says whether a shard has recently failed to start on it.
             ? (ShouldAvoid(request.Context.State, request.Worker) ? MessageCode.DeciderAvoidedAfterFailedStart : MessageCode.DeciderStartsWell).With(request.Worker.Id)
             : WasOnlyCancelled(request)
             ? MessageCode.DeciderMoveEndedLately.With(request.Worker.Id, request.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)
@@ -53,7 +56,7 @@ internal sealed class FailedStartDecider : IDecider
                 MoveLimits.FailureCooldownMs / 60_000,
                 MoveLimits.BalancingCooldownMs / 60_000);
 
-    // A completed move to the worker resets the time of the failure to 0.
+    // StartFailedUnixMs is reset to 0 when a move to the worker completes.
     private static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
         worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
 

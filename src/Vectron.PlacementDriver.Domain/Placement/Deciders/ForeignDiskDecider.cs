@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// </summary>
 /// <remarks>
 /// In the decider's name and message codes, "history" means the sequence of cluster states that the disk's data comes
-/// from. A "strange" shard is one that the worker runs although it was never assigned to that worker.
+/// from. A "strange" shard is one that the worker runs without ever having been assigned it. DeciderOwnHistory is the
+/// normal case: the worker runs no such shard, and its data is not newer than the cluster's state.
 /// </remarks>
 internal sealed class ForeignDiskDecider : IDecider
 {

@@ -17,7 +17,8 @@ internal sealed class FrequentRestartDecider : IDecider
 
     /// <summary>
     /// Chooses the workers for new shards. Workers that keep restarting are left out, unless too few workers would
-    /// remain. In that case it is safer to use them, because a replica that is added later might be empty.
+    /// remain. Using such a worker now is safer than adding the missing replica later, because a replica that is added
+    /// later might be empty.
     /// </summary>
     public static ImmutableArray<Worker> PreferStableWorkers(IPlacementState state, ImmutableArray<Worker> workers, int replicationFactor) =>
         workers.RemoveAll(worker => worker.IsUnstableAt(state.ClockUnixMs)) is var stableWorkers && stableWorkers.Length >= replicationFactor ? stableWorkers : workers;

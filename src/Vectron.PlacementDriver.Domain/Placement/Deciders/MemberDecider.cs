@@ -20,6 +20,7 @@ internal sealed class MemberDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>
         Evaluate(request) == Verdict.Yes
+            // The worker does not hold the shard and is not the target of its move.
             ? MessageCode.DeciderNothingOfShard.With(request.Worker.Id, request.Shard!.Id)
             : MessageCode.DeciderHasShard.With(request.Worker.Id, request.Shard!.Id);
 }

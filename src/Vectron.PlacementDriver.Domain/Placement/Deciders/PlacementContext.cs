@@ -72,8 +72,9 @@ public sealed class PlacementContext
     }
 
     /// <summary>
-    /// Whether a worker's assignment list stays within the size limit after adding shards of the given shard's
-    /// size. List sizes are cached, because measuring a long list is slow.
+    /// Whether a worker's assignment list can take more shards without exceeding its size limit. Each added shard is
+    /// assumed to need as much space in the list as <paramref name="shard"/>. List sizes are cached, because measuring
+    /// a long list is slow.
     /// </summary>
     internal bool HasRoomInAssignmentList(Worker worker, Shard shard, int addedShardCount = 1)
     {

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
 /// Rejects a move if its target or one of the shard's hosts is a basic worker. A basic worker reports only shard
-/// leaders, so it cannot report membership changes. New shards need no such reports.
+/// leaders, so it cannot report membership changes. The first replicas of a new shard may be placed on basic
+/// workers, because no membership change is involved.
 /// </summary>
 internal sealed class ProtocolDecider : IDecider
 {
@@ -19,6 +20,7 @@ internal sealed class ProtocolDecider : IDecider
     public Verdict Evaluate(in PlacementRequest request) => FindBasicWorkerId(request) == 0 ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
+    /// <remarks>Names the basic worker, or else says that the workers can report membership changes.</remarks>
     public CodedMessage Explain(in PlacementRequest request) => FindBasicWorkerId(request) is var id and not 0
         ? MessageCode.BasicWorkerInShard.With(id, request.Shard!.Id)
         : MessageCode.DeciderReportsMembers.With(request.Shard!.Id);

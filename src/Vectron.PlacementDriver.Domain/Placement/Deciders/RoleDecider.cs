@@ -19,5 +19,6 @@ internal sealed class RoleDecider : IDecider
     public CodedMessage Explain(in PlacementRequest request) =>
         request.Worker.IsSearchOnly
             ? MessageCode.DeciderSearchOnly.With(request.Worker.Id)
+            // The worker is not search-only, so it can hold replicas.
             : MessageCode.DeciderHoldsReplicas.With(request.Worker.Id);
 }

@@ -7,10 +7,10 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Keeps balancing from using a shard's last spare worker, if the cluster reserves one. A spare worker is an eligible
-/// worker that was never a member of the shard. A repair needs a spare worker, because former members cannot rejoin.
+/// Rejects a rebalancing move that would use a shard's last spare worker, if the cluster reserves one. A spare worker
+/// is an eligible worker that was never a member of the shard. A repair needs a spare worker, because former members
+/// cannot rejoin.
 /// </summary>
-/// <remarks>The message <see cref="MessageCode.DeciderUnused"/> says that one spare worker must stay unused.</remarks>
 internal sealed class SpareWorkerDecider : IDecider
 {
     /// <inheritdoc/>
@@ -22,7 +22,7 @@ internal sealed class SpareWorkerDecider : IDecider
     /// <summary>Counts the spare workers of a shard.</summary>
     public static int CountSpareWorkers(PlacementContext context, Shard shard)
     {
-        // Lower feature levels also count the workers that the collection's rules exclude.
+        // Below the feature level LastSpareWorker, the count ignores the collection's placement rules.
         var rules = context.State.FeatureLevel >= FeatureLevels.LastSpareWorker && context.State.FindCollection(shard.Collection) is { } collection
             ? collection.Placement
             : CollectionPlacement.Anywhere;
@@ -48,7 +48,9 @@ internal sealed class SpareWorkerDecider : IDecider
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) => request.Kind != MoveKind.Rebalance
+        // Any move other than a rebalancing move may use the last spare worker.
         ? MessageCode.DeciderMayUseLast.With()
+        // A rebalancing move must leave one spare worker unused, but only if the cluster reserves one.
         : (ReservesSpareWorker(request.Context.State) ? MessageCode.DeciderUnused : MessageCode.DeciderMayUseSpare)
             .With(CountSpareWorkers(request.Context, request.Shard!), request.Shard!.Id);
 

@@ -117,7 +117,7 @@ public sealed record RecordHeartbeat(
         ShardRetirement.ApplyHeartbeat(draft, worker, this);
     }
 
-    // A heartbeat from a forgotten worker restores that worker, because the worker might never register again.
+    // If the sender was forgotten, add it back to the list of workers, because it might never register again.
     private Worker? FindSender(PlacementDraft draft)
     {
         if (draft.FindWorker(WorkerId) is { } worker)
@@ -152,9 +152,10 @@ public sealed record RecordHeartbeat(
         return worker.Copies.SetEquals(running) ? worker.Copies : running;
     }
 
-    // Finds a running shard that was never assigned to this worker. Deleted shards and shards that moved away are
-    // expected, because the worker has yet to drop them. A shard id that was skipped during a restore is unexpected,
-    // because that shard may hold data from after the backup. A search-only worker may run any existing shard.
+    // Finds a running shard that was never assigned to this worker. Shards that were deleted or moved away are ignored,
+    // because the worker just has not dropped them yet. A restore skips a range of shard ids. A shard in that range
+    // does not count as deleted, because it may hold data written after the backup. A search-only worker may run any
+    // existing shard.
     private ulong FindUnassignedShard(PlacementDraft draft, Worker worker)
     {
         ulong unassignedShardId = 0;

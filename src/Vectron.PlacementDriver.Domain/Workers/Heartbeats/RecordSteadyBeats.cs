@@ -18,7 +18,7 @@ public sealed record RecordSteadyBeats(
     /// <inheritdoc/>
     public override string? Validate() =>
         WorkerIds.IsDefault || AgesMs.IsDefault || Loads.IsDefault || WorkerIds.Length != AgesMs.Length
-            ? "each worker needs an age, and the list of loads must be there"
+            ? "each worker needs a heartbeat age, and the list of loads is required"
             : null;
 
     /// <inheritdoc/>

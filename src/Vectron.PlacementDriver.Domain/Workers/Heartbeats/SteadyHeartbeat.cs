@@ -12,10 +12,15 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <remarks>
 /// <para>The heartbeat is applied to a draft, so the rules of <see cref="RecordHeartbeat"/> are not repeated
 /// here.</para>
-/// <para>Data that affects decisions about other workers must reach the log at once. So a heartbeat is never steady if
-/// the cluster is frozen, or if the worker is starting, is silent, is in maintenance, or reports state that the driver
-/// does not know. Nor is it steady if one of the worker's shards is moving, splitting, retiring or leaderless, or has a
-/// replica that is not proven complete or may be cut off from its Raft group.</para>
+/// <para>Data that affects decisions about other workers must reach the log at once. So a heartbeat is never steady in
+/// these cases:</para>
+/// <list type="bullet">
+/// <item>The cluster is frozen.</item>
+/// <item>The worker is starting, silent or in maintenance.</item>
+/// <item>The worker reports state that the driver does not know about.</item>
+/// <item>One of the worker's shards is moving, splitting, retiring or leaderless.</item>
+/// <item>A replica of one of those shards is not proven complete, or may be cut off from its Raft group.</item>
+/// </list>
 /// </remarks>
 public static class SteadyHeartbeat
 {

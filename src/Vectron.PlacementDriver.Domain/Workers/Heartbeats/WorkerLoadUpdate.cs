@@ -5,7 +5,8 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>
-/// Changes to a worker's loads and log indexes. They come from heartbeats that were not written to the log.
+/// Changes to a worker's loads and log indexes. They come from heartbeats that the leader buffered instead of giving
+/// each one its own log entry.
 /// </summary>
 /// <param name="WorkerId">The worker.</param>
 public sealed record WorkerLoadUpdate(ulong WorkerId)

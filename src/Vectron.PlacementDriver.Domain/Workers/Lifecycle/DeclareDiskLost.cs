@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 /// <summary>
-/// Declares a worker's data disk permanently lost. The worker's id is retired: its heartbeats are rejected, its
-/// replicas are replaced, and a worker that registers with its raft address gets a new id. Without this command or a
-/// changed <c>data_incarnation</c>, a wiped disk looks like a restart.
+/// Declares a worker's data disk permanently lost. The worker's id is retired: its heartbeats are rejected and its
+/// replicas are replaced. The next worker to register with the same Raft address gets a new id. Without this command,
+/// the driver cannot tell a wiped disk from a restart unless the worker's <c>data_incarnation</c> changes.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Has no effect if the disk is already

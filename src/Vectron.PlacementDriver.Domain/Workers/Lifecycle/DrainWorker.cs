@@ -29,6 +29,7 @@ public sealed record DrainWorker(ulong WorkerId) : Command
 
         if (DrainCheck.FindObstacle(draft, worker) is { } obstacle)
         {
+            // If the cluster is frozen, give the freeze as the reason that the worker cannot be drained.
             return draft is { Freeze: { } freeze, FeatureLevel: >= FeatureLevels.CodedMessages }
                 ? freeze.Reject(MessageCode.WorkerNotDrained.With(WorkerId))
                 : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);

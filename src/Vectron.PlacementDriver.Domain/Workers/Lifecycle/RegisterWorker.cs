@@ -10,15 +10,15 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 /// <summary>
 /// Registers a worker, or updates the gRPC address, capabilities, resources and location of a known worker. The outcome
-/// is the worker's id, which is always the same for the same raft address. The worker stays in the Joining state
-/// until its next heartbeat.
+/// is the worker's id. A worker that registers again with the same Raft address and the same disk gets the same id. The
+/// worker stays in the Joining state until its next heartbeat.
 /// </summary>
 /// <remarks>
-/// A changed <c>data_incarnation</c> means a different worker, and the old id is retired: see
-/// <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> if a new worker would exceed
-/// the maximum number of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a worker with
-/// replicas registers as search-only (it would drop its replicas), or if a new id is needed while the cluster is
-/// frozen.
+/// A changed <c>data_incarnation</c> means a different disk, so the worker gets a different id and the old id is
+/// retired: see <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> if a new worker
+/// would exceed the maximum number of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a
+/// worker with replicas registers as search-only (it would drop its replicas), or if a new id is needed while the
+/// cluster is frozen.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -111,6 +111,9 @@ public sealed record RegisterWorker(
     private void RecordRegistration(PlacementDraft draft, Worker before, ulong id)
     {
         var wasRegistered = before.RegisteredUnixMs != 0;
+
+        // The four cases: a new worker, an absent or retired worker that returns, a worker with a new gRPC address, and
+        // any other repeated registration.
         var message = !wasRegistered ? MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress)
             : draft.FindWorker(id) is null || before.IsRetired ? MessageCode.WorkerRegisteredAndBack.With(id, GrpcAddress, RaftAddress)
             : before.GrpcAddress != GrpcAddress

@@ -54,8 +54,8 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
         return messageCode.With(worker.Id, worker.Shards.Count, worker.Shards.Min);
     }
 
-    // Whether a replica stays assigned to a worker that is down, because the worker's disk may hold a complete copy.
-    // In that case, waiting for the replica to be replaced does not help.
+    // A worker that is down keeps a replica if its disk may hold a complete copy that is still needed. Such a replica
+    // is not replaced, so waiting does not help.
     private static bool MayHoldNeededCopy(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
         draft.FindShard(id) is { Retiring: false } shard
         && shard.Replicas.Contains(worker.Id)

@@ -17,7 +17,7 @@ internal static class WorkerIdentity
     /// replaced.
     /// </summary>
     /// <param name="draft">The state.</param>
-    /// <param name="worker">The worker, in the form in which it should be stored.</param>
+    /// <param name="worker">The worker to retire. Any changes that the caller made to it are stored too.</param>
     /// <param name="reason">Why the id is retired; recorded in the cluster's history.</param>
     public static void Retire(PlacementDraft draft, Worker worker, CodedMessage reason)
     {

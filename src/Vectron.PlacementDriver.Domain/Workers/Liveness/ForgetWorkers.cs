@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>
-/// Removes the given workers from the worker list if they are down and hold no replicas. A worker is removed once it
-/// has been silent for the configured time, or immediately if its id is retired. A forgotten worker gets its previous
-/// state back when it sends a heartbeat or registers.
+/// Forgets the given workers, so that they are no longer listed. A worker is forgotten only if it is down and holds no
+/// replicas. It must also be retired or have been silent for the configured time. Unless it is retired, a forgotten
+/// worker gets its previous state back when it sends a heartbeat or registers.
 /// </summary>
 public sealed record ForgetWorkers(ImmutableArray<SilentWorker> Workers) : Command
 {

@@ -37,8 +37,9 @@ public static class LivenessCheck
             worker => !worker.IsDown && nowUnixMs >= worker.MaintenanceUntilUnixMs);
 
     /// <summary>
-    /// Finds the workers that can be removed from the worker list. These workers are already down, and forgetting a
-    /// worker is harmless, so the leader only needs to have listened long enough to hear from every live worker.
+    /// Finds the workers that can be removed from the worker list. The leader only needs to have been listening for the
+    /// unhealthy timeout, which is long enough to hear from every live worker. A longer wait is unnecessary, because
+    /// these workers are already down and forgetting a worker is harmless.
     /// </summary>
     /// <inheritdoc cref="FindSilent"/>
     public static ImmutableArray<SilentWorker> FindForgettable(

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>
 /// Marks silent workers as down, so that their replicas are replaced. Skips a worker that has sent a heartbeat in the
-/// meantime, is in maintenance, or has not been silent for the down timeout.
+/// meantime, is in maintenance, or has been silent for less than the down timeout.
 /// </summary>
 public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Command
 {

@@ -134,8 +134,8 @@ internal static class CopyEvidence
         && FindAppliedIndex(state, worker, shard) is not null
         && !ReceivesFullSnapshots(state, shard, worker.Id);
 
-    // A hung replica may fall behind only later, when the other replicas accept writes. So check the hung replica for
-    // as long as it makes no progress.
+    // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
+    // checking the hung replica for as long as it makes no progress.
     private static void CheckStalledReplicas(PlacementDraft draft, Worker before, Worker worker)
     {
         if (before.HungShards is { } hung)
@@ -143,8 +143,8 @@ internal static class CopyEvidence
             HandleStalledReplicas(draft, worker, hung.Where(IsStalled));
         }
 
-        // A worker that only lost contact with the driver has kept up with its Raft groups. A worker that was offline,
-        // or lost contact with its groups, may have fallen behind.
+        // A worker may have fallen behind if it was offline or lost contact with its Raft groups. If it merely could
+        // not reach the driver, it has kept up with its groups.
         foreach (var id in worker.Shards)
         {
             if (draft.FindShard(id) is not { } shard)
@@ -225,8 +225,8 @@ internal static class CopyEvidence
         }
     }
 
-    // A snapshot is only as complete as its sender. If this worker is the leader now, any other replica may have been
-    // the sender.
+    // A snapshot is complete only if the sender's copy is complete. The sender is normally the leader. But if this
+    // worker is now the leader itself, any other replica may have been the sender.
     private static bool ReceivesFullSnapshots(IPlacementState state, Shard shard, ulong workerId) =>
         shard.Replicas.All(id => state.FindWorker(id) is { HasFullSnapshots: true }
             && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || (shard.IsCompleteOn(id) && !shard.IsMarkedOn(id))));

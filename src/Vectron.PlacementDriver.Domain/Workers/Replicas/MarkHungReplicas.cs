@@ -6,13 +6,14 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 /// <summary>
-/// Records the replicas that do not respond to requests although their workers send heartbeats. Each list replaces the
-/// worker's previous list, so an empty list means that the worker has recovered.
+/// Records the replicas that do not respond to requests although their workers send heartbeats. The command has one
+/// list of hung replicas per worker, which replaces that worker's previous list. An empty list means that the worker
+/// has recovered.
 /// </summary>
 /// <remarks>
-/// Routes use other replicas of these shards, and the worker gets no new replicas. Nothing is moved, because restarting
-/// the worker fixes the hang. A replica that missed more entries than the log retains no longer counts as complete,
-/// even after it recovers.
+/// Requests are routed to other replicas of these shards, and the worker gets no new replicas. Nothing is moved,
+/// because restarting the worker fixes the hang. A hung replica may miss more entries than its shard's Raft log
+/// retains. It then no longer counts as complete, even after it recovers.
 /// </remarks>
 public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
 {

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 internal static class ReplicaIndexes
 {
     /// <summary>
-    /// Merges reported indexes into the worker's stored indexes. The cost depends only on the number of shards that
-    /// the worker reports and hosts.
+    /// Merges reported indexes into the worker's stored indexes. The cost depends only on the number of reports and
+    /// the number of shards on this worker.
     /// </summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">The reports, in any order. Shards that the worker does not host are ignored.</param>

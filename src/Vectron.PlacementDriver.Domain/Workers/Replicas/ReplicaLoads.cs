@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 /// <summary>Merges the replica loads that a worker reports.</summary>
 internal static class ReplicaLoads
 {
-    // Each heartbeat adjusts the stored query rate by a quarter of its difference from the reported rate. So a spike of
-    // a few seconds does not cause replicas to be moved.
+    // Each heartbeat brings the stored query rate a quarter of the way toward the reported rate. So a spike of a few
+    // seconds does not cause replicas to be moved.
     private const int SmoothingDivisor = 4;
 
     /// <summary>

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// <summary>Logs the <see cref="ChangeWarnings"/> of a call, and stores them for the call's response.</summary>
 internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
 {
-    // Only a sample of the CreateCollection calls is checked and logged. Gateways create collections in bulk, and the
-    // response to that call has no field for warnings.
+    // Only a sample of the CreateCollection calls is checked and logged, because gateways create collections in bulk
+    // and the CreateCollection response has no field for warnings.
     private static readonly TimeSpan CreationSampleInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock sync = new();

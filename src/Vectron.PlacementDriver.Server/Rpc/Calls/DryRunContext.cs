@@ -22,7 +22,7 @@ internal sealed class DryRunContext(bool includePlan)
 
     /// <summary>Marks a call as a dry run.</summary>
     /// <exception cref="InvalidOperationException">
-    /// The call's gRPC method is not <c>DryRun</c>. <see cref="Of"/> finds a context only for that method.
+    /// The call's gRPC method is not <c>DryRun</c>, so <see cref="Of"/> would not find the context later.
     /// </exception>
     public static DryRunContext Begin(ServerCallContext call, bool includePlan)
     {

@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
-/// <summary>Limits for the percentages and rates in requests. These values are stored in thousandths.</summary>
+/// <summary>
+/// Limits for the percentages and rates in requests. The driver stores such values in thousandths, but MaxPercent and
+/// MaxRate apply to the values as sent.
+/// </summary>
 internal static class RequestBounds
 {
     /// <summary>

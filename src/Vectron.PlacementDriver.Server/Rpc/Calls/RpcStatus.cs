@@ -55,7 +55,7 @@ internal static class RpcStatus
                 ? string.Create(CultureInfo.InvariantCulture, $"no answer within {ReplicationCalls.DefaultDeadline.TotalSeconds} s, the limit for calls without a deadline; a write may still have happened")
                 : "the deadline passed; a write may still have happened")),
 
-        // The write may already have been applied, if the exception occurred while the response was being built.
+        // The outcome is unknown: the exception may have occurred after the write, while the response was being built.
         _ => new(
             new Status(StatusCode.Internal, "unexpected error, see the log of this node; a write may still have happened"),
             new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } }),

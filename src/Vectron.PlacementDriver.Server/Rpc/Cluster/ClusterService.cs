@@ -17,8 +17,8 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
     public override async Task<GetClusterStatusResponse> GetClusterStatus(
         GetClusterStatusRequest request, ServerCallContext context)
     {
-        // Query the members in parallel with the read, because operators need the members' reports most when there is
-        // no leader.
+        // Start querying the members now, because reading the state below may have to wait for a leader. Operators need
+        // the members' reports most when there is no leader.
         var membersTask = calls.WithDeadlineAsync(
             context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(cancellationToken)));
         var snapshot = await calls.ReadAsync(context);
@@ -58,8 +58,8 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
     }
 
     // A silent worker first becomes unhealthy, then down, then forgotten, so each timeout must be at least as long as
-    // the previous one. Only the timeouts that are being changed are checked, so an operator can still raise the first
-    // timeout without raising the others.
+    // the previous one. A timeout is compared with the previous one only if it is being changed itself. So an operator
+    // can raise the first timeout without having to raise the other two.
     private static void ValidateTimeoutOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
     {
         string[] timeoutNames = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];

@@ -75,8 +75,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
             return new ApplyPlanResponse();
         }
 
-        // Every move includes the shard epoch that it was planned for, so a move is also rejected if its shard has
-        // changed in the meantime.
+        // A shard may still change after the hash check above. Each move therefore includes the shard epoch that it was
+        // planned for, and is skipped if that epoch has changed.
         var committed = await calls.ExecuteCommandAsync(new StartMoves(plan.Moves), request, context);
         return new ApplyPlanResponse { Begun = (int)committed.Outcome.Id };
     }

@@ -15,7 +15,7 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
 {
     private const int MaxTrackedChanges = 10_000;
 
-    // A return to the previous gRPC address within this time indicates two workers, not one worker that has moved.
+    // If the gRPC address changes back within this time, we assume two workers rather than one worker that has moved.
     private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(30);
 
     // Keep the category name of earlier releases: operators filter by it.

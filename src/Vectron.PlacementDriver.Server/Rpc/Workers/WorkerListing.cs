@@ -15,8 +15,9 @@ internal static class WorkerListing
     private const string RoleKey = "role";
 
     /// <summary>
-    /// Lists every worker sorted by id. If the response would be too large for clients, the workers' collections and
-    /// all metadata except the role are omitted. The call must succeed, because clients use it to find a working node.
+    /// Lists all workers, sorted by id. The call must succeed, because clients use it to find a working node. So if the
+    /// response would be too large for clients, it omits each worker's collections and keeps only the role in the
+    /// worker's metadata.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="maxBytes">The largest message that clients accept.</param>

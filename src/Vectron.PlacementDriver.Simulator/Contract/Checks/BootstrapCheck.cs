@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
-/// <summary>Checks when a group may be bootstrapped.</summary>
+/// <summary>Checks that the driver never sets the bootstrap flag for a group that has already started.</summary>
 internal sealed class BootstrapCheck : IContractCheck
 {
     private readonly HashSet<ulong> bootstrappedShards = [];

@@ -54,7 +54,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
         }
 
         // Gateways may send a search to any listed address, so the driver omits members that should not serve searches.
-        // The addresses can therefore be a subset of the replicas.
+        // The addresses of some replicas may therefore be missing from the list.
         var listedAddresses = shard.ReplicaGrpcAddresses;
         var memberAddresses = shard.Replicas.Select(id => GetGrpcAddress(id, cluster)).ToArray();
         var searchOnlyAddresses = cluster.Workers.Values.Where(worker => worker.IsSearchOnly).Select(worker => worker.GrpcAddress);

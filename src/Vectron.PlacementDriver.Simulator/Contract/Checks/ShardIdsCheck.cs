@@ -7,6 +7,7 @@ internal sealed class ShardIdsCheck : IContractCheck
 {
     public string Name => "shard-ids";
 
+    // The comparison with a recording is made only when the simulator replays recorded calls.
     public string Rule =>
         "A collection's shard ids match the replayed recording, never change, and belong to no other collection.";
 

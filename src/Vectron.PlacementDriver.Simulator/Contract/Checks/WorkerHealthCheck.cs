@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
-/// <summary>Checks which workers are shown as healthy.</summary>
+/// <summary>Checks that workers are correctly listed as healthy or unhealthy.</summary>
 internal sealed class WorkerHealthCheck : IContractCheck
 {
     public string Name => "worker-health";
