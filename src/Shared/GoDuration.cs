@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Shared;
 internal static partial class GoDuration
 {
     /// <summary>Parses a duration.</summary>
-    /// <returns>False if the text is not a duration, or is too long for a <see cref="TimeSpan"/>.</returns>
+    /// <returns>False if the text is invalid, or if the value is too large for a <see cref="TimeSpan"/>.</returns>
     public static bool TryParse(string text, out TimeSpan duration)
     {
         duration = default;

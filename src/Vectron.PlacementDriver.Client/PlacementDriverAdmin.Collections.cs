@@ -46,7 +46,7 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Creates a collection with its own number of shards, replication factor and rules. The call carries an
+    /// Creates a collection with a custom shard count, replication factor and placement rules. The call carries an
     /// idempotency key.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>

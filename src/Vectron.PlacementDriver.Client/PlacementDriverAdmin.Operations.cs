@@ -175,7 +175,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Cancels the move of a shard. The call carries an idempotency key.</summary>
+    /// <summary>Cancels a shard's current move. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<CancelMoveResponse>> CancelMoveAsync(
         CancelMoveRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

@@ -25,8 +25,8 @@ public sealed partial class PlacementDriverAdmin
         BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }, call, cancellationToken);
 
     /// <summary>
-    /// Checks whether a backup of a given version could be restored. The check fails if the cluster is too old to
-    /// support that version.
+    /// Checks whether a backup of a given version could be restored. The check fails if the cluster's software is too
+    /// old to support that version.
     /// </summary>
     /// <param name="version">The version in the backup's first line.</param>
     /// <param name="call">Options of the call.</param>
@@ -107,6 +107,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
+    // Uploading a part is idempotent, so the call uses CallKind.Report, which can always be retried.
     private Task<PlacementAnswer<AddRestorePartResponse>> AddRestorePartAsync(
         AddRestorePartRequest request, CancellationToken cancellationToken) =>
         runner.RunAsync(

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Client;
 
 /// <summary>
-/// Calls for operators, available as <see cref="PlacementDriverClient.Admin"/>. Any node serves them; failures and
-/// retries work as in <see cref="PlacementDriverClient"/>.
+/// The calls that operators use, available as <see cref="PlacementDriverClient.Admin"/>. Any node can serve them.
+/// Failures and retries work as in <see cref="PlacementDriverClient"/>.
 /// </summary>
 /// <exception cref="PlacementDriverException">The driver refused the call, or no node answered in time.</exception>
 /// <exception cref="OperationCanceledException">The caller cancelled.</exception>

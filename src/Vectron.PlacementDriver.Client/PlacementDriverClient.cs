@@ -224,7 +224,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Fetches a collection's routes, to look up vectors without further calls.</summary>
+    /// <summary>Fetches a collection's routes. With them, you can find a vector's shard without another call.</summary>
     /// <param name="collection">The collection's name.</param>
     /// <param name="call">Overrides the client's options for this call.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

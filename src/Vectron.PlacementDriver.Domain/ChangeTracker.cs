@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// Tracks the entities that the commands of one log entry touched, so that only those need to be compared afterwards.
+/// Tracks which entities are touched while one log entry is applied. Afterwards, only those entities need to be checked
+/// for changes.
 /// </summary>
 internal sealed class ChangeTracker
 {

@@ -80,7 +80,7 @@ public abstract record Command
 
     /// <summary>
     /// Whether the command has low priority, and so is among the first to be rejected under overload. False for
-    /// heartbeats and for anything that the cluster needs to recover.
+    /// heartbeats and for commands that the cluster's recovery depends on.
     /// </summary>
     public virtual bool IsLowPriority() => false;
 

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
 /// The result of a command: accepted, or rejected with a reason. A rejection is an ordinary response. A rejected
-/// command changes only the clock, with one exception: a rejected heartbeat may freeze the cluster, if the heartbeat
-/// shows that the state is outdated.
+/// command changes nothing in the state except the cluster clock. However, a rejected heartbeat may also freeze the
+/// cluster, if it shows that the cluster's state is older than what the worker knows.
 /// </summary>
 public sealed record CommandOutcome
 {

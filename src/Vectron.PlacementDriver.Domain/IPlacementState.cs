@@ -18,7 +18,7 @@ public interface IPlacementState
     long ClockUnixMs { get; }
 
     /// <summary>
-    /// The feature level that all driver nodes support. Newer behaviour is enabled only at a high enough level, see
+    /// The feature level that all driver nodes support. Each new feature requires a minimum level; see
     /// <see cref="FeatureLevels"/>.
     /// </summary>
     int FeatureLevel { get; }

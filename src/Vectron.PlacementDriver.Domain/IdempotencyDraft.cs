@@ -6,14 +6,17 @@ namespace Vectron.PlacementDriver.Domain;
 /// <summary>A mutable copy of the idempotency ledger, used while one log entry is being applied.</summary>
 /// <remarks>
 /// Rejections are stored too. A caller that lost the first response must get the same response on a retry, even if the
-/// write would succeed by now. A new attempt needs a new key.
+/// write would succeed by now. To have the write evaluated again, the caller must use a new key.
 /// </remarks>
 internal sealed class IdempotencyDraft(IdempotencyLedger initialLedger)
 {
     private readonly ImmutableSortedDictionary<string, IdempotencyRecord>.Builder recordsByKey = initialLedger.ByKey.ToBuilder();
     private ImmutableQueue<string> keysOldestFirst = initialLedger.KeysOldestFirst;
 
-    /// <summary>The outcome of the first write under a key; null for a new key.</summary>
+    /// <summary>
+    /// Returns the outcome of the first write that used a key, or null if the key is new. Returns a rejection if the
+    /// key was used for a different request.
+    /// </summary>
     public CommandOutcome? FindOutcome(IdempotencyKey key) => recordsByKey.TryGetValue(key.Value, out var firstWrite)
         ? firstWrite.RequestDigest == key.RequestDigest
             ? firstWrite.Outcome

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>Identifies one intended write, so that a retry gets the outcome of the first attempt.</summary>
-/// <param name="Value">The caller's text, 1 to 128 printable ASCII characters.</param>
+/// <param name="Value">The key that the caller chose: 1 to 128 printable ASCII characters.</param>
 /// <param name="RequestDigest">SHA-256 of the request in lower-case hex. Reusing the key for a different request is rejected.</param>
 public sealed record IdempotencyKey(string Value, string RequestDigest)
 {

@@ -2,13 +2,15 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain;
 
-/// <summary>Outcomes of recent writes by idempotency key, bounded in age and number. Immutable.</summary>
+/// <summary>
+/// Maps the idempotency keys of recent writes to their outcomes. The age and number of entries are limited. Immutable.
+/// </summary>
 public sealed record IdempotencyLedger
 {
     /// <summary>An empty ledger.</summary>
     public static IdempotencyLedger Empty { get; } = new();
 
-    /// <summary>Outcomes by key, in ordinal order.</summary>
+    /// <summary>The outcome for each key. The keys are sorted by ordinal comparison.</summary>
     public ImmutableSortedDictionary<string, IdempotencyRecord> ByKey { get; init; } =
         ImmutableSortedDictionary.Create<string, IdempotencyRecord>(StringComparer.Ordinal);
 

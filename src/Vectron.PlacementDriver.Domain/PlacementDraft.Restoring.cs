@@ -18,7 +18,10 @@ internal sealed partial class PlacementDraft
     /// </summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; private set; }
 
-    /// <summary>Ids that this state never assigned but that unknown workers use, in ascending order; null for none.</summary>
+    /// <summary>
+    /// Worker ids that unregistered workers are already using, although this state never assigned them. Sorted
+    /// ascending; null for none.
+    /// </summary>
     public ImmutableArray<ulong>? ReservedWorkerIds { get; private set; }
 
     /// <summary>The revision of the last command that changed something.</summary>

@@ -30,8 +30,8 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>
-    /// Ends an import, and raises the id counters above all imported ids. The ids that the counters skip count as never
-    /// assigned, rather than as deleted.
+    /// Ends an import, and raises the id counters above all imported ids. Any ids skipped in this way are treated as
+    /// never assigned, rather than as deleted.
     /// </summary>
     /// <param name="idMargin">How far to raise the id counters beyond the highest imported ids.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
@@ -39,8 +39,9 @@ internal sealed partial class PlacementDraft
     {
         var highestShardId = shards.Count == 0 ? 0 : shards.Keys.Max();
 
-        // LeaveFreeze records shard ids as skipped, starting at NextShardId. Start above the highest imported id,
-        // because the unused ids below it belong to shards that the other driver deleted.
+        // LeaveFreeze records the shard ids from NextShardId up to the new counter value as skipped. Unused ids below
+        // the highest imported id must not be in that range, because they belong to shards that the other driver
+        // deleted.
         NextShardId = highestShardId + 1;
 
         // Raise the counters in the same way as at the end of a freeze.

@@ -243,7 +243,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// <summary>Converts a message to the form in which it is stored at the cluster's feature level.</summary>
     public CodedMessage ToStoredForm(CodedMessage message) => message.ToFeatureLevel(FeatureLevel);
 
-    /// <summary>Adds an event and its reason to the history.</summary>
+    /// <summary>Adds an event to the history. The message says what happened and why.</summary>
     public void AddHistoryEntry(HistorySubject subject, CodedMessage message, ulong workerId = 0, ulong shardId = 0, string collection = "")
     {
         history = history.Add(

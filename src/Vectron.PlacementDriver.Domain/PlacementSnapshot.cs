@@ -37,7 +37,7 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>The feature level that all nodes of the cluster support. See <see cref="FeatureLevels"/>.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.First;
 
-    /// <summary>The identity of the cluster; null until its first command was applied.</summary>
+    /// <summary>The identity of the cluster; null until its first command has been applied.</summary>
     public ClusterIdentity? Identity { get; init; }
 
     /// <summary>The settings that affect placement decisions.</summary>
@@ -136,7 +136,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>Outcomes of recent writes by idempotency key.</summary>
     public IdempotencyLedger Idempotency { get; init; } = IdempotencyLedger.Empty;
 
-    /// <summary>Whether the leader may schedule this kind of change now: it is not paused, and the cluster is not frozen.</summary>
+    /// <summary>
+    /// Whether the leader may schedule this kind of change now. False if this kind is paused or the cluster is frozen.
+    /// </summary>
     public bool MaySchedule(SchedulingKind kind)
     {
         if (Freeze is not null)

@@ -29,8 +29,8 @@ public interface IReplicationHost
     HeartbeatBuffer BufferedHeartbeats { get; }
 
     /// <summary>
-    /// Commits a command through a majority, applies it on this node, and returns its outcome. A follower forwards the
-    /// command to the leader. During an election, the call waits briefly for a new leader.
+    /// Commits a command to a majority of the nodes, applies it on this node, and returns its outcome. A follower
+    /// forwards the command to the leader. During an election, the call waits briefly for a new leader.
     /// </summary>
     /// <param name="command">The command.</param>
     /// <param name="key">The idempotency key, which prevents the command from running twice; may be null.</param>
@@ -76,8 +76,8 @@ public interface IReplicationHost
 
     /// <summary>
     /// Calls the observer with every command that this node receives as the leader, before the command is committed.
-    /// That includes forwarded commands and heartbeats that need no commit. A command may be reported twice, and may
-    /// never be committed.
+    /// That includes forwarded commands and heartbeats that need no commit. The observer might see a command twice.
+    /// It might also see a command that is never committed.
     /// </summary>
     /// <param name="observer">Called from several threads: must be quick and must not throw.</param>
     void ObserveProposals(Action<Command> observer);

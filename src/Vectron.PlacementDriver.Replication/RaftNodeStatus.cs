@@ -7,7 +7,9 @@ namespace Vectron.PlacementDriver.Replication;
 /// <param name="LeaderNodeId">The leader's node id; 0 if no leader is known.</param>
 /// <param name="LastIndex">The index of the last entry in its log.</param>
 /// <param name="CommitIndex">The index of the last entry that it knows to be committed.</param>
-/// <param name="AppliedIndex">The index of the last entry that it has applied, which may be a configuration or empty entry.</param>
+/// <param name="AppliedIndex">
+/// The index of the last entry that it has applied. Configuration entries and empty entries also count.
+/// </param>
 /// <param name="WaitingFor">Why it is not serving, as a message for operators; empty if it is serving.</param>
 public sealed record RaftNodeStatus(
     ulong NodeId,

@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// Timeouts and intervals between nodes. A disk that stalls longer than the election timeout causes a change of leader.
+/// Timeouts and intervals for communication between nodes. A disk that stalls longer than the election timeout causes a
+/// change of leader.
 /// </summary>
 public sealed record RaftTimings
 {
@@ -13,7 +14,7 @@ public sealed record RaftTimings
     /// </summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(1000);
 
-    /// <summary>The leader's heartbeat interval; less than half the minimum election timeout.</summary>
+    /// <summary>The leader's heartbeat interval. It must be at most half the minimum election timeout.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -44,10 +45,12 @@ public sealed record RaftTimings
     /// <summary>The interval between HTTP/2 pings on a peer connection, and also the timeout of each ping.</summary>
     public TimeSpan KeepAlivePingInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The initial pre-vote timeout, before any backoff. The response needs no disk write.</summary>
+    /// <summary>
+    /// The initial pre-vote timeout, before any backoff. It is short because the voter answers without writing to disk.
+    /// </summary>
     public TimeSpan PreVoteTimeout => ElectionTimeoutMin / 4;
 
-    /// <summary>The initial vote timeout, before any backoff. The voter writes to its disk once.</summary>
+    /// <summary>The initial vote timeout, before any backoff. It allows time for one disk write by the voter.</summary>
     public TimeSpan VoteTimeout => ElectionTimeoutMin;
 
     /// <summary>
@@ -58,8 +61,8 @@ public sealed record RaftTimings
     public TimeSpan AppendTimeout => ElectionTimeoutMax;
 
     /// <summary>
-    /// How long a replication round waits for a small snapshot to arrive. The round holds the log's read lock while it
-    /// waits.
+    /// How long a replication round waits for a snapshot to reach a follower. The wait is long enough for a small
+    /// snapshot. It is kept short because the round holds the log's read lock while it waits.
     /// </summary>
     public TimeSpan SnapshotWaitTime => ElectionTimeoutMin * 0.3;
 

@@ -200,7 +200,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        // The host is registered under two types, so it is disposed twice.
+        // The dependency injection container disposes the host twice, because it is registered as two service types.
         if (Interlocked.Exchange(ref isDisposed, true))
         {
             return;
@@ -214,8 +214,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     private int GetFeatureLevel() => placement.Current.FeatureLevel;
 
-    // Fail fast if waiting cannot help, because a starting worker has only 5 s to try all nodes. Wait only for an
-    // election that is in progress.
+    // A worker that is starting has only 5 s to try all nodes, so an unavailable node must fail calls at once. The only
+    // exception is an election in progress, which is worth waiting for.
     private void ThrowIfUnavailable()
     {
         if (statusReporter.BlockedReason is { Length: > 0 } blockedReason)

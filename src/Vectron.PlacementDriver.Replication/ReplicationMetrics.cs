@@ -51,7 +51,7 @@ public static class ReplicationMetrics
         "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without a log entry, because they changed nothing.");
 
     internal static readonly Histogram<double> ReadIndexTime = CreateDurationHistogram(
-        "vectron.pd.read_index.duration", "Duration of one read-index round, by requester: here (reads on this node) or followers (the leader confirms its leadership for their reads). Concurrent linearizable reads share a round.");
+        "vectron.pd.read_index.duration", "Duration of one read-index round, by requester: 'here' (for reads on this node) or 'followers' (this node confirms its leadership for reads on its followers). Concurrent linearizable reads share a round.");
 
     internal static readonly Counter<long> Reads = CreateCounter(
         "vectron.pd.read_index.reads", "{read}", "Reads that waited for a read-index round, by requester.");
@@ -113,7 +113,7 @@ public static class ReplicationMetrics
         "vectron.pd.states.compared", "{comparison}", "Times that the leader compared the nodes' states and found them equal.");
 
     internal static readonly Counter<long> StateMismatches = CreateCounter(
-        "vectron.pd.states.differing", "{comparison}", "Times that a node's state differed from the majority's, by node; found by the leader.");
+        "vectron.pd.states.differing", "{comparison}", "Times that the leader found a node's state to differ from the majority's, by node.");
 
     internal static readonly Counter<long> Quarantines = CreateCounter(
         "vectron.pd.quarantines", "{quarantine}", "1 if this node has stopped serving because its state or log history differs from the other nodes'.");

@@ -23,7 +23,7 @@ public sealed record ReplicationOptions
     /// </summary>
     public required ImmutableArray<InitialMember> InitialMembers { get; init; }
 
-    /// <summary>The folder that holds <c>node-&lt;id&gt;</c>.</summary>
+    /// <summary>The parent folder of this node's own folder, which is named <c>node-&lt;id&gt;</c>.</summary>
     public required string DataDirectory { get; init; }
 
     /// <summary>The host:port at which clients reach this node, sent to its peers; may be empty.</summary>
@@ -55,7 +55,7 @@ public sealed record ReplicationOptions
     /// <summary>Returns the expiry time of this node's current certificate; null if TLS is not used.</summary>
     public Func<DateTimeOffset>? GetCertificateExpiry { get; init; }
 
-    /// <summary>Returns this node's recent problems that an operator has to fix; null for none.</summary>
+    /// <summary>Optional. Returns recent problems on this node that an operator has to fix.</summary>
     public Func<ImmutableArray<string>>? GetOperatorNotices { get; init; }
 
     /// <summary>How often the leader compares the nodes' states.</summary>

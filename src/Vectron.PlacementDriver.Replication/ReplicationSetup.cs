@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication;
 
-/// <summary>Registers replication with dependency injection and routing.</summary>
+/// <summary>Registers the replication services and maps their gRPC endpoint.</summary>
 public static class ReplicationSetup
 {
     /// <summary>

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Samples;
 
 /// <summary>
-/// A gateway that routes locally, using a table that a watch keeps up to date. It measures the lookup speed, and
-/// compares some of the results with the driver's responses.
+/// A gateway that looks up routes in a local table. It keeps the table up to date by watching the driver for changes.
+/// The sample measures the lookup speed, and compares some of the results with the driver's responses.
 /// </summary>
 internal static class GatewaySample
 {

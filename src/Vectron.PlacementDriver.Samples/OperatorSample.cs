@@ -15,6 +15,7 @@ internal static class OperatorSample
         {
             await foreach (var update in client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
             {
+                // Each update contains a complete snapshot of the cluster.
                 var cluster = update.Picture;
                 Console.WriteLine(
                     $"revision {cluster.Revision}: workers {cluster.Workers.Count}, collections {cluster.Collections.Count}, shards {cluster.Shards.Count} ({update.Step})");

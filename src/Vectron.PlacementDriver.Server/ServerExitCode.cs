@@ -13,8 +13,8 @@ internal enum ServerExitCode
     WrongSettings = 2,
 
     /// <summary>
-    /// The data directory is in use, damaged or not writable, or it belongs to another node, another cluster or the Go
-    /// driver.
+    /// The data directory is in use, damaged or not writable, or it belongs to another node, another cluster or the
+    /// original Go implementation of the driver.
     /// </summary>
     DataDirectoryRefused = 3,
 
@@ -27,6 +27,6 @@ internal enum ServerExitCode
     /// <summary>The log or the state machine failed, and the node stopped to avoid returning wrong results.</summary>
     Broken = 70,
 
-    /// <summary>A second signal forced an immediate stop.</summary>
+    /// <summary>A second stop signal, such as SIGTERM, arrived during shutdown and forced an immediate exit.</summary>
     Interrupted = 130,
 }

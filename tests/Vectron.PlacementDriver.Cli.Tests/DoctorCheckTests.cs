@@ -39,8 +39,8 @@ public sealed class DoctorCheckTests
     [InlineData("notice", "noticed", nameof(DoctorSeverity.Error), "two workers register with the same raft address w1:9191", "see the log of node 3")]
     [InlineData("spelling", "advertised", nameof(DoctorSeverity.Error), "the same address n2:9190, also written as N2.:09190", "its own -advertise-grpc-addr")]
     [InlineData("all-at-lower-level", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 2, although this version supports level 3", "without -max-feature-level")]
-    [InlineData("one-at-lower-level", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 1: these nodes do not support a higher level or do not answer: 3", "upgrade each listed node")]
-    [InlineData("version", "version", nameof(DoctorSeverity.Warning), "1.0 on 1, 2; 1.1 on 3", "finish the upgrade")]
+    [InlineData("one-at-lower-level", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 1: these nodes do not support a higher level or do not answer: node 3", "upgrade each listed node")]
+    [InlineData("version", "version", nameof(DoctorSeverity.Warning), "1.0 on node 1, node 2; 1.1 on node 3", "finish the upgrade")]
     public void NodeChecks_DriverWithAProblem_ReportTheProblemAndARemedy(
         string variant, string check, string severity, string expectedProblem, string expectedRemedy) =>
         ShouldHaveFinding(NodeChecks.Run(CreateClusterStatus(variant)), check, severity, expectedProblem, expectedRemedy);
@@ -86,8 +86,8 @@ public sealed class DoctorCheckTests
     public void NodeChecks_JustWithinTheLimits_FindNothing(string variant) => NodeChecks.Run(CreateClusterStatus(variant)).Should().BeEmpty();
 
     [Theory]
-    [InlineData("loopback", "advertised", nameof(DoctorSeverity.Error), "worker 4 registered as 127.0.0.1:1 and w4:2", "announce a name")]
-    [InlineData("loopback-raft", "advertised", nameof(DoctorSeverity.Error), "worker 4 registered as w4:1 and localhost:2", "announce a name")]
+    [InlineData("loopback", "advertised", nameof(DoctorSeverity.Error), "worker 4 registered the addresses 127.0.0.1:1 and w4:2", "announce a name")]
+    [InlineData("loopback-raft", "advertised", nameof(DoctorSeverity.Error), "worker 4 registered the addresses w4:1 and localhost:2", "announce a name")]
     [InlineData("same-address", "advertised", nameof(DoctorSeverity.Error), "workers 3 and 4 registered the same address w3:1", "its own address")]
     public void WorkerAddressChecks_WorkersWithAProblem_ReportTheProblemAndARemedy(
         string variant, string check, string severity, string expectedProblem, string expectedRemedy) =>

@@ -137,7 +137,7 @@ internal sealed record ChangeCommand
         return DryRunReport.Of(responses, GetDryRunNotes is null ? [] : await GetDryRunNotes(session, cancellationToken));
     }
 
-    // The responses of PlacementService have no field for warnings, so a dry run provides them.
+    // The responses of PlacementService have no field for warnings, so this method gets the warnings from a dry run.
     private static async Task ShowWarningsAsync(Session session, DryRunRequest request, CancellationToken cancellationToken)
     {
         try
@@ -184,7 +184,7 @@ internal sealed record ChangeCommand
         public Func<CancellationToken, Task<bool>>? HasMoreWork { get; init; }
 
         /// <summary>
-        /// Returns the reason if a cluster state shows that the change was aborted, or null while the change continues.
+        /// Checks a cluster state and returns the reason why the change was aborted; null if it was not aborted.
         /// </summary>
         public Func<ClusterPicture, string?>? FindAbortReason { get; init; }
 

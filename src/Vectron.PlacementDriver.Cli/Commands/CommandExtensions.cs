@@ -50,7 +50,7 @@ internal static class CommandExtensions
     }
 
     // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
-    // INADEQUATE_SECURITY. A node that runs the first release closes the connection without an error code.
+    // INADEQUATE_SECURITY. In the driver's first release, the listener closes it without an error code.
     private static string GetTlsHint(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
         : http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity } ? ": specify --ca"
         : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, specify --ca"
@@ -76,7 +76,7 @@ internal static class CommandExtensions
     private static string Describe(PlacementDriverException failure) => GetExitCode(failure) switch
     {
         ExitCode.Unreachable => failure.MayHaveHappened
-            ? $"{failure.Message}; it may still have been applied: check before you retry"
+            ? $"{failure.Message}; the change may have been applied anyway: check before you retry"
             : failure.Message,
         _ when failure.StatusCode == StatusCode.Unimplemented => $"{failure.Node} does not support this call: it runs a different version, or this is not its gRPC address; nothing was changed",
         _ => failure.Detail.Length > 0 ? failure.Detail : failure.Message,

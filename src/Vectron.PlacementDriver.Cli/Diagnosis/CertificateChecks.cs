@@ -16,7 +16,7 @@ internal static class CertificateChecks
     private static readonly TimeSpan ErrorThreshold = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// Checks when a node's certificate chain expires. The expiry time is 0 if the node has no certificate.
+    /// Checks the expiry time of a node's certificate chain. A time of 0 means that the node has no certificate.
     /// </summary>
     public static DoctorFinding? CheckNodeCertificate(string name, long expiryUnixMs, long nowUnixMs) => expiryUnixMs == 0 ? null : CheckExpiry(
         $"the certificate of {name}", expiryUnixMs, nowUnixMs, "without a valid certificate, clients and other nodes reject this node", NodeRemedy);

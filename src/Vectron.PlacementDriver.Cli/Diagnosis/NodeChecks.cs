@@ -168,7 +168,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}: these nodes do not support a higher level or do not answer: {string.Join(", ", limitingNodeIds)}",
+                $"the cluster stays at feature level {level}: these nodes do not support a higher level or do not answer: {string.Join(", ", limitingNodeIds.Select(id => $"node {id}"))}",
                 "upgrade each listed node, or start it without -max-feature-level; until the level rises, you can still downgrade any node");
         }
         else if (newestLevel > level && limitingNodeIds.Length == members.Length && level > 0)
@@ -189,7 +189,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "version",
-                $"the nodes run different versions: {string.Join("; ", versions.Select(group => $"{group.Key} on {string.Join(", ", group.Select(node => node.NodeId))}"))}",
+                $"the nodes run different versions: {string.Join("; ", versions.Select(group => $"{group.Key} on {string.Join(", ", group.Select(node => $"node {node.NodeId}"))}"))}",
                 "finish the upgrade");
         }
     }

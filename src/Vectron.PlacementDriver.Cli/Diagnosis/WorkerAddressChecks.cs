@@ -15,7 +15,7 @@ internal static class WorkerAddressChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
                 "advertised",
-                $"worker {worker.WorkerId} registered as {worker.GrpcAddress} and {worker.RaftAddress}, but other machines cannot reach a loopback address",
+                $"worker {worker.WorkerId} registered the addresses {worker.GrpcAddress} and {worker.RaftAddress}, but other machines cannot reach a loopback address",
                 "configure the worker to announce a name that gateways and other workers can resolve");
         }
 

@@ -26,7 +26,8 @@ internal static class Display
     }
 
     /// <summary>
-    /// Adds a row of plain text. Escaping can make text longer, so it is done here, before the columns are measured.
+    /// Adds a row of plain text. The text is escaped here, before the columns are measured, because escaping can make
+    /// it longer.
     /// </summary>
     public static void AddTextRow(this Table table, params string[] cells) =>
         table.AddRow(cells.Select(cell => Markup.Escape(VisibleText.EscapeMultiline(cell))).ToArray());

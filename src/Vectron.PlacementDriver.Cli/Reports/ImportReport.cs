@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>
-/// The workers and collections that are imported from another driver, and any problems that prevent the import.
+/// The workers and collections to import from the old driver, and any problems that prevent the import.
 /// </summary>
 internal sealed record ImportReport : Report
 {

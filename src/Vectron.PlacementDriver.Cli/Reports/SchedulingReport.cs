@@ -8,7 +8,9 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>Shows which kinds of scheduling are paused, and whether the cluster is frozen.</summary>
 /// <param name="Pauses">The kinds of scheduling that are paused.</param>
 /// <param name="Frozen">The reason why the cluster is frozen; empty if it is not frozen.</param>
-/// <param name="DivergingShardIds">The shards whose leaders report members that differ from the frozen state.</param>
+/// <param name="DivergingShardIds">
+/// The shards whose leaders report different members than the driver has on record.
+/// </param>
 /// <param name="UnheardShards">The number of shards whose leaders have not reported their members since the freeze.</param>
 /// <param name="Obstacles">The problems that prevent ending the freeze without force; empty if there are none.</param>
 internal sealed record SchedulingReport(

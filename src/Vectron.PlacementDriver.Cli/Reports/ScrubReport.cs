@@ -97,7 +97,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
             }
 
             yield return replicas.Any(copy => copy.Failure is not null)
-                ? "Scrub again when every replica answers, before you refill any worker."
+                ? "Do not refill any worker yet. Scrub again when every replica answers."
                 : "Refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'.";
         }
 

@@ -42,7 +42,7 @@ internal sealed record VerifyReport(
             console.WriteLine($"and {Findings.Length - MaxFindingsShown} more; use --output json to see all");
         }
 
-        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
+        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "the same revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
         console.WriteLine($"{Collections} collection(s), {Shards} shard(s) and {Workers} worker(s) checked, revision {Revision}");
         console.MarkupLine(Sound ? "[green]sound[/]" : "[red]not sound[/]");
     }

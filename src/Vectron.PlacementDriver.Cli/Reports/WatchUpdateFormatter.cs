@@ -19,7 +19,7 @@ internal static class WatchUpdateFormatter
     };
 
     private static string DescribeFullState(ClusterPicture picture, bool isFirst) =>
-        $"{(isFirst ? "now" : "fell behind; now")} {picture.Workers.Count} worker(s), {picture.Collections.Count} collection(s), "
+        $"{(isFirst ? "now" : "the watch fell behind; the cluster now has")} {picture.Workers.Count} worker(s), {picture.Collections.Count} collection(s), "
         + $"{picture.Shards.Count} shard(s), {picture.Nodes.Count} node(s)";
 
     private static IEnumerable<string> DescribeChanges(StateView changes, ClusterPicture before) =>

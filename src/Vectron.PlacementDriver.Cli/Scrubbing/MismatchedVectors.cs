@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Collects the sampled vectors that have one kind of mismatch in a copy: either missing or stale. The caller rereads
-/// the first few vectors to rule out concurrent writes, and their ids are kept as examples. The rest are only counted.
+/// Collects either the sampled vectors that are missing from a copy, or those that are stale in it. The caller rereads
+/// the first few vectors to rule out concurrent writes. Their ids are kept as examples. The rest are only counted.
 /// </summary>
 internal sealed class MismatchedVectors
 {

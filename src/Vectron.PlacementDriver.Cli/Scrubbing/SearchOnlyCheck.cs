@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// sampled vectors instead.
 /// </summary>
 /// <remarks>
-/// Searches are approximate, and the copy lags behind its shard. So each search is repeated for two seconds. A vector
-/// counts as missing only if it is always in a replica's top 10 results and never in the copy's top 100.
+/// Searches are approximate, and the copy lags behind its shard. So each search is retried for about two seconds. A
+/// vector counts as missing only if it is always in a replica's top 10 results and never in the copy's top 100.
 /// </remarks>
 internal static class SearchOnlyCheck
 {

@@ -17,7 +17,8 @@ internal static class ShardScrubber
     // difference this many times in a row.
     private const int ConfirmationReads = 16;
 
-    // Limits how many sampled vectors are looked for on a search-only worker: this many for each random search.
+    // A search-only worker is checked for a limited number of sampled vectors. The limit is this constant times the
+    // number of random searches.
     private const int SearchOnlyVectorsPerSearch = 16;
 
     /// <summary>Checks the copies, and records the findings in their probes.</summary>

@@ -11,8 +11,8 @@ internal static class ImportRequestBuilder
     /// <summary>The highest id that can be imported.</summary>
     public const ulong MaxId = uint.MaxValue - (2UL << 20);
 
-    // The maximum number of workers, rerankers and shards per part. It is half of the driver's limit, so that a part
-    // fits into a message even with the longest addresses.
+    // The maximum number of items per part. Each worker, reranker or shard is one item. This is half of the driver's
+    // limit, so that a part fits into a message even with the longest addresses.
     private const int MaxItemsPerPart = 5_000;
 
     /// <summary>Parses an id; null if the id is invalid or too large to import.</summary>

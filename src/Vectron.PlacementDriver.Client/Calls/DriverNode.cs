@@ -32,7 +32,7 @@ internal sealed class DriverNode : IDisposable
         channel = GrpcChannel.ForAddress(NodeAddress.ToUri(address, security is not null), new GrpcChannelOptions
         {
             DisposeHttpClient = true,
-            // A collection's shards or a worker's assignment list may exceed the default limit.
+            // A collection's shards or a worker's assignment list may exceed gRPC's default message size limit.
             MaxReceiveMessageSize = null,
             HttpHandler = handler,
             Credentials = security?.Credentials,

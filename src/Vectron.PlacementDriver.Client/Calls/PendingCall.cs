@@ -55,8 +55,8 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     }
 
     /// <summary>
-    /// Whether to retry after this failure. Retries stop once every node has had a permanent failure, which means a
-    /// TLS configuration error.
+    /// Whether to retry after this failure. Retries stop once every node has failed with a TLS configuration error,
+    /// because such errors are permanent.
     /// </summary>
     public bool ShouldRetry(Exception? failure) =>
         failure is RpcException rpc
@@ -72,9 +72,9 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     public PlacementDriverException ToTimeoutException(TimeSpan timeout) =>
         CreateException($"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Attempts} attempt(s)");
 
-    // Whether the failure is specific to the node that was called. Any other status means that the driver refused the
-    // call, and every node would do the same. CANCELLED is a node failure only if the transport caused it, not the
-    // caller.
+    // Whether the failure is specific to the node that was called. If it is not, the driver refused the call, and every
+    // node would do the same. CANCELLED counts as a node failure only if the transport cancelled the call, not if the
+    // caller did.
     private bool IsNodeFailure(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded
         || (failure.StatusCode == StatusCode.Cancelled && !callerToken.IsCancellationRequested)

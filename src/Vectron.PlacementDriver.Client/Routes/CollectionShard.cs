@@ -17,8 +17,8 @@ public sealed record CollectionShard(
 {
     /// <summary>
     /// The address to send requests to; empty if there is none. This is the leader's address if the leader is serving.
-    /// If the leader is not serving, routes that come from a watch use the first serving replica instead. Other routes
-    /// leave the address empty, because they do not include worker health.
+    /// Otherwise it depends on where the routes came from. Routes from a watch use the first serving replica. Routes
+    /// from GetCollectionStatus leave the address empty, because that response does not include worker health.
     /// </summary>
     public string ServingAddress { get; init; } = "";
 }

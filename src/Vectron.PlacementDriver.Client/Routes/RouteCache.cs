@@ -102,7 +102,7 @@ public sealed class RouteCache : IAsyncDisposable
             {
                 currentTable = builder.Apply(update);
 
-                // A Changes step does not prove that the table is up to date, because more changes may follow.
+                // Receiving changes does not prove that the table is up to date, because more changes may follow.
                 if (update.Step != WatchStep.Changes)
                 {
                     Volatile.Write(ref confirmedTimestamp, client.Time.GetTimestamp());

@@ -41,7 +41,7 @@ public sealed record ClusterPicture
     public ImmutableSortedDictionary<string, long> Settings { get; private init; } =
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
-    /// <summary>The assignments of the watched worker; null if none are watched.</summary>
+    /// <summary>The assignments of the watched worker; null if the watch does not cover assignments.</summary>
     public AssignmentsView? Assignments { get; private init; }
 
     internal ClusterPicture WithRevisionFrom(WatchResponse response) => this with

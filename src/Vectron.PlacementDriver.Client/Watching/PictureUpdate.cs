@@ -4,11 +4,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Client.Watching;
 
 /// <summary>A snapshot of the cluster, with the changes since the previous snapshot.</summary>
-/// <param name="Step">The kind of update: a full snapshot, incremental changes, or a confirmation that the snapshot is
-/// up to date.</param>
+/// <param name="Step">
+/// What the driver sent: the whole state, only the changes, or a confirmation that the snapshot is up to date.
+/// </param>
 /// <param name="Picture">The snapshot of the cluster after this update.</param>
 /// <param name="Changes">
-/// The changes since the previous update: the whole state for a full snapshot, and nothing for a confirmation.
+/// The changes since the previous update. If the driver sent the whole state, this contains the whole state. If the
+/// driver sent a confirmation, this is empty.
 /// </param>
 public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, StateView Changes)
 {
@@ -24,7 +26,7 @@ public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, State
         {
             switch (response.Step)
             {
-                // A full snapshot, which may be split across several messages.
+                // The whole state, which may be split across several messages.
                 case WatchStep.Picture:
                     fullState = response.First ? new StateView() : fullState;
                     fullState.MergeFrom(response.State);

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Client.Watching;
 /// <summary>A watch that continues on another node when its node fails.</summary>
 internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions options, TimeProvider time)
 {
-    // The driver's own default when a request sets no interval.
+    // The progress interval that the driver uses if a request does not set one.
     private const int DefaultIntervalMs = 1_000;
     private const int MaxMissedProgressReports = 3;
 

@@ -9,7 +9,9 @@ public sealed record WorkerCallbacks
     /// <summary>Describes this worker: addresses, capabilities, resources, location. Called before each registration.</summary>
     public required Func<RegisterWorkerRequest> Describe { get; init; }
 
-    /// <summary>Reports load and shards before each heartbeat. The library fills in the worker's id.</summary>
+    /// <summary>
+    /// Returns the worker's load and shards. Called before each heartbeat. The library fills in the worker's id.
+    /// </summary>
     public required Func<HeartbeatRequest> Report { get; init; }
 
     /// <summary>

@@ -18,7 +18,7 @@ public static class BalanceExplainer
         var pool = planning.Pool;
         if (pool.Count < 2)
         {
-            return $"balancing needs two eligible workers, and there {(pool.Count == 1 ? "is one" : "are none")}{DescribeIneligible(planning)}";
+            return $"balancing needs at least two eligible workers, but there {(pool.Count == 1 ? "is only one" : "are none")}{DescribeIneligible(planning)}";
         }
 
         var target = pool.LeastLoaded;

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <param name="MovingShards">Shards with a move in progress, sorted by id.</param>
 /// <param name="PlannedCount">Number of moves that are needed but have not started yet.</param>
 /// <param name="RecentlyCompletedCount">
-/// Number of moves completed in the last <see cref="RecentPeriodMs"/>. Only moves that are still in the history count.
+/// Number of moves completed in the last <see cref="RecentPeriodMs"/>. Moves that are no longer in the history are not
+/// counted.
 /// </param>
 /// <param name="RemainingBytes">Bytes still to be copied, estimated from the memory that members use per replica; 0 when unknown.</param>
 /// <param name="RemainingMs">Estimated milliseconds left at the recent rate; 0 when nothing is left, -1 when unknown.</param>
@@ -56,7 +57,7 @@ public sealed record MoveProgress(
         if (RemainingMs != 0)
         {
             sentences.Add(RemainingMs < 0
-                ? "No estimate yet."
+                ? "The remaining time cannot be estimated yet."
                 : $"About {Wording.FormatDuration(RemainingMs)} left at the current pace.");
         }
 

@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// </param>
 internal readonly record struct MoveRate(int CompletedCount, long ElapsedMs)
 {
-    // The scheduler starts the next move within seconds. A longer gap without any move separates two series.
+    // A series ends when no move is in progress for longer than this. Within a series, the scheduler starts the next
+    // move after a few seconds at most.
     private const long MaxGapInSeriesMs = 15_000;
 
     /// <summary>Calculates the rate from the cluster's history.</summary>

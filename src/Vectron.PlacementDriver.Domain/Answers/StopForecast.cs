@@ -32,7 +32,9 @@ public sealed record StopForecast
     /// <summary>Number of shards whose routes include one of these workers.</summary>
     public required int RoutedShardCount { get; init; }
 
-    /// <summary>Number of shards that would lose their quorum if all other workers in maintenance stopped too.</summary>
+    /// <summary>
+    /// Number of shards that would lose their quorum if both these workers and all workers in maintenance stopped.
+    /// </summary>
     public required int LosingQuorumWithMaintenanceCount { get; init; }
 
     /// <summary>Sentences that explain the forecast to an operator.</summary>

@@ -54,14 +54,14 @@ internal static class StopForecastDescriber
         }
 
         yield return forecast.UnrepairableShards.IsEmpty
-            ? InvariantText.Of($"If the stopped workers did not return, the other eligible workers ({otherWorkers.Length}) could take over every {(forecast.ShardsKeepingReplicas.IsEmpty ? "lost" : "remaining")} replica.")
+            ? InvariantText.Of($"If the stopped workers did not return, the other eligible workers ({otherWorkers.Length}) could take over every lost replica{(forecast.ShardsKeepingReplicas.IsEmpty ? "" : " of the remaining shards")}.")
             : InvariantText.Of($"If the stopped workers did not return, {Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: too few of the other eligible workers ({otherWorkers.Length}) are allowed to hold these shards.");
         var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
         if (stopping.All(HasKnownDiskUsage) && otherWorkers.Length > 0 && otherWorkers.All(HasKnownDiskUsage))
         {
             var neededBytes = stopping.Sum(GetUsedBytes);
             var freeBytes = otherWorkers.Sum(worker => Math.Max(0, GetFreeBytes(worker, snapshot.Settings.DiskHighWaterMilliPercent)));
-            yield return InvariantText.Of($"They use about {Wording.FormatBytes(neededBytes)} of disk; the others have {Wording.FormatBytes(freeBytes)} left below their high-water mark")
+            yield return InvariantText.Of($"The selected workers use about {Wording.FormatBytes(neededBytes)} of disk; the others have {Wording.FormatBytes(freeBytes)} left below their high-water mark")
                 + (freeBytes >= neededBytes ? "." : ", which is too little.");
         }
     }
@@ -77,10 +77,10 @@ internal static class StopForecastDescriber
 
         var seconds = snapshot.Settings.EffectiveDownAfterMs / 1000;
         return forecast.ShardCount == 0
-            ? "They may stop."
+            ? "The selected workers may stop."
             : forecast.ShardsKeepingReplicas.Length == forecast.ShardCount
-            ? "They may stop. To remove them for good, drain them first."
-            : InvariantText.Of($"They may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence. To remove them for good, drain them first.");
+            ? "The selected workers may stop. To remove them for good, drain them first."
+            : InvariantText.Of($"The selected workers may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence. To remove them for good, drain them first.");
     }
 
     private static bool HasKnownDiskUsage(Worker worker) => worker.Resources.DiskBytes > 0 && worker.Load.DiskMilliPercent > 0;

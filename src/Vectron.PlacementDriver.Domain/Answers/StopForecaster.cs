@@ -75,15 +75,15 @@ public static class StopForecaster
 
     private static int CountLiveMembers(PlacementSnapshot snapshot, Shard shard, Func<ulong, bool> isCounted)
     {
-        var liveCount = shard.LeavingWorkerId != 0 && IsServing(shard.LeavingWorkerId) && isCounted(shard.LeavingWorkerId) ? 1 : 0;
+        var liveCount = shard.LeavingWorkerId != 0 && IsLive(shard.LeavingWorkerId) && isCounted(shard.LeavingWorkerId) ? 1 : 0;
         foreach (var replica in shard.Replicas)
         {
-            liveCount += IsServing(replica) && isCounted(replica) ? 1 : 0;
+            liveCount += IsLive(replica) && isCounted(replica) ? 1 : 0;
         }
 
         return liveCount;
 
-        bool IsServing(ulong id) => snapshot.IsLive(shard, id);
+        bool IsLive(ulong id) => snapshot.IsLive(shard, id);
     }
 
     private static bool CanReplaceReplicas(

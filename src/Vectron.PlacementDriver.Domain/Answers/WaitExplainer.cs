@@ -24,7 +24,7 @@ internal static class WaitExplainer
                 + Wording.ToSentence($"start {Wording.FormatWorkers([.. shard.Replicas.Where(replica => !snapshot.IsLive(shard, replica))])} again"),
             WaitReason.NotDeadYet => ExplainMissingReplica(snapshot, shard, snapshot.Workers[id]),
             WaitReason.CutOff => InvariantText.Of(
-                $"Worker {id} sends no heartbeats, but worker {MoveObstacle.FindLivenessWitness(snapshot, id)} still sees it as a leader. Restore its connection to the driver, or stop it."),
+                $"Worker {id} sends no heartbeats, but worker {MoveObstacle.FindLivenessWitness(snapshot, id)} still sees it as a shard's leader. Either reconnect worker {id} to the driver or stop it."),
             WaitReason.GracePeriod => InvariantText.Of(
                 $"It has only just regained its majority, so worker {id} gets time to return. ")
                 + (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) ?? $"Repair starts in {FormatTimeUntil(snapshot, GracePeriod.FindEndUnixMs(snapshot, shard, id))}."),
@@ -46,11 +46,11 @@ internal static class WaitExplainer
     public static string? DescribeFreezeOrPause(PlacementSnapshot snapshot, SchedulingKind kind) =>
         snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
         : snapshot.MaySchedule(kind) ? null
-        : $"No move starts while an operator has paused {SchedulingKindName.Of(kind)}.";
+        : $"No move starts because an operator has paused {SchedulingKindName.Of(kind)}.";
 
     private static string ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        var cause = InvariantText.Of($"Worker {worker.Id} {(worker.IsServing ? "does not run it" : worker.Healthy ? "is restarting" : "is silent")}. ");
+        var cause = InvariantText.Of($"Worker {worker.Id} {(worker.IsServing ? "is not running this shard" : worker.Healthy ? "is restarting" : "is silent")}. ");
         if (CopyRule.IsKeptWhileSilent(snapshot, shard, worker.Id))
         {
             return cause + ExplainKeptReplica(snapshot, shard, worker.Id);

@@ -13,8 +13,9 @@ namespace Vectron.PlacementDriver.Domain.Assignments;
 /// list changes only when the worker's <see cref="Worker.AssignmentsRevision"/> does.
 /// </summary>
 /// <remarks>
-/// <para>A worker stops each running shard that is missing from a non-empty list, and deletes its data. So a list is
-/// always complete and written from one state. An empty list changes nothing on the worker.</para>
+/// <para>A worker stops each running shard that is missing from a non-empty list, and deletes its data. So a
+/// non-empty list is always complete, and is built from a single snapshot of the state. An empty list changes nothing
+/// on the worker.</para>
 /// <para>Numbers are written without quotes, up to <see cref="ulong.MaxValue"/>. Shards and members are sorted by
 /// id.</para>
 /// </remarks>
@@ -51,8 +52,8 @@ public static class AssignmentList
         }
         else if (worker is { Shards.IsEmpty: true, LastShard: { } lastShard })
         {
-            // The worker's last shard was deleted, but keep listing it so that the list is not empty. The worker would
-            // ignore an empty list, and keep all the shards of its previous list.
+            // The worker's last shard was deleted. Keep listing that shard, so that the list is not empty. The worker
+            // would ignore an empty list, and keep all the shards of its previous list.
             WriteReplica(json, snapshot, lastShard, worker.Id);
         }
         else

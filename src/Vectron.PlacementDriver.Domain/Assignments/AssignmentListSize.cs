@@ -25,8 +25,8 @@ public static class AssignmentListSize
     /// <summary>A list of up to this many shards always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
 
-    // The first term is the size of a shard's JSON, not counting its collection name, numbers and members. The second
-    // term is the maximum size of the fields that change.
+    // A shard's JSON takes 236 bytes, not counting its collection name, numbers and members. The fields that change
+    // over time take at most 40 bytes more.
     private const int FixedBytesPerShard = 236 + 40;
 
     /// <summary>

@@ -15,8 +15,8 @@ public sealed record Collection
     public required Distance Distance { get; init; }
 
     /// <summary>
-    /// The number of replicas that each shard should have. A shard has fewer if too few workers were available at
-    /// creation.
+    /// The number of replicas that each shard should have. A shard has fewer if too few workers were available when
+    /// it was created.
     /// </summary>
     public required int ReplicationFactor { get; init; }
 

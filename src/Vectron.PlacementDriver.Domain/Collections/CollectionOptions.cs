@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// <param name="Placement">The rules for where the replicas may be placed.</param>
 /// <param name="DeleteProtected">Whether the collection is protected from deletion.</param>
 /// <param name="Forced">
-/// Whether to allow an even replication factor, or fewer suitable workers than the factor requires.
+/// Whether to create the collection even if the replication factor is an even number or exceeds the number of suitable
+/// workers.
 /// </param>
 public sealed record CollectionOptions(int Shards, int ReplicationFactor, CollectionPlacement Placement, bool DeleteProtected, bool Forced)
 {

@@ -68,8 +68,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
                 MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible()));
         }
 
-        // A replica that is added later might not receive the existing vectors,
-        // so there must be enough suitable workers right now.
+        // There must be enough suitable workers right now. If a replica were added later, it might not receive the
+        // vectors that had been written by then.
         var suitable = Options?.Placement.Filter(eligible.Workers) ?? eligible.Workers;
         if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < GetReplicationFactor(draft)))
         {

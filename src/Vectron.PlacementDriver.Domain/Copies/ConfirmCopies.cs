@@ -61,8 +61,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             }
         }
 
-        // Forget the applied indexes from before the worker's restart, and store each shard's current index instead.
-        // If the worker has another outage, the stored indexes are used to detect the writes that it missed.
+        // If the worker has restarted, forget the applied indexes from before the restart. Store each shard's current
+        // index. After a future outage, the stored indexes are used to detect the writes that the worker missed.
         draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : GetHighestAppliedIndexes(draft, worker) });
         draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);

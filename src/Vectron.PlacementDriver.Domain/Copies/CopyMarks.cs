@@ -27,7 +27,7 @@ internal static class CopyMarks
 
     /// <summary>
     /// Whether the marks allow a replica to be removed. While a shard has a marked replica, a replica may be removed
-    /// only if its disk is lost, or if it is itself marked and a complete replica remains.
+    /// in only two cases: its disk is lost, or it is marked itself and another replica holds all the vectors.
     /// </summary>
     public static bool CanRemoveReplica(IPlacementState state, Shard shard, ulong workerId)
     {

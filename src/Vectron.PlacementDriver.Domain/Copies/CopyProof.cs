@@ -8,9 +8,10 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Proves that a replica holds all vectors of its shard. After a Raft group has compacted its log, it sends new members
-/// a snapshot. However, many workers write snapshots that contain no vectors. The new replica is then empty,
-/// although it reports the right index and may become leader.
+/// Proves that a replica is complete, which means that it holds all vectors of its shard. Proof is needed because many
+/// workers write snapshots that contain no vectors. Once a Raft group has compacted its log, a new member receives a
+/// snapshot instead of the log. The new replica may then be empty, although it reports the right index and can become
+/// leader.
 /// </summary>
 /// <remarks>
 /// The initial members of a shard are complete, unless they start after the shard has begun to serve
@@ -72,7 +73,10 @@ public static class CopyProof
         bool CanBeSource(ulong id) => shard.IsCompleteOn(id) && !shard.IsMarkedOn(id);
     }
 
-    /// <summary>Marks a replica that has caught up as complete, if there is proof. Returns the updated shard.</summary>
+    /// <summary>
+    /// Marks a replica as complete if it has caught up and there is proof that it holds all vectors. Returns the
+    /// updated shard.
+    /// </summary>
     internal static Shard MarkCompleteIfProven(IPlacementState state, Shard shard, ulong workerId) =>
         IsRequired(state) && !shard.IsCompleteOn(workerId) && HasProofOfCompleteness(state, shard, workerId)
             ? shard.WithCopyCompleteness(workerId, isComplete: true) with { CopyFailedUnixMs = null }

@@ -11,6 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 [method: JsonConstructor]
 public readonly record struct MissingVector(ulong WorkerId, string Id)
 {
-    /// <summary>The maximum length of a vector id. If the id is longer, the copy is marked without it.</summary>
+    /// <summary>
+    /// The maximum length of a stored vector id. A longer id is not stored, but the copy is still marked.
+    /// </summary>
     public const int MaxIdLength = 256;
 }

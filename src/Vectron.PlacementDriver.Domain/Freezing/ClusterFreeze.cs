@@ -16,10 +16,16 @@ public sealed record ClusterFreeze
     /// <summary>Why the state is considered outdated.</summary>
     public required CodedMessage Reason { get; init; }
 
-    /// <summary>The highest unknown worker id seen in a heartbeat; 0 for none. This state never issued it.</summary>
+    /// <summary>
+    /// The highest unknown worker id seen in a heartbeat; 0 for none. An id is unknown if the stored state shows that
+    /// it has not been issued.
+    /// </summary>
     public ulong SeenWorkerId { get; init; }
 
-    /// <summary>The highest unknown shard id seen in a heartbeat; 0 for none. This state never issued it.</summary>
+    /// <summary>
+    /// The highest unknown shard id seen in a heartbeat; 0 for none. An id is unknown if the stored state shows that it
+    /// has not been issued.
+    /// </summary>
     public ulong SeenShardId { get; init; }
 
     /// <summary>
@@ -28,7 +34,10 @@ public sealed record ClusterFreeze
     /// </summary>
     public ulong SeenShardEpoch { get; init; }
 
-    /// <summary>Set while a multi-part import is in progress. Only the last part ends this freeze.</summary>
+    /// <summary>
+    /// The progress of a multi-part import; null if no import is running. An operator cannot end the freeze during an
+    /// import. The freeze ends when the last part arrives.
+    /// </summary>
     public ImportProgress? Import { get; init; }
 
     /// <summary>Rejects a command because the cluster is frozen.</summary>

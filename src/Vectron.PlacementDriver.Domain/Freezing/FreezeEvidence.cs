@@ -20,7 +20,7 @@ internal static class FreezeEvidence
     private const ulong MaxPlausibleId = int.MaxValue;
     private const ulong MaxPlausibleEpoch = long.MaxValue;
 
-    /// <summary>Checks a heartbeat, and freezes the cluster if it shows a newer state.</summary>
+    /// <summary>Freezes the cluster if a heartbeat shows a state that is newer than the driver's.</summary>
     /// <remarks>
     /// A single worker may be wrong, or belong to another cluster. So at <see cref="FeatureLevels.ConfirmedFreezes"/>
     /// and above, a second worker must also show a newer state, unless there is only one worker. At those levels,

@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// freeze.
 /// </summary>
 /// <remarks>
-/// When the freeze ends, each shard's leader follows the assignments from this state. So the state adopts the members
-/// that each leader has reported. A leader that has not reported yet might be told to remove members that joined after
-/// the backup. Those members would then delete data that exists nowhere else. Ending the freeze would also make workers
-/// delete any running shard that is unknown to this state.
+/// When the freeze ends, each shard's leader follows the assignments from this state. This state may be outdated, so it
+/// first adopts the members that each leader has reported. A leader that has not reported yet might be told to remove
+/// members that joined after the backup was taken. Those members would then delete data that exists nowhere else.
+/// Ending the freeze would also make workers delete any running shard that is unknown to this state.
 /// </remarks>
 public sealed record FreezeReview
 {

@@ -61,6 +61,7 @@ public sealed record LeaveFreeze(bool Force) : Command
             ReshapeSteps.Complete(draft, reshape);
         }
 
+        // Record that the freeze has ended, and how many seconds it lasted.
         draft.AddHistoryEntry(
             HistorySubject.Cluster,
             (Force ? MessageCode.ClusterThawedByForce : MessageCode.ClusterThawed).With(
@@ -91,7 +92,7 @@ public sealed record LeaveFreeze(bool Force) : Command
                 shard = MembershipAdoption.Adopt(draft, shard, group);
             }
 
-            // Reported, NamedLeaderId and ClaimedById hold what workers reported during the freeze, so clear them.
+            // Clear what workers reported during the freeze: the properties Reported, NamedLeaderId and ClaimedById.
             draft.Put(shard with
             {
                 Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + SafetyMargin,

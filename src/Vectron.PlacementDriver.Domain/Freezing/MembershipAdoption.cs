@@ -37,14 +37,14 @@ internal static class MembershipAdoption
         {
             if (!CanBeMember(state, shard, member))
             {
-                // The reported member is either an unknown worker, or is not allowed to hold a replica of this shard.
+                // The reported member is an unknown worker, or a worker that must not hold a replica of this shard.
                 return (state.FindWorker(member) is null ? MessageCode.MemberNotKnown : MessageCode.MemberCannotBeOne)
                     .With(group.Members, member);
             }
         }
 
-        // A group changes by one member at a time and stays close to its size. So a report is wrong if its group is
-        // smaller than the known one by two or more members.
+        // A group changes by one member at a time, and its size never varies much. So a report is wrong if it lists at
+        // least two fewer members than the shard has replicas.
         return group.Members.Length < shard.Replicas.Length - 1
             ? MessageCode.TooFewMembers.With(group.Members, shard.Replicas)
             : null;

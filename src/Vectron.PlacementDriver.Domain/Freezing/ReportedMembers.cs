@@ -7,10 +7,11 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>Records the members that leaders report for their shards while the cluster is frozen.</summary>
 /// <remarks>
-/// A worker may claim to lead a shard even though the driver knows of no replica on that worker. Either the shard moved
-/// there after the backup was taken, or the worker belongs to another cluster that uses the same shard ids. So at
-/// feature level <see cref="FeatureLevels.ConfirmedFreezes"/> and above, the claim is accepted only after a known
-/// replica has reported that worker as leader. Until then, the claim blocks the end of the freeze.
+/// A worker may claim to lead a shard even though the driver knows of no replica on that worker. The driver's state may
+/// come from a backup that was taken before the shard moved there. But the worker may also belong to another cluster
+/// that uses the same shard ids. So at feature level <see cref="FeatureLevels.ConfirmedFreezes"/> and above, the claim
+/// is accepted only after a known replica has reported that worker as leader. Until then, the claim blocks the end of
+/// the freeze.
 /// </remarks>
 internal static class ReportedMembers
 {

@@ -84,8 +84,8 @@ public static class ChangeWarnings
         }
     }
 
-    // Compares both states as they will be after all planned moves, so that moves that were due anyway are not blamed
-    // on the change.
+    // Compares two forecasts of where the replicas will end up: one with the change, and one without it. This way, the
+    // change is not blamed for moves that would have happened anyway.
     private static IEnumerable<string> WarnAboutMoves(PlacementSnapshot before, PlacementSnapshot after, SchedulingKind kind, Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations)
     {
         var (oldContext, newContext) = (new HealthContext(PlacementForecast.Predict(before)), new HealthContext(PlacementForecast.Predict(after)));

@@ -18,7 +18,7 @@ internal abstract class Checker
     /// <summary>The kind of scheduling that fixes these violations; null if moves cannot fix them.</summary>
     public virtual SchedulingKind? FixedBy => null;
 
-    /// <summary>Whether these violations can block moves. Plans and progress reports mention such violations.</summary>
+    /// <summary>Whether these violations can block moves. If so, they appear in plans and progress reports.</summary>
     public virtual bool CanBlockMoves => false;
 
     /// <summary>Plans the moves that fix the violations, most urgent first.</summary>

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 internal static class GracePeriod
 {
     /// <summary>
-    /// Returns when the grace period for a dead replica ends, by the cluster clock. It ends once a majority of the
-    /// shard's replicas have been running again for long enough.
+    /// Returns the time, on the cluster clock, at which the grace period for a dead replica ends. The period ends once
+    /// a majority of the shard's replicas have been back for long enough.
     /// </summary>
     /// <returns>
     /// 0 if the period has already ended, or if the dead replica's disk is lost. <see cref="long.MaxValue"/> if the

@@ -59,7 +59,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     }
 
     /// <summary>
-    /// Counts the replicas that were recently removed from a worker. The worker's heartbeats may not show the freed
+    /// Counts the replicas that were recently removed from a worker. The worker's heartbeats might not show the freed
     /// disk space yet.
     /// </summary>
     public int CountRecentlyRemovedReplicas(ulong workerId)

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>The health of a whole cluster: what every checker finds in one state. Immutable.</summary>
+/// <summary>The health of a whole cluster: the findings of all checkers for one snapshot. Immutable.</summary>
 public sealed class HealthReport
 {
     private readonly PlacementSnapshot snapshot;
@@ -57,7 +57,8 @@ public sealed class HealthReport
     public int LeaderlessShardCount { get; private set; }
 
     /// <summary>
-    /// The number of shards with a replica that is known or suspected to lack vectors. Moving shards do not count.
+    /// The number of shards with a replica that is known or suspected to lack vectors. Shards with a move in
+    /// progress do not count.
     /// </summary>
     public int SuspectShardCount { get; private set; }
 

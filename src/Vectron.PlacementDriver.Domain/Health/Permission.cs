@@ -17,7 +17,8 @@ public enum Permission
     Lead = 4,
 
     /// <summary>
-    /// The replica appears in routes. A replica without this permission appears only if no replica of the shard has it.
+    /// The replica appears in routes. If none of a shard's replicas has this permission, the route falls back to
+    /// replicas without it.
     /// </summary>
     Route = 8,
 

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>How serious a violation is.</summary>
 public enum Severity
 {
-    /// <summary>Everything works, but the next failure would do more damage than necessary.</summary>
+    /// <summary>Everything works, but the cluster is less protected against the next failure than it could be.</summary>
     Warning,
 
     /// <summary>Something does not work, or data is at risk.</summary>

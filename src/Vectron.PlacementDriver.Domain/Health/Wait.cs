@@ -14,9 +14,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong WorkerId = 0, MoveKind Kind = MoveKind.Repair)
 {
     /// <summary>
-    /// For <see cref="WaitReason.NoTarget"/>: the exclusive upper limit on the number of the target's neighbours.
-    /// Neighbours are the shard's other replicas in the same zone or rack. The zone count is compared first, and the
-    /// rack count breaks a tie.
+    /// For <see cref="WaitReason.NoTarget"/>: after the move, the replica must have fewer neighbours than this limit.
+    /// A replica's neighbours are the shard's other replicas in the same zone or rack. The zone count is compared
+    /// first, and the rack count breaks a tie.
     /// </summary>
     public (int InZone, int InRack)? NeighbourLimit { get; init; }
 }

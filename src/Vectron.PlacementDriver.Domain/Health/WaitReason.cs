@@ -18,7 +18,7 @@ internal enum WaitReason
     /// <summary>A replica is silent or stopped, but not dead yet.</summary>
     NotDeadYet,
 
-    /// <summary>The worker has only lost contact with the driver, and still serves its shards.</summary>
+    /// <summary>The worker has lost contact with the driver, but still serves its shards.</summary>
     CutOff,
 
     /// <summary>The shard has only just regained its majority, see <see cref="GracePeriod"/>.</summary>
@@ -36,6 +36,6 @@ internal enum WaitReason
     /// <summary>The deciders reject every worker that would help.</summary>
     NoTarget,
 
-    /// <summary>The cluster's feature level is too low for such moves.</summary>
+    /// <summary>The cluster's feature level is too low for the kind of move that is needed.</summary>
     FeatureLevel,
 }

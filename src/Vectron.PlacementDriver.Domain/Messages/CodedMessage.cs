@@ -68,8 +68,8 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     internal bool HasCode(MessageCode code) => Code is null ? Text == Level1Messages.Table.FindTemplate(code) : Code == code;
 
     /// <summary>
-    /// Converts the message to the form that is stored at the given feature level: plain text if that level does not
-    /// know its code.
+    /// Converts the message to the form that is stored at the given feature level. If the message uses a code that does
+    /// not exist at that level, the result is plain text.
     /// </summary>
     internal CodedMessage ToFeatureLevel(int featureLevel) =>
         Code is null ? this

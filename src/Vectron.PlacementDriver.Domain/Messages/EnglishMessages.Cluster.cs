@@ -45,7 +45,8 @@ internal static partial class EnglishMessages
         (MessageCode.MemberCannotBeOne, "workers {0}, but worker {1} is not allowed to be a member"),
         (MessageCode.TooFewMembers, "only workers {0} instead of workers {1}"),
         (MessageCode.GroupAdopted, "shard {0} is on workers {1}, as its leader reported, instead of {2}"),
-        // This is a reason for BackupCannotBeRestored. {0} is one of the counter names below, and {1} is its value.
+        // This is a reason for BackupCannotBeRestored, so "its" refers to the backup. {0} is one of the counter names
+        // below, and {1} is the counter's value.
         (MessageCode.CounterUsedUp, "its {0}, {1}, cannot be raised by {2}: the maximum is {3}"),
         (MessageCode.NextWorkerIdName, "next worker id"),
         (MessageCode.NextShardIdName, "next shard id"),
@@ -99,7 +100,7 @@ internal static partial class EnglishMessages
         (MessageCode.ImportPartNotNext, "part {0} of the import is out of order: start the import again"),
         (MessageCode.ImportDuringRestore, "a backup is being restored into this cluster"),
         (MessageCode.ImportIntoUsedCluster,
-            "the cluster is not empty: it has assigned ids up to worker {2} and shard {3} (workers: {0}, collections: {1}); import into a cluster with empty data directories"),
+            "the cluster is not empty: it has used worker ids up to {2} and shard ids up to {3} (workers: {0}, collections: {1}); import into a cluster with empty data directories"),
         (MessageCode.ImportedWorkerTwice, "worker {0} at {1} was already imported, as worker {2} at {3}"),
         (MessageCode.ImportedRerankerTwice, "reranker {0} at {1} was already imported, as reranker {2} at {3}"),
         (MessageCode.ImportedCollectionTwice, "collection {0:q} was already imported"),

@@ -65,7 +65,7 @@ internal static partial class EnglishMessages
         (MessageCode.HoldsReplicasDown,
             "worker '{0}' still holds {1} replica(s), including one of shard {2}: it is down, so wait until its replicas are replaced"),
         (MessageCode.HoldsCopiesDown,
-            "worker '{0}' still holds {1} replica(s), including one of shard {2}. It is down, but its disk may hold complete copies, and new ones might be empty: start it again. If its disk is lost for good, run 'vectron-pd worker disk-lost {0}'"),
+            "worker '{0}' still holds {1} replica(s), including one of shard {2}. It is down, but its disk may hold complete copies, whereas new replicas might be empty. Start the worker again. If its disk is lost for good, run 'vectron-pd worker disk-lost {0}'"),
         (MessageCode.HoldsReplicas,
             "worker '{0}' still holds {1} replica(s), including one of shard {2}: drain it first"),
         (MessageCode.NoIdForWorker, "the new worker at raft_address {0:q} cannot get an id"),
@@ -74,6 +74,7 @@ internal static partial class EnglishMessages
         (MessageCode.WorkerRegisteredAgain, "worker {0} registered again: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredAndBack, "worker {0} registered again and is back: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredElsewhere, "worker {0} registered again: gRPC {1} (previously {3}), raft {2}"),
+        // A worker that holds replicas tried to register as search-only. {2} is the name of that capability.
         (MessageCode.WorkerCannotBecome, "worker {0} holds {1} replica(s) and cannot become {2}"),
         (MessageCode.RerankerNotFound, "reranker '{0}' not found: it must register"),
         (MessageCode.NoIdForReranker, "the new reranker at grpc_address {0:q} cannot get an id"),

@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>Texts that appear inside other messages, and reasons for the placement of replicas.</summary>
 /// <remarks>
-/// The code names are persisted, so some use older terms. A <c>Workers...</c> text follows a count of ineligible
-/// workers, and a <c>Decider...</c> text explains one decider's verdict.
+/// The names of message codes are persisted, so some of them still use older terms. A <c>Workers...</c> text is shown
+/// after a count of ineligible workers. A <c>Decider...</c> text explains one decider's verdict.
 /// </remarks>
 internal static partial class EnglishMessages
 {
@@ -87,7 +87,7 @@ internal static partial class EnglishMessages
         (MessageCode.FewerReplicasPlacedInZones, "{0} of {1} replicas in {3} zones: too few workers are eligible ({2})"),
         (MessageCode.ShardImported, "imported from {0}"),
         (MessageCode.CannotDrain,
-            "worker '{0}' cannot be drained: some of its replicas have nowhere to go ({1} of {2}), starting with shard {3} on workers {4}. Other eligible workers: {5} (not eligible: {6}){7}. To drain it, add a worker"),
+            "worker '{0}' cannot be drained: some of its replicas have nowhere to go ({1} of {2}), starting with shard {3} on workers {4}. Other eligible workers: {5} (besides these: {6}){7}. To drain it, add a worker"),
         (MessageCode.CannotDrainBecause, "worker '{0}' cannot be drained: {1}"),
         // Fills in {7} of CannotDrain. It lists how many eligible workers cannot take the shard, and why.
         (MessageCode.ShardMayNotGo, "; ruled out for shard {0}: {1}"),

@@ -16,7 +16,8 @@ internal static partial class EnglishMessages
         (MessageCode.PlanLack, "worker {0} lacks {1}"),
         (MessageCode.PlanTarget,
             "{0}; worker {1} is the least loaded suitable worker (replicas: {2}, eligible workers: {3})"),
-        // In the following messages, sizes and query rates arrive with their units: see the last five templates.
+        // In the following templates, an argument that is a size or a query rate already includes its unit, as in
+        // "1.5 GiB" or "20.0 queries a second". The last five templates format these arguments.
         (MessageCode.PlanBytes, "worker {0} holds {1} of vectors, but its fair share is {2}"),
         (MessageCode.PlanQueries, "worker {0} answers {1} (shard {4} accounts for {3}), but its fair share is {2}"),
         (MessageCode.PlanHotShard, "worker {0} answers {1} (hot shard {4} accounts for {3}), but its fair share is {2}"),
@@ -24,6 +25,7 @@ internal static partial class EnglishMessages
         (MessageCode.PlanLightTarget, "{0}; the load of worker {1} is {2} and {3}"),
         (MessageCode.PlanExchange,
             "{0}; the load of worker {1} is {2} and {3}, and it hands over shard {4} in exchange"),
+        // The reason for the second move of an exchange. "This shard" is the lighter shard, which goes to worker {2}.
         (MessageCode.PlanReturn,
             "worker {0} gets the heavier shard {1} from worker {2} and hands over this shard in exchange, so both keep their replica counts"),
         (MessageCode.PlanSplitByVectors, "shard {0} holds {1} vectors, but the limit is {2}"),

@@ -34,8 +34,8 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
     public static implicit operator MessageArgument(int number) => (long)number;
 
     /// <summary>
-    /// Converts a nested message. A plain-text message becomes a text argument, because deserialization would also
-    /// produce a text argument.
+    /// Converts a nested message. A plain-text message becomes a text argument, so that the argument stays the same
+    /// after it is serialized and read back.
     /// </summary>
     public static implicit operator MessageArgument(CodedMessage message) => message.Code is null ? new(message.Text) : new(message);
 

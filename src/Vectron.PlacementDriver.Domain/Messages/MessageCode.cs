@@ -120,7 +120,7 @@ internal enum MessageCode
     PlanBytes, PlanQueries, PlanHotShard, PlanLightTarget, PlanExchange, PlanReturn, PlanSplitByVectors,
     PlanSplitByBytes, PlanSplitByQueries, PlanMerge, SizeInKib, SizeInMib, SizeInGib, SizeInTib, QueryRate,
 
-    // Codes added at feature level 3, see CodedMessage.ToFeatureLevel. New codes go at the end.
+    // The remaining codes were added at feature level 3 (see CodedMessage.ToFeatureLevel). Add new codes at the end.
     CopiesMarked, CopiesConfirmed, ShardHasMarkedReplica, CannotDrainBecause, ConfirmedWorkerChanged, ConfirmedWorkerUnknown,
     ConfirmedWorkerNotServing, ConfirmedShardChanged, ConfirmedShardUnchecked, ConfirmedShardStopped, BasicWorkerInShard,
     WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare, CollectionProtected, CollectionUnprotected, CollectionIsProtected,

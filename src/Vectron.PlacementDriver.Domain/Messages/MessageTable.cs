@@ -48,7 +48,8 @@ internal sealed class MessageTable
             return message.Text;
         }
 
-        // The level-1 table lacks the codes that later feature levels added. Use the current table for those codes.
+        // This may be the table for feature level 1 (Level1Messages), which has no templates for newer codes. In that
+        // case, use the current English template.
         var template = FindTemplate(code) ?? EnglishMessages.Table.FindTemplate(code) ?? code.ToString();
         var text = new StringBuilder(template.Length + 32);
         for (var i = 0; i < template.Length; i++)

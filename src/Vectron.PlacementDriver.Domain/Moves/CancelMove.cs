@@ -45,8 +45,8 @@ public sealed record CancelMove(ulong ShardId) : Command
             return CommandOutcome.Accepted(targetId);
         }
 
-        // Ending a move records a failed start on the target. Undo that, because a cancellation is not the target's
-        // fault.
+        // MoveSteps.End may record that the target worker failed to start the shard. Undo that, because a cancellation
+        // is not the target's fault.
         var startFailedUnixMs = draft.FindWorker(targetId)?.StartFailedUnixMs;
         MoveSteps.End(draft, shard, isCompleted: false, MessageCode.CancelledByOperator.With());
         if (startFailedUnixMs is { } previousUnixMs)

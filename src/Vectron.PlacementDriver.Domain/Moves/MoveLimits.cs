@@ -8,7 +8,7 @@ public static class MoveLimits
 
     /// <summary>
     /// How many times the deadline for a reversible membership change is extended. The limit is high because giving up
-    /// is costly: once the target worker has been added to the shard's Raft group and removed, it can never rejoin.
+    /// is costly: if the target worker joins the shard's Raft group and is then removed, it can never rejoin.
     /// </summary>
     public const int MaxMembershipChangeAttempts = 6;
 
@@ -22,7 +22,7 @@ public static class MoveLimits
     /// </summary>
     public const long BalancingCooldownMs = 3_600_000;
 
-    /// <summary>The timeout doubles at most this many times.</summary>
+    /// <summary>The timeout of a move phase doubles with each attempt, but at most this many times.</summary>
     private const int MaxTimeoutDoublings = 6;
 
     /// <summary>The timeout of a move phase after the given number of attempts, in milliseconds.</summary>

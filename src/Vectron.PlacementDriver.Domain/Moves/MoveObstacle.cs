@@ -27,9 +27,9 @@ public static class MoveObstacle
     };
 
     /// <summary>
-    /// Finds a witness that a silent worker is still running. A witness is a live replica that reports the silent
-    /// worker as its shard's leader. If there is a witness, the silent worker has merely lost contact with the driver.
-    /// It still serves all its shards, including those that it does not lead.
+    /// Checks whether a silent worker is still running, by looking for a witness. A witness is a live replica that
+    /// reports the silent worker as its shard's leader. If there is a witness, the silent worker has merely lost
+    /// contact with the driver. That worker still serves all its shards, including those that it does not lead.
     /// </summary>
     /// <returns>
     /// The witness's worker id; 0 if there is no witness. Also 0 if the given worker is not silent or is retired.
@@ -143,8 +143,8 @@ public static class MoveObstacle
             : FindRecentRestartObstacle(state, shard, move) ?? FindLeaderObstacle(state, shard);
     }
 
-    // A membership change needs a recent heartbeat, because the Healthy flag can be outdated: a newly elected driver
-    // leader may not have noticed yet that a worker is silent.
+    // Before a membership change, also check the time of the worker's last heartbeat. The Healthy flag can be outdated,
+    // because a newly elected driver leader may not have noticed yet that the worker is silent.
     private static bool HasRecentHeartbeat(IPlacementState state, Shard shard, ulong workerId) =>
         state.IsLive(shard, workerId)
         && state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs <= state.Settings.UnhealthyAfterMs;

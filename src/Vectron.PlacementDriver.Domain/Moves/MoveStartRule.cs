@@ -15,11 +15,14 @@ public static class MoveStartRule
         { Retiring: true } => MessageCode.CollectionOfShardDeleted.With(shard.Id),
         { Move: { } move } => MessageCode.MoveUnderWay.With(MoveName.Of(shard.Id, move)),
         { ReshapeId: not 0 } => MessageCode.ShardBeingReshaped.With(shard.Id, shard.ReshapeId),
-        { Bootstrapped: false } => MessageCode.ShardNeverLed.With(shard.Id),
+        { Bootstrapped: false } => MessageCode.ShardNeverLed.With(shard.Id), // The shard has never had a leader.
         _ => BasicWorkers.FindObstacle(state, shard),
     };
 
-    /// <summary>Whether a shard has as many replicas as it should, all of them live. Only intact shards can be balanced or moved manually.</summary>
+    /// <summary>
+    /// Whether a shard is intact: it has as many replicas as it should, and all of them are live. Balancing moves and
+    /// manual moves require an intact shard.
+    /// </summary>
     internal static bool IsIntact(IPlacementState state, Shard shard) =>
         shard.Replicas.Length == shard.ReplicationFactor && state.CountLiveReplicas(shard) == shard.Replicas.Length;
 

@@ -46,7 +46,9 @@ internal static class MoveSteps
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
-    /// <remarks><see cref="Shard.LeaderViews"/> holds the leader that each replica reported, so it gets a new entry too.</remarks>
+    /// <remarks>
+    /// Also adds an entry to <see cref="Shard.LeaderViews"/>, which records the leader that each replica reported.
+    /// </remarks>
     public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, shard with
     {
         LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.Add(0),
@@ -54,8 +56,8 @@ internal static class MoveSteps
             ? shard.Move
             : shard.Move! with
             {
-                // SentVectors means that the target is certain to receive all vectors. The target must already support
-                // full snapshots: otherwise it could receive an empty snapshot before it is upgraded.
+                // SentVectors means that the target is certain to receive all vectors. This requires the target to
+                // support full snapshots now. A later upgrade is not enough: an empty snapshot could arrive first.
                 SentVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
                     && draft.FindWorker(shard.Move.TargetId) is { HasFullSnapshots: true },
             },
@@ -108,7 +110,7 @@ internal static class MoveSteps
         else if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
         {
             // The source has left, but the target can no longer take the replica, so the move ends. For example, the
-            // target was removed or became search-only. That is possible because it does not hold the shard yet.
+            // target does not hold the shard yet, so it may have been removed or have become search-only.
             End(draft, withoutSource, isCompleted: false, MessageCode.ReplicaLeftBut.With(refusal));
         }
         else
@@ -132,7 +134,7 @@ internal static class MoveSteps
         AddHistoryEntry(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
     }
 
-    /// <summary>Starts to remove the target, which may already be a member.</summary>
+    /// <summary>Starts to undo the move by removing the target, which may already have joined the group.</summary>
     public static void RollBack(PlacementDraft draft, Shard shard, CodedMessage cause)
     {
         var move = shard.Move!;
@@ -151,7 +153,10 @@ internal static class MoveSteps
         }, MovePhase.RemovalDue);
     }
 
-    /// <summary>Changes the move so that it keeps its live source and removes a replica that has since died.</summary>
+    /// <summary>
+    /// Changes the move so that it removes a replica that died during the move. The original source is still live, and
+    /// keeps its replica.
+    /// </summary>
     public static void RemoveDeadReplicaInstead(PlacementDraft draft, Shard shard, ulong deadWorkerId, CodedMessage cause)
     {
         AddHistoryEntry(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), cause));
@@ -225,7 +230,7 @@ internal static class MoveSteps
     {
         draft.MarkListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
-        // A worker that fails to start the shard may be tried many times. Keep only the entry for its last attempt.
+        // The same worker may fail to start the shard many times. Keep only the entry for its last attempt.
         var retainedHosts = draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts
             ? shard.FormerHosts.RemoveAll(formerHost => formerHost.WorkerId == workerId && !formerHost.WasMember)
             : shard.FormerHosts;

@@ -19,8 +19,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public static class MoveTimeouts
 {
     /// <summary>
-    /// Returns the ids of the shards whose moves need a decision now, in ascending order. The running time depends on
-    /// the number of moves in progress.
+    /// Returns the ids of the shards whose moves need a decision now, in ascending order. This method examines only the
+    /// shards that have a move in progress, so its cost depends on the number of moves.
     /// </summary>
     public static ImmutableArray<ulong> FindShardsToReview(PlacementSnapshot snapshot, long nowUnixMs)
     {
@@ -51,8 +51,8 @@ public static class MoveTimeouts
 
     private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        // Check again for basic workers, which cannot report membership changes. The driver cannot tell that a worker
-        // is basic until the worker runs a replica. The replica that this move adds may be the worker's first.
+        // Check again for basic workers, which cannot report membership changes. The driver can recognize a basic
+        // worker only after it starts running a replica, and this move may have given the worker its first replica.
         if ((FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);

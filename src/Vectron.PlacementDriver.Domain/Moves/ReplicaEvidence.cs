@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="ShownEpoch">The highest shard epoch that the worker reported; 0 for none.</param>
 /// <param name="AppliedIndex">The highest applied log index that the worker reported; 0 for none.</param>
 /// <param name="RunningSinceUnixMs">
-/// The time since which all of the worker's heartbeats have reported the shard as running; 0 if the last heartbeat did
-/// not report the shard. The time is taken from the cluster clock.
+/// A time on the cluster clock. Since then, every heartbeat from the worker has reported the shard as running. The
+/// value is 0 if the last heartbeat did not report the shard.
 /// </param>
 [method: JsonConstructor]
 public readonly record struct ReplicaEvidence(

@@ -63,8 +63,8 @@ public sealed record ShardMove
     public ulong CatchUpGoal { get; init; }
 
     /// <summary>
-    /// When the members' highest log index last increased, by the cluster clock; 0 before the target joins. The shard
-    /// has been idle since then.
+    /// The time since which the shard has been idle, by the cluster clock. It is updated whenever the members' highest
+    /// log index increases. It is 0 before the target joins.
     /// </summary>
     public long QuietSinceUnixMs { get; init; }
 
@@ -78,7 +78,7 @@ public sealed record ShardMove
     /// <summary>The shard leader to which the driver sent the newest epoch in a heartbeat response; 0 for none.</summary>
     public ulong ServedLeaderId { get; init; }
 
-    /// <summary>Earlier memberships that the leader may still consider current, in order of epoch.</summary>
+    /// <summary>Earlier memberships that the shard's leader may still consider current, in order of epoch.</summary>
     public ImmutableArray<Membership> Earlier { get; init; } = [];
 
     /// <summary>What the members and the target have reported, in order of their ids.</summary>

@@ -54,14 +54,20 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
         }
     }
 
-    /// <summary>Adds one replica to the load. The caller must first remove the candidate from all sorted sets.</summary>
+    /// <summary>
+    /// Adds one replica to the load. The caller must first take the candidate out of every <see cref="SortedSet{T}"/>,
+    /// because the load determines its position there.
+    /// </summary>
     public void AddReplica()
     {
         Load++;
         CollectionReplicaCount++;
     }
 
-    /// <summary>Removes one replica from the load. The caller must first remove the candidate from all sorted sets.</summary>
+    /// <summary>
+    /// Removes one replica from the load. The caller must first take the candidate out of every
+    /// <see cref="SortedSet{T}"/>.
+    /// </summary>
     public void RemoveReplica() => Load--;
 
     /// <summary>

@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// All candidates by zone, rack and load. Zones and racks are sorted by their least loaded candidate, so the best
-/// candidate is found without scanning all candidates.
+/// The workers that may get replicas (the candidates), grouped by zone and rack and sorted by load. Zones and racks are
+/// sorted by their least loaded candidate, so the best candidate is found without scanning all candidates.
 /// </summary>
 internal sealed class CandidatePool
 {
     // Among equally loaded candidates, placement prefers one that shares no shard with the workers already chosen. This
-    // many candidates are enough to find one. A higher limit would slow down placement in large clusters.
+    // limit is high enough to find such a candidate. A higher limit would slow down placement in large clusters.
     private const int MaxTiedCandidates = 64;
 
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
@@ -82,10 +82,10 @@ internal sealed class CandidatePool
         : zonesByLocation.TryGetValue(worker.Location, out var zone) ? new Candidate(worker, 0, 1, new Rack(zone))
         : null;
 
-    /// <summary>Adds a replica to a candidate and re-sorts it.</summary>
+    /// <summary>Adds a replica to a candidate, and keeps the pool sorted.</summary>
     public void AddReplica(Candidate candidate) => UpdateAndReorder(candidate, static one => one.AddReplica());
 
-    /// <summary>Removes a replica from a candidate and re-sorts it.</summary>
+    /// <summary>Removes a replica from a candidate, and keeps the pool sorted.</summary>
     public void RemoveReplica(Candidate candidate) => UpdateAndReorder(candidate, static one => one.RemoveReplica());
 
     private void UpdateAndReorder(Candidate candidate, Action<Candidate> change)
@@ -123,8 +123,8 @@ internal sealed class CandidatePool
     /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
     /// <param name="minSeparation">The minimum separation between the new replica and the others.</param>
     /// <param name="donor">
-    /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Null
-    /// to skip that check.
+    /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Pass
+    /// null to skip the balance check.
     /// </param>
     /// <param name="isAcceptable">
     /// Whether a candidate is acceptable. Called in order of load until a candidate is accepted.

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Decides which replicas may be removed. A replica that may be complete is never replaced by one that may be empty.
-/// <see cref="CopyProof"/> explains why a new replica can be empty.
+/// Decides which replicas may be removed. A replica that might be complete is never replaced by one that might be
+/// empty. <see cref="CopyProof"/> explains why a new replica can be empty.
 /// </summary>
 internal static class CopyRule
 {
@@ -89,7 +89,8 @@ internal static class CopyRule
 
     // A replica can be removed in three cases: (1) its disk is lost; (2) it was never proven complete, and another
     // replica is complete; (3) enough complete replicas remain. Case 2 does not apply to an initial member that is
-    // offline, because that member may have received the whole log even if it started late.
+    // offline. An initial member that starts late no longer counts as complete, but it might still have received the
+    // whole log.
     private static bool IsSafeToRemove(IPlacementState state, Shard shard, ulong workerId)
     {
         var otherCompleteCount = 0;

@@ -30,7 +30,7 @@ internal static class DrainCheck
             }
         }
 
-        // CannotDrainCopies covers the case where a new replica might not receive the shard's data.
+        // Use CannotDrainCopies if a target was rejected because a new replica there might not get the shard's data.
         return firstStuckShard is null
             ? null
             : (BasicWorkers.FindObstacle(draft, firstStuckShard) ?? CopyMarks.FindObstacleToRemoval(draft, firstStuckShard, worker.Id)) is { } obstacle
@@ -95,7 +95,7 @@ internal static class DrainCheck
             }
         }
 
-        // ShardMayNotGo lists how many workers were ruled out for the shard, by reason.
+        // The message lists each reason for rejecting a target, with the number of workers that it ruled out.
         return rejectionCounts.Count == 0
             ? CodedMessage.Empty
             : MessageCode.ShardMayNotGo.With(shard.Id, ImmutableArray.CreateRange(rejectionCounts.Select(refusal =>

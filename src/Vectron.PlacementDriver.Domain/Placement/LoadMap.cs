@@ -6,10 +6,10 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>The load of every shard in a cluster state, as reported by the workers. Immutable.</summary>
 /// <remarks>
 /// <para>A shard's size is the median of the sizes that its replicas report, so one wrong or lagging replica has no
-/// effect. If there are two middle values, the lower one is used. A shard's query rate is the sum over its replicas. It
-/// is attributed to the leader, because gateways send requests to the leader.</para>
-/// <para>Loads are attributed to shards, not to the reporting workers. So a plan can predict the effect of a move,
-/// and late reports do not cause the plan to move the same load twice.</para>
+/// effect. If there are two middle values, the lower one is used. A shard's query rate is the sum over its replicas.
+/// Planners assume that the shard's leader answers all these queries, because gateways send requests to it.</para>
+/// <para>The map stores loads per shard, not per worker. So a plan can predict the effect of a move, and late reports
+/// do not cause the plan to move the same load twice.</para>
 /// </remarks>
 public sealed class LoadMap
 {
@@ -78,7 +78,9 @@ public sealed class LoadMap
     /// <summary>Number of vectors in each replica of a shard; 0 when unknown.</summary>
     public long GetVectorCount(ulong shardId) => IndexOf(shardId) is >= 0 and var position ? vectors[position] : 0;
 
-    /// <summary>Size of the vectors in each replica of a shard, without the index, in bytes; 0 when unknown.</summary>
+    /// <summary>
+    /// The size in bytes of the vectors in each replica of a shard; 0 when unknown. The search index is not included.
+    /// </summary>
     public long GetBytes(ulong shardId) => IndexOf(shardId) is >= 0 and var position ? GetBytesAt(position) : 0;
 
     /// <summary>The query rate of a shard, in thousandths of a query per second; 0 when unknown.</summary>

@@ -47,6 +47,6 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
         return new ReplicaSize(reportedBytes, Math.Clamp(bytesPerReplica, reportedBytes, LoadMap.MaxBytes));
     }
 
-    /// <summary>The size of these replicas and others together.</summary>
+    /// <summary>Returns the sum of this size and another size.</summary>
     public ReplicaSize Add(ReplicaSize other) => new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
 }

@@ -34,7 +34,9 @@ internal sealed class Topology
 
     public int RackCount { get; }
 
-    /// <summary>Counts the other replicas of a shard in the zone and in the rack of a location.</summary>
+    /// <summary>
+    /// Counts a shard's replicas in the location's zone, and in its rack. Replicas on the excluded workers are ignored.
+    /// </summary>
     public static (int InZone, int InRack) CountNeighbours(IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId, ulong secondExcludedId = 0)
     {
         var (inZone, inRack) = (0, 0);
@@ -82,8 +84,8 @@ internal sealed class Topology
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>
     /// <param name="limit">
-    /// The number of neighbours must be below this limit; null for no limit. The zone counts are compared first. If
-    /// they are equal, the rack counts decide.
+    /// The number of neighbours must be below this limit; null for no limit. The number in the zone is compared first.
+    /// If it equals the zone limit, the number in the rack must be below the rack limit.
     /// </param>
     public bool HasLocationBelowNeighbourLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {

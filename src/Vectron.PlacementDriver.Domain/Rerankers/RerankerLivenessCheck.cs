@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Rerankers;
 /// </summary>
 public static class RerankerLivenessCheck
 {
-    /// <summary>Finds the rerankers that <see cref="MarkRerankersSilent"/> would change.</summary>
+    /// <summary>Finds the rerankers that <see cref="MarkRerankersSilent"/> would mark as unhealthy or remove.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="nowUnixMs">The leader's wall clock, Unix milliseconds.</param>
     /// <param name="listeningSinceUnixMs">

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
 /// Adds the next part of a backup that is being restored. Sending the same part again changes nothing. Rejected with
-/// <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress or the part is out of order.
+/// <see cref="RejectionReason.FailedPrecondition"/> if the restore is not in progress or the part is out of order.
 /// Rejected with <see cref="RejectionReason.LimitReached"/> if the backup would exceed
 /// <see cref="RestoreRule.MaxBytes"/> or <see cref="RestoreRule.MaxParts"/>.
 /// </summary>

@@ -15,7 +15,10 @@ internal static class EpochBump
     private const ulong MaxId = uint.MaxValue;
     private const ulong MaxCounterValue = long.MaxValue;
 
-    /// <summary>Returns the raised state, or a message that names the counter that would overflow.</summary>
+    /// <summary>
+    /// Returns the backup's state with its counters and epochs raised. If one of them would overflow, returns a message
+    /// that names it instead.
+    /// </summary>
     /// <param name="backup">The backup's state.</param>
     /// <param name="revision">
     /// The current revision of the target cluster. The new revision will also exceed this value.

@@ -69,8 +69,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         };
         draft.SetFreeze(freeze with
         {
-            // These are the highest ids that workers reported but the cluster never issued. Before the restore, the
-            // cluster was empty, so every id qualified. Keep an id only if the backup's cluster never issued it either.
+            // These are the highest unknown ids seen in heartbeats. The cluster was empty before the restore, so all
+            // ids were unknown to it. Keep an id only if it is still unknown: the backup's cluster never issued it.
             SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
             SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
         });

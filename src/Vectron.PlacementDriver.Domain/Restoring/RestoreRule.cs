@@ -39,7 +39,7 @@ public static class RestoreRule
         ? draft.Freeze.Reason
         : FindObstacle(draft.Identity, draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId);
 
-    /// <summary>Whether a cluster has never assigned an id.</summary>
+    /// <summary>Whether a cluster has never assigned an id to a worker, shard or reranker.</summary>
     internal static bool IsNewCluster(PlacementDraft draft) => (draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId) == (1, 1, 1);
 
     /// <summary>Returns a rejection unless the id belongs to the restore in progress.</summary>

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans leader transfers. Leadership moves from workers that lead many shards, or busy ones, to workers with less
+/// Plans leader transfers. Leadership moves from workers that lead many shards or busy shards to workers with less
 /// leader load. Only workers that announce <see cref="WorkerCapability.LeaderTransfer"/> can transfer leadership.
 /// Planning depends only on the given state and has no side effects.
 /// </summary>
@@ -84,7 +84,8 @@ public static class LeaderPlanner
         }
     }
 
-    // Skips workers with EarlierIndexes: they have restarted, and may not be able to catch up.
+    // A worker's EarlierIndexes is set after a restart, until the driver knows whether its replicas can catch up. Such
+    // a worker is not chosen.
     private static ulong FindNextLeader(
         PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
     {

@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Domain.Placement;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Compares the load of each candidate worker with its fair share. The total load is shared in proportion to capacity.
-/// An instance covers one kind of load (bytes or queries) in one plan. A candidate is identified by its position in
-/// the list that was passed to the constructor.
+/// Compares the load of each candidate worker with its fair share of the total load. A worker's share is proportional
+/// to its capacity. An instance covers one kind of load (bytes or queries) in one plan. A candidate is identified by
+/// its position in the list that was passed to the constructor.
 /// </summary>
 internal sealed class LoadDistribution
 {
@@ -58,13 +58,13 @@ internal sealed class LoadDistribution
     public bool IsOverloaded(int position) => ExceedsShare(position, loads[position], 100, allowedExcessPercent);
 
     /// <summary>
-    /// Whether a candidate can take more load and still exceed its share by at most half the tolerance.
+    /// Whether a candidate can take the added load without exceeding its share by more than half the tolerance.
     /// </summary>
     public bool CanAccept(int position, long addedLoad) => !ExceedsShare(position, loads[position] + addedLoad, 200, allowedExcessPercent);
 
     /// <summary>
-    /// Whether load may move between two candidates. It may if the target can take it (see <see cref="CanAccept"/>).
-    /// It also may if the target ends up clearly less loaded than the source was before the move.
+    /// Whether load may move between two candidates. True if the target can take it (see <see cref="CanAccept"/>).
+    /// Also true if, relative to capacity, the target ends up clearly less loaded than the source was before the move.
     /// </summary>
     public bool ImprovesBalance(int from, int to, long load) => CanAccept(to, load)
         || (UInt128)Math.Max(loads[to] + load + (GetFairShare(to) * allowedExcessPercent / 200), 0) * capacities[from]

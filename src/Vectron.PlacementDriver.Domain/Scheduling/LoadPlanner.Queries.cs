@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Moves query load off workers that cannot transfer leadership.</summary>
+/// <summary>
+/// Reduces the query load of workers that cannot transfer leadership. Queries go to a shard's leader, so the planner
+/// moves the leader's replica to another worker.
+/// </summary>
 internal sealed partial class LoadPlanner
 {
     private bool TryMoveQueriesAway(int donor)
@@ -31,7 +34,7 @@ internal sealed partial class LoadPlanner
                     continue;
                 }
 
-                if (HasOneMoreReplica(donor, target) && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id)))
+                if (DonorHasOneMoreReplica(donor, target) && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id)))
                 {
                     PlanMoveOrSwap(shard, null, donor, target, ExplainQueryOverload(donor, shard));
                     return true;

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans how to balance load between workers whose replica counts are even, but whose loads are not. An
+/// Plans moves that balance the workers' loads, which can differ even when their replica counts are balanced. An
 /// overloaded worker swaps a heavy replica for a light one, or moves a heavy replica away. Vector bytes are balanced
 /// first, then queries.
 /// </summary>
@@ -98,7 +98,7 @@ internal sealed partial class LoadPlanner
             (Shard Shard, long Weight)[]? swapCandidates = null;
             foreach (var (shard, weight) in heavyShards)
             {
-                if (HasOneMoreReplica(donor, target))
+                if (DonorHasOneMoreReplica(donor, target))
                 {
                     if (byteLoads.ImprovesBalance(donor, target, weight) && byteLoads.CanSpare(donor, weight) && IsAllowed(shard, donor, target))
                     {
@@ -152,7 +152,7 @@ internal sealed partial class LoadPlanner
 
     // Whether the donor has the same capacity as the target and exactly one more replica. A single move then keeps the
     // replica counts as balanced as before.
-    private bool HasOneMoreReplica(int donor, int target)
+    private bool DonorHasOneMoreReplica(int donor, int target)
     {
         var (donorCandidate, targetCandidate) = (planning.Pool.All[donor], planning.Pool.All[target]);
         return donorCandidate.Capacity == targetCandidate.Capacity && donorCandidate.Load == targetCandidate.Load + 1;

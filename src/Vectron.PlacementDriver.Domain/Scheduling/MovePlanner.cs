@@ -7,14 +7,15 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Plans the next moves: moves that fix violations come first, in the order of <see cref="CheckerList"/>. Balancing
-/// waits until no other move is due. A pure function of one state.
+/// waits until no other move is due. Planning has no side effects, and depends only on its arguments.
 /// </summary>
 public static class MovePlanner
 {
     /// <summary>Plans the moves that may start now.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="loads">
-    /// The loads of the shards of that state; null to compute them, <see cref="LoadMap.None"/> to ignore loads.
+    /// The load of each shard. Pass null to compute the loads from the state, or <see cref="LoadMap.None"/> to ignore
+    /// loads.
     /// </param>
     /// <returns>The moves in order of urgency; empty when nothing has to move or no further move may start.</returns>
     public static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads = null) =>

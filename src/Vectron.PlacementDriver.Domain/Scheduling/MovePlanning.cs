@@ -116,8 +116,8 @@ internal sealed class MovePlanning
     /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
     /// <param name="reason">Why the move is needed. This method appends why it chose the target.</param>
     /// <param name="neighbourLimit">
-    /// An exclusive upper limit on how many of the shard's other replicas are in the target's zone and rack; null for
-    /// no limit.
+    /// The target must have fewer neighbours than this; null for no limit. Neighbours are the shard's other replicas in
+    /// the target's zone or rack. The zone counts are compared first, and the rack counts break a tie.
     /// </param>
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason, (int InZone, int InRack)? neighbourLimit = null)
@@ -177,11 +177,11 @@ internal sealed class MovePlanning
         return wait;
     }
 
-    /// <summary>Plans a move to a target that was already chosen.</summary>
+    /// <summary>Plans a move to a target that was already chosen. Adds the target's load to the reason text.</summary>
     public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason) =>
         AddWithFullReason(shard, kind, sourceId, target, MessageCode.PlanTarget.With(reason, target.Id, target.Load, Pool.Count));
 
-    /// <summary>Plans a move to a target that was already chosen, and uses the given reason unchanged.</summary>
+    /// <summary>Plans a move to a target that was already chosen. Adds nothing to the reason text.</summary>
     public void AddWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
         RecordMove(shard, kind, sourceId, target.Id, reason);

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Plans moves from the most loaded workers to the least loaded ones, relative to their capacity, until no move
-/// improves the balance.
+/// improves the balance. A worker that gives up a replica is called a donor.
 /// </summary>
 /// <remarks>
 /// After each move, the source is still at least as loaded as the target. So every move lowers the sum of the squared

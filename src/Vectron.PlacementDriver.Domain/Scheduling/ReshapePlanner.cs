@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Domain.SplitMerge;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans to split shards that exceed the size or query limits, and to merge small neighbouring shards. The plan is a
-/// pure function of the state.
+/// Decides which shards to split or merge. Shards that exceed the size or query limits are split, and small
+/// neighbouring shards are merged. The plan is a pure function of the state.
 /// </summary>
 /// <remarks>
 /// Two shards are merged only if together they stay below half of the split limits, so that the merged shard is not

@@ -2,7 +2,10 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>A kind of scheduling that an operator paused. Changes in progress are finished; no new ones are planned.</summary>
+/// <summary>
+/// An operator's pause of one kind of scheduling. Changes that have already started continue to the end, but no new
+/// ones are planned.
+/// </summary>
 /// <param name="Kind">What is paused.</param>
 /// <param name="SinceUnixMs">When the pause began, by the cluster clock.</param>
 /// <param name="Reason">The operator's comment; may be empty.</param>

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Finds target workers for one plan at a bounded cost. A failed search runs the deciders on every worker, and in a
-/// large cluster thousands of shards can fail for the same reason.
+/// Finds target workers for the moves of one plan, and limits the cost of searching. A search that finds no target runs
+/// the deciders on every worker. In a large cluster, the searches for thousands of shards can fail for the same reason.
 /// </summary>
 /// <remarks>
 /// After many rejections, a search first tries a small sample of the workers, and gives up if the deciders reject all

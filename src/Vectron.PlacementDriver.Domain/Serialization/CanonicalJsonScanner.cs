@@ -33,7 +33,7 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     /// <summary>Skips the given text, and fails if something else comes next.</summary>
     public void Expect(ReadOnlySpan<byte> text) => HasFailed |= !TrySkip(text);
 
-    /// <summary>Requires that only this text is left.</summary>
+    /// <summary>Fails unless the remaining input is exactly the given text.</summary>
     public void ExpectEnd(ReadOnlySpan<byte> text) => HasFailed |= !remaining.SequenceEqual(text);
 
     /// <summary>Reads a non-negative integer.</summary>

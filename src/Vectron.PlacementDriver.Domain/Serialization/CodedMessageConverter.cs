@@ -93,13 +93,13 @@ internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConver
     {
         if (!reader.Read() || !reader.ValueTextEquals(ListPropertyName) || !reader.Read() || reader.TokenType != JsonTokenType.StartArray)
         {
-            throw new JsonException($"a list in a message must have exactly one member, '{ListPropertyName}'");
+            throw new JsonException($"a list in a message must be a JSON object whose only property is an array named '{ListPropertyName}'");
         }
 
         var list = ReadArguments(ref reader, options);
         return reader.Read() && reader.TokenType == JsonTokenType.EndObject
             ? list
-            : throw new JsonException($"a list in a message must have exactly one member, '{ListPropertyName}'");
+            : throw new JsonException($"a list in a message must be a JSON object whose only property is an array named '{ListPropertyName}'");
     }
 
     private static void Write(Utf8JsonWriter writer, MessageArgument argument)

@@ -17,7 +17,7 @@ public static class CommandBatchCodec
     /// <param name="batch">The entry.</param>
     /// <param name="featureLevel">The cluster's feature level, which is also the format version.</param>
     /// <param name="output">Receives the bytes.</param>
-    /// <exception cref="ArgumentException">There is no proposal.</exception>
+    /// <exception cref="ArgumentException">The list of proposals is empty.</exception>
     public static void Write(CommandBatch batch, int featureLevel, IBufferWriter<byte> output)
     {
         RequireNotEmpty(batch.Proposals);
@@ -42,7 +42,7 @@ public static class CommandBatchCodec
     }
 
     /// <summary>Writes proposals that a follower forwards to the leader.</summary>
-    /// <exception cref="ArgumentException">There is no proposal.</exception>
+    /// <exception cref="ArgumentException">The list of proposals is empty.</exception>
     public static void WriteProposals(ImmutableArray<Proposal> proposals, int featureLevel, IBufferWriter<byte> output)
     {
         RequireNotEmpty(proposals);

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
 /// Source-generated JSON serialization of everything that is persisted or sent between nodes. Reading is strict: an
-/// unknown, duplicate, missing or null member is treated as corruption, because adding a member requires a new format
-/// version.
+/// unknown, duplicate, missing or null property is treated as corruption, because adding a property requires a new
+/// format version.
 /// </summary>
 /// <remarks>
 /// The default encoder escapes everything except plain ASCII. That keeps the bytes canonical: the relaxed encoders

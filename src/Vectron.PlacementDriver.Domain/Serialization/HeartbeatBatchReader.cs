@@ -41,7 +41,7 @@ internal static class HeartbeatBatchReader
         return scanner.HasFailed || proposals.IsEmpty || version is 0 or > FeatureLevels.Newest ? null : proposals;
     }
 
-    // The methods below rely on left-to-right evaluation: their arguments must be in the same order as in the JSON.
+    // The methods below rely on left-to-right evaluation. Keep their scanner calls in the order of the JSON properties.
     private static Proposal ReadProposal(ref CanonicalJsonScanner scanner) => new(scanner.ReadGuid("{\"id\":"u8), ReadHeartbeat(ref scanner));
 
     private static RecordHeartbeat ReadHeartbeat(ref CanonicalJsonScanner scanner)

@@ -3,7 +3,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Caches a value that is usually the same on consecutive snapshot lines, so that it is parsed only when it changes.
+/// Caches a value that usually repeats from one line of a serialized snapshot to the next. The value is parsed only
+/// when it changes.
 /// </summary>
 internal sealed class LastValueCache<T>(JsonTypeInfo<T> typeInfo)
     where T : notnull

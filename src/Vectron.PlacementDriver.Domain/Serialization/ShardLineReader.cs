@@ -64,7 +64,10 @@ internal sealed class ShardLineReader
         return scanner.HasFailed ? null : shard;
     }
 
-    /// <summary>Deduplicates the values of a shard that the serializer has read.</summary>
+    /// <summary>
+    /// Replaces a shard's collection name and placement reason with the cached instances, if the values match. Use this
+    /// for shards that were read by the serializer.
+    /// </summary>
     public Shard Deduplicate(Shard shard) => shard with
     {
         Collection = collectionNameCache.Deduplicate(shard.Collection),

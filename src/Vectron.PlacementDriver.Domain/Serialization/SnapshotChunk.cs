@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// </summary>
 public sealed class SnapshotChunk
 {
-    // A chunk's last line may run past this size. The size is small enough that the buffer still stays off the large
-    // object heap.
+    // A chunk may exceed this size by part of its last line. The size leaves room for that, so that the buffer stays
+    // off the large object heap.
     private const int TargetSizeBytes = 64 * 1024;
 
     private readonly ArrayBufferWriter<byte> bytes = new(TargetSizeBytes + (8 * 1024));

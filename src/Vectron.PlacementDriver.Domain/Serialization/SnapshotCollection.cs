@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>A collection as stored in a snapshot. The key ranges are stored with the shards instead.</summary>
+/// <summary>A collection as stored in a snapshot. Its key ranges are stored with its shards, not here.</summary>
 internal sealed record SnapshotCollection(
     string Name,
     int Dimension,

@@ -33,7 +33,9 @@ internal static class SnapshotFormat
 
     /// <summary>Returns the line format for the given feature level.</summary>
     /// <param name="level">The feature level.</param>
-    /// <param name="includeMessages">False leaves out all human-readable text, for <see cref="StateHash"/>.</param>
+    /// <param name="includeMessages">
+    /// Whether to include human-readable text. <see cref="StateHash"/> uses the format without it.
+    /// </param>
     public static JsonTypeInfo<SnapshotLine> Of(int level, bool includeMessages) =>
         (includeMessages ? FullFormats : ComparisonFormats)[level - FeatureLevels.First];
 
@@ -42,8 +44,8 @@ internal static class SnapshotFormat
 
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool includeMessages)
     {
-        // If several modifiers apply to a property, the last modifier wins. Properties from higher feature levels must
-        // be left out regardless of their values.
+        // OmitNewerMembers must come after OmitInitialValues, because the last modifier of a property wins. This
+        // ensures that properties from higher feature levels are left out regardless of their values.
         IJsonTypeInfoResolver defaultResolver = DomainJson.Default;
         var resolver = (level < FeatureLevels.CompactSnapshots ? defaultResolver : defaultResolver.WithAddedModifier(OmitInitialValues))
             .WithAddedModifier(type => OmitNewerMembers(type, level));

@@ -38,7 +38,7 @@ internal sealed record SnapshotGlobals
 
     public required ImmutableArray<IdRange> SkippedShardIds { get; init; }
 
-    /// <summary>Worker ids that unregistered workers are using, and that must not be assigned; null for none.</summary>
+    /// <summary>The ids in use by unregistered workers; null for none. These ids must not be assigned.</summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public ImmutableArray<ulong>? StrangerIds { get; init; }
 

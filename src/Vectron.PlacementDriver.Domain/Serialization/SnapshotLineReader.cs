@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Splits a stream into lines and tracks the position.</summary>
+/// <summary>Splits a stream into lines and tracks the current line number and byte offset.</summary>
 internal sealed class SnapshotLineReader(Stream input, long maxBytes)
 {
     // The longest possible line describes a worker that holds every shard of the largest cluster, at 8 bytes per shard.

@@ -93,7 +93,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         Pauses = snapshot.Pauses,
         Freeze = snapshot.Freeze,
         SkippedShardIds = snapshot.SkippedShardIds,
-        // These ids are in use by workers that are not registered. The property name is part of the snapshot format.
+        // Ids that unregistered workers are using, and that must not be assigned to other workers.
         StrangerIds = snapshot.ReservedWorkerIds,
         Incoming = snapshot.IncomingBackup,
     };

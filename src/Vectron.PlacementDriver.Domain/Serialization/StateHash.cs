@@ -16,8 +16,8 @@ public readonly record struct StateHash(int Version, string Hash)
     public const int WholeSnapshotVersion = 1;
 
     /// <summary>
-    /// The hash version for feature level 2 and above. It leaves out the history, earlier settings and all messages,
-    /// because no decision and no response to a worker or gateway depends on them.
+    /// The hash version for feature level 2 and above. It leaves out the history, the settings history and all
+    /// messages. These do not affect any decision, or any response to a worker or gateway.
     /// </summary>
     public const int WithoutMessagesVersion = 2;
 

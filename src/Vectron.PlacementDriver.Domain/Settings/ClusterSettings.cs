@@ -42,8 +42,8 @@ public sealed record ClusterSettings
     internal long EffectiveForgottenAfterMs => Math.Max(ForgottenAfterMs, EffectiveDownAfterMs);
 
     /// <summary>
-    /// Maximum number of workers, and also of rerankers, 1 to 1,000,000. If this is raised above the default, the list
-    /// of workers may exceed the clients' message limit of 4 MiB.
+    /// Maximum number of workers, 1 to 1,000,000. The same limit applies separately to rerankers. If the limit is
+    /// raised above the default, the list of workers may exceed the clients' message limit of 4 MiB.
     /// </summary>
     public int MaxWorkers { get; init; } = 30_000;
 

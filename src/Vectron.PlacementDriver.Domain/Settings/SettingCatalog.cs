@@ -71,7 +71,7 @@ public static class SettingCatalog
             settings => settings.CatchUpWaitMs,
             (settings, value) => settings with { CatchUpWaitMs = value }),
         new("catch_up_idle_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
-            "Replaces catch_up_wait_ms for an idle shard if other replicas report progress but the new one does not",
+            "Used instead of catch_up_wait_ms for an idle shard if other replicas report progress but the new one does not",
             settings => settings.CatchUpIdleMs,
             (settings, value) => settings with { CatchUpIdleMs = value }),
         new("disk_high_water_milli_percent", SettingUnit.Count, 1_000, 100_000,
@@ -116,7 +116,7 @@ public static class SettingCatalog
             (settings, value) => settings with { TrustReplicas = value == 0 ? null : value })
         { SinceFeatureLevel = FeatureLevels.CompleteCopies },
         new("reserve_spare_worker", SettingUnit.Count, 0, 1,
-            "If 1, balancing leaves each shard a spare worker for a repair",
+            "If 1, balancing keeps one spare worker available for repairing each shard",
             settings => settings.ReserveSpareWorker ?? 0,
             (settings, value) => settings with { ReserveSpareWorker = value == 0 ? null : value })
         { SinceFeatureLevel = FeatureLevels.LastSpareWorker },

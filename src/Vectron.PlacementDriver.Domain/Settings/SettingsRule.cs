@@ -16,6 +16,7 @@ public static class SettingsRule
     public static string? Validate(IReadOnlyCollection<SettingValue> values)
     {
         var seenNames = new SortedSet<string>(StringComparer.Ordinal);
+        // An empty list is an error: the caller must specify at least one setting.
         return values.Count == 0
             ? "no setting is named: at least one name and value are needed"
             : JoinErrors(values.Select(value =>

@@ -17,8 +17,8 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     public const int MaxHistoryEntries = 100;
 
     /// <summary>
-    /// Creates a command that sets the settings to these values. A setting that was added after the first feature level
-    /// is included only if its value differs from the default.
+    /// Creates a command that applies all values in <paramref name="settings"/>, with one exception: a setting that was
+    /// added after the first feature level is left out if it has its default value.
     /// </summary>
     public static UpdateSettings ForAll(ClusterSettings settings) =>
         new([.. SettingCatalog.All

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>A request that a shard's leader transfer its leadership.</summary>
+/// <summary>Asks a shard's leader to transfer leadership to another replica.</summary>
 /// <param name="ShardId">The shard.</param>
 /// <param name="Epoch">The shard's epoch in the state that the request is based on.</param>
 /// <param name="LeaderId">The replica that should lead; 0 withdraws a request.</param>

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Requests leader transfers. A request is delivered with the shard's assignment, and only if the shard's leader
-/// supports <see cref="WorkerCapability.LeaderTransfer"/>. Requests that are no longer valid are skipped. Rejected with
-/// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
+/// Requests leader transfers. Each request reaches the workers as part of the shard's assignment. A request is skipped
+/// if it is no longer valid, or if the shard's leader does not support <see cref="WorkerCapability.LeaderTransfer"/>.
+/// While the cluster is frozen, the whole command is rejected with <see cref="RejectionReason.FailedPrecondition"/>.
 /// </summary>
 /// <param name="Preferences">The requests.</param>
 public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences) : Command

@@ -12,8 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
 /// Replaces shards that hold no data and can never elect a leader. Each shard is checked again when the command is
-/// applied. If it can still be replaced, a new shard on other workers takes over its key range. Rejected with
-/// <see cref="RejectionReason.FailedPrecondition"/> if no worker is eligible or the cluster is frozen.
+/// applied. If the shard still meets these conditions, a new shard on other workers takes over its key range. The
+/// command is rejected with <see cref="RejectionReason.FailedPrecondition"/> if no worker is eligible or the cluster is
+/// frozen.
 /// </summary>
 /// <param name="ShardIds">The shards.</param>
 public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Command
@@ -85,7 +86,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         });
         ShardRetirement.Start(draft, oldShard);
 
-        // Record that a shard that never had a leader was replaced.
+        // Record that the old shard was replaced because it never had a leader.
         draft.AddHistoryEntry(
             HistorySubject.Move,
             MessageCode.UnledShardReplaced.With(oldShard.Id, newShard.Id),

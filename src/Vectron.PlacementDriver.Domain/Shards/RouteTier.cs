@@ -23,7 +23,10 @@ internal enum RouteTier
     /// <summary>The replica may be complete, but its worker is silent or does not run it.</summary>
     Silent,
 
-    /// <summary>The replica is serving, but is not proven complete, or a scrub found that it lacks vectors.</summary>
+    /// <summary>
+    /// The replica is serving, but may lack vectors: either it is not proven complete, or a scrub found that vectors
+    /// are missing.
+    /// </summary>
     Incomplete,
 
     /// <summary>The replica is still catching up, or it is hung and incomplete.</summary>

@@ -232,7 +232,7 @@ public sealed record Shard
     /// <summary>Whether the replica on a worker was proven to hold all vectors.</summary>
     internal bool IsCompleteOn(ulong workerId) => (CompleteCopies ?? BootstrapMembers).Contains(workerId);
 
-    /// <summary>Returns a copy of the shard that records whether the given worker's replica is complete.</summary>
+    /// <summary>Returns the shard with the given worker's replica recorded as complete or incomplete.</summary>
     internal Shard WithCopyCompleteness(ulong workerId, bool isComplete) => this with
     {
         CompleteCopies =

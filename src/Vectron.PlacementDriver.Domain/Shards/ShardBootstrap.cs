@@ -9,9 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <summary>Finds new shards that can never elect their first leader.</summary>
 /// <remarks>
 /// A shard's initial members must not change before a leader is reported, because two different member sets could form
-/// two Raft groups. Also, a worker that started with one set never accepts another. So if most initial members are dead
-/// or never start the shard, it cannot elect a leader. If a majority of the members did start such a shard, it may hold
-/// data, so an operator must decide what to do. Otherwise it holds no data, and is replaced by a shard with a new id.
+/// two Raft groups. Also, a worker that has started the shard with one member set never accepts another. So the shard
+/// is stuck without a leader if most of its initial members are dead or never start it. A stuck shard may hold data if
+/// a majority of its members ran it at some point. In that case, an operator must decide what to do. Any other stuck
+/// shard holds no data, and is replaced by a shard with a new id.
 /// </remarks>
 public static class ShardBootstrap
 {

@@ -5,9 +5,10 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Decides which replica counts as a shard's leader.</summary>
 /// <remarks>
-/// <para>A replica's view is the leader that it reported in its last heartbeat. Only leaders report a shard's members,
-/// so a membership report implies that its sender claims to be the leader. A view counts only if both the reporter and
-/// the reported leader are members. A leaving replica is a member until its removal is reported.</para>
+/// <para>A replica's "view" is the leader that it named in its last heartbeat. Only leaders report a shard's members.
+/// So if a replica reports the members, it implicitly names itself as the leader.</para>
+/// <para>A view counts only if both the reporter and the reported leader are members. A replica that is being removed
+/// is still a member until its removal is reported.</para>
 /// <para>Reports carry no Raft term, and a deposed leader may still claim to be the leader for a while, so the latest
 /// report alone proves nothing. The following rules are based on Raft's election safety (Ongaro and Ousterhout,
 /// section 5.2):</para>
@@ -57,8 +58,9 @@ internal static class ShardLeadership
                 LeaderId = view,
                 Bootstrapped = true,
                 PreferredLeaderId = 0,
-                // SentVectors says whether every leader so far could send all vectors to the move's target.
-                // If the move's target itself becomes the leader, it already has all entries from the earlier leaders.
+                // SentVectors stays true only if the new leader can also send all vectors to the move's target.
+                // Skip this check when the target is itself the new leader, because it then already has all entries
+                // from the earlier leaders.
                 Move = shard.Move is { SentVectors: true } move && move.TargetId != view
                     ? move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, view) }
                     : shard.Move,

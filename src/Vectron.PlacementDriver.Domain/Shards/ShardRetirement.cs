@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// then, the worker keeps serving gateways that have cached routes. To invalidate these routes, a deletion first raises
 /// the shard's epoch and leaves the shard in the assignment lists.</para>
 /// <para>The driver then waits for each replica to "release" the shard, which a replica does by reporting the new
-/// epoch. If a replica is not running, it counts as having released the shard after a timeout. The timeout begins again
-/// when the worker restarts, because a worker's first heartbeat never lists running shards. When every healthy replica
-/// has released the shard, the shard is removed from all lists at once. No tombstone is needed: if an id was allocated
-/// earlier but its shard no longer exists, that shard was deleted.</para>
+/// epoch. If a replica is not running, the driver waits for a timeout and then assumes the release. The timeout begins
+/// again when the worker restarts, because a worker's first heartbeat never lists running shards. When every healthy
+/// replica has released the shard, the shard is removed from all lists at once. No tombstone is needed: if an id was
+/// allocated earlier but its shard no longer exists, that shard was deleted.</para>
 /// <para>A worker ignores an empty assignment list, so it would keep running its shards if all of them were removed at
 /// once. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the worker gets
 /// another shard (see <see cref="Worker.LastShard"/>).</para>

@@ -124,8 +124,8 @@ public static class ShardRouter
     private static bool IsRunning(Shard shard, Worker worker) =>
         !shard.Bootstrapped || worker.GetStoppedSinceUnixMs(shard.Id) == 0 || shard.GetLeaderView(worker.Id) == worker.Id;
 
-    // Returns the previous membership if the worker has not learned of the latest change yet. The worker learns of the
-    // change with its next heartbeat.
+    // Returns the previous membership if the worker has not learned of the latest change yet. The worker will learn of
+    // the change with its next heartbeat.
     private static Membership? FindOlderMembership(Shard shard, Worker worker) =>
         shard.Move is { Phase: MovePhase.Adding or MovePhase.Removing, Earlier: [.., var previous] } move
         && worker.LastHeartbeatUnixMs < move.PhaseSinceUnixMs

@@ -22,8 +22,8 @@ internal static class CompletedReshapes
         state.FeatureLevel >= FeatureLevels.CompletedReshapes ? [.. state.Reshapes.Values.Where(reshape => WasCompleted(state, freeze, reshape))] : [];
 
     /// <summary>
-    /// Whether a shard is an unfinished successor whose origins are still serving. If such a shard is gone, the split
-    /// or merge was aborted and no data is lost.
+    /// Whether a shard is an unfinished successor whose origins are still serving. If the workers no longer have such a
+    /// successor, the split or merge was aborted. No data is lost, because the origins still hold it.
     /// </summary>
     public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.CompletedReshapes
         && shard.IsForming

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// A worker's report during a split or merge: how far a new shard (the successor) has copied the vectors of an old
-/// shard (the origin).
+/// A worker's report during a split or merge: the progress of a new shard (the successor) in copying the vectors of an
+/// old shard (the origin).
 /// </summary>
 /// <param name="ShardId">The successor.</param>
 /// <param name="OriginId">The shard that the successor copies from.</param>

@@ -10,9 +10,9 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <remarks>
 /// Until a split or merge completes, the origins hold all the data, so an abort loses nothing but the copying work. An
 /// early abort is preferred, because a dead replica cannot be repaired during a split or merge. However, an abort is
-/// safe only if every origin has a leader, which shows that the origins still exist. After a restore, they might not:
-/// the workers may already have completed the split or merge and deleted the origins. In that case, only the successors
-/// hold the vectors.
+/// safe only if every origin has a leader, which shows that the origins still exist. They may be gone if the driver was
+/// restored from a backup: the workers may already have completed the split or merge and deleted the origins. In that
+/// case, only the successors hold the vectors.
 /// </remarks>
 public static class ReshapeReview
 {

@@ -122,7 +122,7 @@ public static class ReshapeRule
         // HostsOfId is the id of the origin whose workers will host the new shards.
         if (!start.Origins.Contains(start.HostsOfId))
         {
-            // That shard is not one of the shards being split or merged.
+            // HostsOfId names a shard that is not part of this split or merge.
             return MessageCode.ShardNoOrigin.With(start.HostsOfId);
         }
 

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>The state changes of a split or merge. Callers must check that a step is allowed.</summary>
 internal static class ReshapeSteps
 {
-    /// <summary>Creates the successors (the new shards) on the workers that host one of the origins.</summary>
+    /// <summary>Creates the successors (the new shards). They are placed on the same workers as one origin.</summary>
     public static void Begin(PlacementDraft draft, ReshapeStart start)
     {
         ImmutableArray<Shard> origins = [.. start.Origins.Select(id => draft.FindShard(id)!)];

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Aborts the splits and merges that the leader considers overdue or unable to succeed. Each one is checked
+/// Aborts the splits and merges that the driver's leader considers overdue or unable to succeed. Each one is checked
 /// again against the current state. If its problem is gone, it is not aborted.
 /// </summary>
 /// <param name="Ids">The splits and merges to review.</param>

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>
 /// Starts planned splits and merges. Each plan is checked again against the current state, and skipped if it is no
 /// longer allowed. The outcome is the number of plans that were started. If all plans are skipped, the command is
-/// rejected with the reason why the first plan was skipped: <see cref="RejectionReason.LimitReached"/> if there are too
-/// many shards, otherwise <see cref="RejectionReason.Outdated"/>. While the cluster is frozen, the command is rejected
+/// rejected. The reason is <see cref="RejectionReason.LimitReached"/> if the first plan would have created too many
+/// shards, and <see cref="RejectionReason.Outdated"/> otherwise. While the cluster is frozen, the command is rejected
 /// with <see cref="RejectionReason.FailedPrecondition"/>.
 /// </summary>
 /// <param name="Reshapes">The requested splits and merges, the most urgent first.</param>

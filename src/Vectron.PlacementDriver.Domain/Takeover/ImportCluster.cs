@@ -63,7 +63,7 @@ public sealed record ImportCluster(
         + (BytesPerItem * (Workers.Length + Rerankers.Length + Collections.Sum(collection => 1 + collection.Shards.Length)));
 
     /// <summary>Explains why a state cannot accept this part.</summary>
-    /// <returns>The reason; null if it can.</returns>
+    /// <returns>The reason; null if the state can accept the part.</returns>
     public string? FindObstacle(PlacementSnapshot state) => ImportCheck.FindRejection(new PlacementDraft(state, state.ClockUnixMs), this)?.Message;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
@@ -168,8 +168,8 @@ public sealed record ImportCluster(
     }
 
     // The other driver starts a shard at epoch 1, increments the epoch for each membership change, and lists new
-    // members last. New members may be empty, so only the original members count as complete. If a shard has a single
-    // replica, that replica always counts as complete.
+    // members last. A new member might hold no vectors, so only the original members count as complete. If a shard has
+    // a single replica, that replica always counts as complete.
     private static ImmutableArray<ulong>? FindCompleteCopies(ImportedShard shard)
     {
         var membershipChanges = shard.Epoch <= 1 || shard.Replicas.Length == 1 ? 0 : shard.Epoch - 1;

@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Domain.Upgrades;
 
 /// <summary>
 /// The feature level is a number in the replicated state that says which features all nodes of a cluster support.
-/// Changes to the state machine's behavior, new commands and new persisted properties each take effect at a certain
-/// level, so that all nodes switch at the same log entry.
+/// A feature is a new command, a new persisted property, or a change to the state machine's behavior. Each feature
+/// takes effect at a certain level, so that all nodes switch at the same log entry.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -23,7 +23,7 @@ public static class FeatureLevels
     public const int First = 1;
 
     /// <summary>
-    /// Messages are stored as codes with arguments instead of text, and are excluded from the state hash.
+    /// A message is stored as a code plus arguments, not as text. Messages are excluded from the state hash.
     /// </summary>
     public const int CodedMessages = 2;
 
@@ -38,8 +38,9 @@ public static class FeatureLevels
     public const int FormerMembersById = 2;
 
     /// <summary>
-    /// A single caller cannot freeze the cluster. During a freeze, a shard's replicas must confirm who their leader
-    /// is before the driver adopts that leader's member list.
+    /// A heartbeat that shows a newer state freezes the cluster only if a second worker confirms it, or if there is no
+    /// other worker. During a freeze, a worker that is not a known member of a shard may claim to lead it. The driver
+    /// adopts that worker's member list only after a known replica has confirmed the claim.
     /// </summary>
     public const int ConfirmedFreezes = 2;
 
@@ -58,7 +59,7 @@ public static class FeatureLevels
     /// <summary>Heartbeats that change only timestamps and loads need no log entry of their own.</summary>
     public const int SteadyHeartbeats = 2;
 
-    /// <summary>Snapshots omit the properties of shards and workers that still have their initial values.</summary>
+    /// <summary>Snapshots omit any shard or worker property that still has its initial value.</summary>
     public const int CompactSnapshots = 2;
 
     /// <summary>The removal of a surplus replica is cancelled if the replication factor is raised again.</summary>
@@ -89,7 +90,10 @@ public static class FeatureLevels
     /// </summary>
     public const int FiveNodes = 2;
 
-    /// <summary>Nodes keep their log in segments. A node converts its log when it starts at this level.</summary>
+    /// <summary>
+    /// Nodes keep their log in segments. Once the cluster has reached this level, each node converts its log at its
+    /// next restart.
+    /// </summary>
     public const int SegmentLog = 2;
 
     /// <summary>A scrub can mark replicas that lack vectors, and an operator can confirm the copies of one worker.</summary>
@@ -116,7 +120,10 @@ public static class FeatureLevels
     /// <summary>An operator can move a replica or cancel a move.</summary>
     public const int ManualMoves = 3;
 
-    /// <summary>Replicas move off full disks and out of crowded zones and racks, and moves must fit on their target's disk.</summary>
+    /// <summary>
+    /// Replicas move off full disks and out of crowded zones and racks. A replica moves only to a worker that has
+    /// enough disk space for it.
+    /// </summary>
     public const int PlacementFixes = 3;
 
     /// <summary>Repairs are delayed after a shard regains its majority, and workers that keep restarting get no new replicas.</summary>

@@ -43,8 +43,8 @@ public sealed record Worker
     public bool Healthy { get; init; }
 
     /// <summary>
-    /// When the worker was marked down, by the cluster clock; otherwise 0. A worker is down if it was silent for too
-    /// long or lost its disk.
+    /// When the worker was marked down, by the cluster clock; 0 if it is not down. A worker is down if it was silent
+    /// for too long or lost its disk.
     /// </summary>
     public long DownSinceUnixMs { get; init; }
 
@@ -58,8 +58,8 @@ public sealed record Worker
     public long MaintenanceUntilUnixMs { get; init; }
 
     /// <summary>
-    /// When the worker's id was retired because its disk was lost or replaced, by the cluster clock; otherwise 0. A
-    /// retired worker no longer owns its Raft address.
+    /// When the worker's id was retired, by the cluster clock; 0 if it is not retired. An id is retired when the
+    /// worker's disk is lost or replaced. A retired worker no longer owns its Raft address.
     /// </summary>
     public long RetiredSinceUnixMs { get; init; }
 
@@ -114,8 +114,8 @@ public sealed record Worker
     public ImmutableArray<StoppedShard> StoppedShards { get; init; } = [];
 
     /// <summary>
-    /// When the worker last failed to start a replica that was being moved to it, by the cluster clock. Reset to 0 when
-    /// a move succeeds.
+    /// When the worker, as the target of a move, last failed to start the new replica. Uses the cluster clock.
+    /// Reset to 0 when a move to this worker succeeds.
     /// </summary>
     public long StartFailedUnixMs { get; init; }
 
@@ -172,7 +172,7 @@ public sealed record Worker
     public bool? DiskWasFull { get; init; }
 
     /// <summary>
-    /// Whether the worker sends only the fields of the original specification, see <see cref="BasicWorkers"/>.
+    /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>
     [JsonIgnore]
     public bool IsBasic => Protocol == WorkerProtocol.Basic;
@@ -237,8 +237,8 @@ public sealed record Worker
     internal bool IsHungOn(ulong shardId) => HungShards?.Contains(shardId) == true;
 
     /// <summary>
-    /// The time of the first heartbeat that did not report an assigned shard as running; 0 if the last heartbeat
-    /// reported the shard.
+    /// Returns the time at which the given assigned shard was first missing from the running shards in the worker's
+    /// heartbeats; 0 if the last heartbeat reported the shard as running.
     /// </summary>
     public long GetStoppedSinceUnixMs(ulong shardId) => IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
 

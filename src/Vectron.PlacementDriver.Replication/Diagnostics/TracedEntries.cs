@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>
-/// Remembers which recent log entries belong to a trace, so that their replication spans can join that trace. The list
-/// is almost always empty, and a lookup then costs one memory read.
+/// Remembers which recent log entries belong to a trace, so that their replication spans can join that trace. Most of
+/// the time no entry is traced, and a lookup then costs only one memory read.
 /// </summary>
 internal sealed class TracedEntries
 {
@@ -31,8 +31,9 @@ internal sealed class TracedEntries
     }
 
     /// <summary>
-    /// Starts the span for appending the entries after <paramref name="prevIndex"/>, or returns null if none is traced.
-    /// Dispose of the span in the calling method. Otherwise it remains the current span of the sender's loop.
+    /// Starts a span for sending a peer the entries that follow <paramref name="prevIndex"/>. Returns null if none of
+    /// these entries is traced. The calling method must dispose of the span. Otherwise the span remains the current
+    /// span of the sender's loop.
     /// </summary>
     public Activity? StartAppendSpan(long prevIndex, int count, ulong peerId)
     {

@@ -21,8 +21,8 @@ public sealed class HeartbeatBuffer
     private const int MaxWorkersPerCommand = 4_096;
 
     /// <summary>
-    /// The approximate limit on load data in one command. The command must reach each follower in one piece, well
-    /// within an election timeout.
+    /// The approximate limit on the total size of the workers' load updates in one command. The command must reach each
+    /// follower in one piece, well within an election timeout.
     /// </summary>
     private const int MaxBytesPerCommand = 3 << 20;
 
@@ -53,7 +53,7 @@ public sealed class HeartbeatBuffer
     /// <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an idempotency key always goes through the log, because
     /// the key must be stored.
     /// </summary>
-    /// <returns>The worker after its heartbeat; null when the proposal has to go through the log.</returns>
+    /// <returns>The worker with the heartbeat applied; null when the proposal has to go through the log.</returns>
     public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs) =>
         key is null && command is RecordHeartbeat heartbeat
             ? SteadyHeartbeat.Evaluate(state, heartbeat, buffered.GetValueOrDefault(heartbeat.WorkerId), unixMs)
@@ -70,9 +70,9 @@ public sealed class HeartbeatBuffer
     }
 
     /// <summary>
-    /// Returns the candidates that really are silent. A worker whose latest heartbeat is still in this buffer only
-    /// looks silent, so it is left out until that heartbeat is written. The exception is a worker that has registered
-    /// again or is already marked as silent. Its buffered heartbeat can no longer be written, and is ignored.
+    /// Returns the candidates that really are silent. A candidate is left out if this buffer holds a heartbeat from it
+    /// that has yet to be written. A buffered heartbeat does not count if the worker has since registered again or been
+    /// marked as silent, because such a heartbeat can no longer be written.
     /// </summary>
     public ImmutableArray<SilentWorker> FilterStillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
         silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } stored && HasUnwrittenHeartbeat(stored, worker));

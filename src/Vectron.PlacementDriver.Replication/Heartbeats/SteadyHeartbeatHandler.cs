@@ -26,7 +26,7 @@ internal delegate Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> 
 /// </remarks>
 internal sealed class SteadyHeartbeatHandler
 {
-    // With at least this many callers, the leader does not pause between leadership checks.
+    // If at least this many callers share a leadership check, the leader does not pause between checks.
     private const int BusyCallerCount = 64;
 
     private static readonly TimeSpan BatchingPause = TimeSpan.FromMilliseconds(5);
@@ -138,9 +138,9 @@ internal sealed class SteadyHeartbeatHandler
         return (result, applied is null ? null : applied with { Outcomes = applied.Outcomes.RemoveAt(0) });
     }
 
-    // Records a steady heartbeat. Returns false if the worker was silent for too long before this heartbeat, because a
-    // pending entry may already mark the worker as unhealthy. The heartbeat must then go through the log, which puts
-    // the heartbeat and that entry in a definite order.
+    // Records a steady heartbeat. Returns false if the worker was silent for too long before this heartbeat. In that
+    // case, an entry that marks the worker as unhealthy may already be pending. The heartbeat must then go through the
+    // log, which puts the heartbeat and that entry in a definite order.
     private bool TryRecord(Worker worker, PlacementSnapshot confirmedState)
     {
         var previousUnixMs = Math.Max(buffer.Record(worker) ?? 0, confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs);

@@ -92,6 +92,7 @@ internal sealed class LogHistoryGuard
         try
         {
             var backupPath = DataDirectoryBackups.Create(directory, snapshots, engine.AuditTrail.LastCommittedEntryIndex);
+            // Tell the operator where the backup is.
             IntegrityLog.HistoryKeptAside(logger, header.SnapshotIndex, engine.AuditTrail.LastEntryIndex, backupPath);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -5,9 +5,10 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// Hashes this node's state after each log entry that moves the cluster clock into a new period. These are the same
-/// entries on every node. Applying an entry costs only one extra comparison, because the hashes are computed in the
-/// background from the immutable state, one at a time.
+/// Hashes this node's state once per period of the cluster clock (<see cref="PeriodMs"/>). The state is hashed after
+/// the first log entry of each period, so every node hashes it at the same log index. The hashes are computed in the
+/// background from the immutable state, one at a time. The only cost while an entry is applied is one comparison, which
+/// checks for a new period.
 /// </summary>
 internal sealed class StateDigests
 {

@@ -49,8 +49,8 @@ internal sealed class DotNextStateMachineAdapter(ReplicatedStateMachine machine,
         return machine.AppliedIndex;
     }
 
-    // Once the feature level allows the segment log, take a snapshot. At the next start, the node reads the feature
-    // level from that snapshot and converts the log.
+    // Take a snapshot when the cluster reaches FeatureLevels.SegmentLog. At the next start, the node reads the feature
+    // level from that snapshot and converts its log to the segment format.
     private void RequestSnapshotAfterUpgrade()
     {
         if (isBelowSegmentLevel && machine.FeatureLevel >= FeatureLevels.SegmentLog)

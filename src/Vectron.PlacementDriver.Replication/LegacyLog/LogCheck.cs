@@ -15,8 +15,9 @@ internal static class LogCheck
     /// Checks both files and repairs the checkpoint. Throws if a file cannot be repaired.
     /// </summary>
     /// <remarks>
-    /// <para>The checkpoint takes the seal's last index if its own is lower, or if the node stopped while replacing
-    /// entries. Otherwise its last index is kept. If that index is too high, verifying the entries fails later.</para>
+    /// <para>The checkpoint's last index is replaced with the seal's if the seal's is higher, or if the node stopped
+    /// while replacing entries. Otherwise it is kept. A last index that is too high is detected later, when the entries
+    /// are verified.</para>
     /// <para>The checkpoint's commit index is capped at the seal's commit index. That is harmless, because the leader
     /// sends the commit index again.</para>
     /// </remarks>

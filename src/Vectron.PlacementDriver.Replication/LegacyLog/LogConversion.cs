@@ -18,7 +18,7 @@ internal static class LogConversion
 
     private const int EntriesPerRead = 1024;
 
-    /// <summary>Whether the disk has room for both logs. If not, the node keeps using the old log.</summary>
+    /// <summary>Whether the disk has room for a converted copy of the log. If not, the node keeps the old log.</summary>
     public static bool HasEnoughDiskSpace(DataDirectory directory, ILogger logger)
     {
         var requiredBytes = new DirectoryInfo(directory.LegacyLogPath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);

@@ -11,7 +11,7 @@ internal static class LogFiles
     /// <summary>The file that holds a format version, the commit index and the last index.</summary>
     public const string CheckpointFileName = "checkpoint";
 
-    /// <summary>The file that holds a vote flag, the id of the member voted for, and the term.</summary>
+    /// <summary>The file that holds a vote flag, the id of the member that this node voted for, and the term.</summary>
     public const string NodeStateFileName = "state";
 
     /// <summary>The checkpoint version that DotNext writes.</summary>
@@ -36,7 +36,8 @@ internal static class LogFiles
     /// <param name="logPath">The log's folder.</param>
     /// <param name="hasMarkerFile">
     /// Whether the data directory has its marker file, which is created after the log's files have been written
-    /// completely. Without the marker, a crash may have truncated those files, but they hold no data yet.
+    /// completely. If the marker is missing, the log's files hold no data yet, and a crash may have left them
+    /// truncated.
     /// </param>
     public static void Prepare(string logPath, bool hasMarkerFile)
     {
@@ -102,7 +103,7 @@ internal static class LogFiles
         {
             throw new DataDirectoryException(
                 $"{path} is missing: the log would start empty and forget votes and acknowledged writes. " +
-                $"Put it back if you can. {DataDirectoryException.Advice}");
+                $"Put the file back if you can. {DataDirectoryException.Advice}");
         }
 
         if (file.Length < size)

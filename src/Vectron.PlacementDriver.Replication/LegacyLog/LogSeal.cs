@@ -64,7 +64,8 @@ internal sealed class LogSeal : IDisposable
     }
 
     /// <summary>
-    /// Opens the file, or creates it if it does not exist. <see cref="DataDirectory"/> detects a lost file.
+    /// Opens the file, or creates it if it does not exist. This method cannot tell whether an earlier file was lost;
+    /// <see cref="DataDirectory"/> checks that.
     /// </summary>
     /// <exception cref="DataDirectoryException">Neither record is intact.</exception>
     public static LogSeal Open(string path)
@@ -91,8 +92,8 @@ internal sealed class LogSeal : IDisposable
         }
     }
 
-    /// <summary>Records the last index on disk and the commit index.</summary>
-    /// <param name="lastIndex">The last index on disk.</param>
+    /// <summary>Records how far the log is on disk, and how far it is committed.</summary>
+    /// <param name="lastIndex">The index of the last entry that is on disk.</param>
     /// <param name="commitIndex">The last committed index.</param>
     /// <param name="term">The newest term.</param>
     /// <param name="expectedReplacementCount">

@@ -25,8 +25,8 @@ internal sealed record LogSealRecord(
     private const int VoteFlagOffset = 5 * NumberSize;
     private const int VoteOffset = VoteFlagOffset + 1;
 
-    // The vote is a member id of 28 bytes. The flag is stored in the first of the three spare bytes that follow the
-    // vote. The first release writes zeros to those bytes and never reads them.
+    // The vote is a member id of 28 bytes. Three spare bytes follow it, and IsReplacing is stored in the first of them.
+    // The first release writes zeros to those bytes and never reads them.
     private const int ReplacingFlagOffset = VoteOffset + 28;
     private const int ChecksumOffset = VoteOffset + 31;
 

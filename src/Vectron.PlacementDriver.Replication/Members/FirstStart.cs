@@ -83,12 +83,12 @@ internal sealed class FirstStart(
 
         if (other.ClusterNumber != local.ClusterNumber || other.NodeId != member.NodeId)
         {
-            return $"{messagePrefix} says that it is node {other.NodeId} of cluster {other.ClusterNumber}: correct -initial-members";
+            return $"{messagePrefix} says that it is node {other.NodeId} of cluster {other.ClusterNumber}: fix the -initial-members option";
         }
 
         if (other.MinProtocol > LocalPeer.ProtocolVersion || other.MaxProtocol < LocalPeer.ProtocolVersion)
         {
-            return $"{messagePrefix} speaks protocol {other.MinProtocol} to {other.MaxProtocol}, but this node speaks {LocalPeer.ProtocolVersion}";
+            return $"{messagePrefix} supports protocol versions {other.MinProtocol} to {other.MaxProtocol}, but this node uses version {LocalPeer.ProtocolVersion}";
         }
 
         return response.KnownIncarnations.Count > 0 ? FindMembershipProblem(messagePrefix, response, local) : FindInitialStateProblem(messagePrefix, other, local);
@@ -110,7 +110,7 @@ internal sealed class FirstStart(
                 : $"{messagePrefix} belongs to a cluster with the members {FormatMemberIds(response)}, but this node's -initial-members lists {string.Join(", ", local.InitialMemberIds)}";
         }
 
-        return $"{messagePrefix} knows this node as {knownIncarnation}, but this data directory is new and has incarnation {self.Incarnation:N}" +
+        return $"{messagePrefix} expects this node to have incarnation {knownIncarnation}, but this data directory is new and has incarnation {self.Incarnation:N}" +
               $"{(local.UnusedSiblingDirectories.Length > 0 ? $". Its parent folder also contains {local.UnusedSiblingDirectories}: check whether volumes were swapped" : "")}. Restore the " +
               $"old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
     }

@@ -94,7 +94,7 @@ public sealed class MemberAdministration
 
         if (CurrentMembers.Find(nodeId) is not { } member)
         {
-            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member: {CurrentMembers}");
+            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
         }
 
         if (member.MemberId == node.Local.Identity.MemberId)
@@ -117,8 +117,9 @@ public sealed class MemberAdministration
     }
 
     /// <summary>
-    /// Readmits a node that lost its data directory by removing the old incarnation and adding the new incarnation. No
-    /// other node may fail until both steps are done. The call is safe to retry, even after a cancellation.
+    /// Readmits a node that lost its data directory. This takes two steps: the old incarnation is removed, and then the
+    /// new one is added. All other nodes must stay up until both steps are done. The call is safe to retry, even after
+    /// a cancellation.
     /// </summary>
     /// <param name="nodeId">The node.</param>
     /// <param name="incarnation">The incarnation of its new directory; the node must be running with it.</param>
@@ -139,7 +140,7 @@ public sealed class MemberAdministration
 
         if ((known?.Address ?? initialMembers.FirstOrDefault(member => member.NodeId == nodeId)?.Address) is not { } address)
         {
-            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member: {CurrentMembers}");
+            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
         }
 
         var member = new PeerIdentity(nodeId, incarnation, address);
@@ -150,7 +151,7 @@ public sealed class MemberAdministration
             return errorResult;
         }
 
-        // If no majority can be reached now, the change could not be committed either.
+        // First check that this leader can reach a majority. Without one, the change cannot be committed.
         return await node.ProveLeadershipAsync(witness: default, cancellationToken) is null ? NotLeaderResult
             : dryRun ? new(MemberChangeOutcome.Done, $"{member} would be a member again once it is up to date")
             : ToResult(await node.Membership.ReadmitAsync(member, cancellationToken), member, shouldBeMember: true, "is a member again");

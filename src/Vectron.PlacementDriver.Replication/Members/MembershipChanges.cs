@@ -69,8 +69,9 @@ internal sealed class MembershipChanges(
         ChangeAsync(() => RemoveCoreAsync(nodeId, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Readmits a node that lost its data directory: removes the old incarnation, then adds the new one. This order
-    /// ensures that every committed entry is on all remaining members.
+    /// Readmits a node that lost its data directory: removes the old incarnation, then adds the new one. In a cluster
+    /// of three, the removal is committed only when both remaining members have stored it. So both have every committed
+    /// entry before the new incarnation is added.
     /// </summary>
     public Task<MemberChangeOutcome> ReadmitAsync(PeerIdentity member, CancellationToken cancellationToken) => ChangeAsync(
         async () =>

@@ -7,9 +7,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Checks whether a node that has no leader was removed from the cluster. DotNext does not notify a removed member, and
-/// the removal may never reach the member's log. So the node asks the other members whether they have a newer member
-/// list that excludes it.
+/// While this node knows of no leader, checks whether it has been removed from the cluster. DotNext does not notify a
+/// removed member, and the removal may never reach the member's log. So the node asks the other members whether they
+/// have a newer member list that excludes it.
 /// </summary>
 internal sealed class RemovalCheck(RaftEngine engine, LocalPeer local, PeerHelloClient hello, RaftTimings timings, TimeProvider time)
 {

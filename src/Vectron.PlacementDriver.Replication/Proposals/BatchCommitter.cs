@@ -13,7 +13,7 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<i
     /// <summary>The cluster's feature level, according to the log entries that this node has applied.</summary>
     public int FeatureLevel => getFeatureLevel();
 
-    /// <summary>Proposes a batch in this node's current term as leader, never in a newer term.</summary>
+    /// <summary>Proposes a batch in the term in which this node became leader, never in a newer term.</summary>
     /// <returns>The result of the attempt and, if the batch was applied, its outcomes and log index.</returns>
     public Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> CommitAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null

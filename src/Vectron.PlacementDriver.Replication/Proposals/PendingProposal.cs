@@ -37,7 +37,7 @@ internal sealed class PendingProposal : IDisposable
     /// <summary>When the proposal was queued, as a <see cref="TimeProvider"/> timestamp.</summary>
     public long EnqueuedTimestamp { get; }
 
-    /// <summary>When the caller stops waiting, UTC.</summary>
+    /// <summary>The UTC time at which the caller stops waiting.</summary>
     public DateTime Deadline { get; init; } = DateTime.MaxValue;
 
     /// <summary>The trace span of the write; null when it is not traced.</summary>

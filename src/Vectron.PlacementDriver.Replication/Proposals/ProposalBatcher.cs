@@ -45,7 +45,7 @@ internal sealed partial class ProposalBatcher(
 
     /// <summary>Whether a caller must give up waiting for a leader.</summary>
     /// <param name="startTimestamp">When the wait began, as a timestamp of <paramref name="time"/>.</param>
-    /// <param name="deadline">When the caller stops waiting, UTC.</param>
+    /// <param name="deadline">The UTC time at which the caller stops waiting.</param>
     /// <param name="time">The clock.</param>
     public static bool HasLeaderWaitExpired(long startTimestamp, DateTime deadline, TimeProvider time) =>
         time.GetElapsedTime(startTimestamp) is var waited && (waited > LeaderWaitTimeout

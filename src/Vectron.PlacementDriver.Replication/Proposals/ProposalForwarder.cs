@@ -13,7 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// <summary>Forwards a follower's batch to the leader, and waits until this node has applied it.</summary>
 internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMonitor, Func<int> getFeatureLevel)
 {
-    /// <summary>How long to wait for the leader's response. A leader without a quorum fails much sooner.</summary>
+    /// <summary>
+    /// How long to wait for the leader's response. If the leader has no quorum, the call fails long before this
+    /// timeout.
+    /// </summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Sends the batch to the known leader, without retrying.</summary>
@@ -44,12 +47,12 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException or NodeFailedException)
         {
-            // This also happens if the entry is committed, but this node stops before applying it.
+            // The result is also Unknown if the entry is committed but this node stops before applying it.
             return (SendResult.Unknown, null);
         }
     }
 
-    /// <summary>Whether the leader refused the batch, or the call never left this node.</summary>
+    /// <summary>Returns true if the leader refused the batch or if the call never left this node.</summary>
     private static bool IsSafeToRetry(RpcException exception) =>
         exception.StatusCode == StatusCode.FailedPrecondition
         || PeerCallFailure.IsUnsent(exception);

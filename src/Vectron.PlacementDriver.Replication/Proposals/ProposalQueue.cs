@@ -36,7 +36,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// <summary>Adds a proposal.</summary>
     /// <param name="proposal">The proposal.</param>
     /// <param name="traceSpan">The trace span of the write.</param>
-    /// <param name="deadline">When the caller stops waiting, UTC.</param>
+    /// <param name="deadline">The UTC time at which the caller stops waiting.</param>
     /// <param name="cancellationToken">Stops waiting for the outcome.</param>
     /// <exception cref="ReplicationException">The queue is full, or closed because the node is stopping.</exception>
     public PendingProposal Enqueue(Proposal proposal, Activity? traceSpan, DateTime deadline, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
     private volatile bool isClosed;
 
-    /// <summary>Accepts no more proposals; proposals that are already queued can still be dequeued.</summary>
+    /// <summary>Stops accepting proposals. Proposals that are already queued can still be dequeued.</summary>
     public void Close()
     {
         isClosed = true;

@@ -24,7 +24,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     private bool isClusterUidReported;
 
     /// <summary>Creates an empty state.</summary>
-    /// <param name="digests">Notified of every applied entry; null for none.</param>
+    /// <param name="digests">If not null, this object is notified of every applied entry.</param>
     /// <param name="maxFeatureLevel">The highest feature level that this node supports.</param>
     public ReplicatedPlacement(StateDigests? digests = null, int maxFeatureLevel = FeatureLevels.Newest) =>
         (this.digests, this.maxFeatureLevel) = (digests, maxFeatureLevel);

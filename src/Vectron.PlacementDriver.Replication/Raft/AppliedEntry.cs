@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// The entry's bytes. They are valid only until <see cref="IReplicatedState.Apply"/> returns.
 /// </param>
 /// <param name="Context">
-/// The object that a local proposer attached, or null. After a leader change, the object and the payload may belong to
-/// different proposals, so complete a proposal only if its id and term match the entry.
+/// The object that this node attached when it proposed an entry at this index, or null. A new leader may have replaced
+/// that entry with a different one. So before completing a proposal, check that its id and term match this entry.
 /// </param>
 internal readonly record struct AppliedEntry(long Index, long Term, ReadOnlySequence<byte> Payload, object? Context);

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Lets this node start an election early, or keeps it out of elections. DotNext starts an election only when its timer
-/// expires and has no API to shorten the timer, so this class briefly changes the private timeout field. It also resets
+/// expires and has no API to shorten the timer, so this class briefly changes the private timeout field. It also clears
 /// the time of the last leader contact. It touches no other DotNext internals, and DotNext's version is pinned.
 /// </summary>
 internal sealed class ElectionControl(RaftEngine engine) : IDisposable
@@ -110,7 +110,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     public IDisposable AllowImmediateVoting() => ShortenTimeout(NoWaitMs);
 
     /// <summary>
-    /// Resets the time of the last leader contact if the leader itself asked for this election, so that this node can
+    /// Clears the time of the last leader contact if the leader itself asked for this election, so that this node can
     /// vote at once. This matters with five nodes, where the old leader and the candidate are not a majority.
     /// </summary>
     public void AllowVoteIfTransferRequested(VoteRequest request)
@@ -147,8 +147,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
             previousTimeoutMs = Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), milliseconds);
         }
 
-        // Two scopes may overlap and end in any order. So restore the saved timeout only if it is DotNext's original
-        // value, not a value that the other scope shortened.
+        // Two instances of this class may exist at once and be disposed in either order. So restore the saved timeout
+        // only if it is DotNext's original value, not the short value that the other instance set.
         public void Dispose()
         {
             if (previousTimeoutMs > ImmediateTimeoutMs)

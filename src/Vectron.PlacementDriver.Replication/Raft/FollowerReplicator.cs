@@ -32,8 +32,8 @@ internal sealed class FollowerReplicator : IDisposable
     private bool isTimerSet;
 
     /// <summary>
-    /// Creates a replicator for one member. It sends while this node is the leader and the member's log is known to
-    /// match the leader's.
+    /// Creates a replicator for one member. The replicator sends requests only while this node is the leader and the
+    /// member's log is known to match the leader's.
     /// </summary>
     public FollowerReplicator(AppendSender sender, IRaftEngine engine, TimeProvider time, ILogger logger)
     {
@@ -133,8 +133,8 @@ internal sealed class FollowerReplicator : IDisposable
         var remainingWait = sentIndex < engine.LastIndex ? GetTimeUntilEntriesDue() : GetTimeUntilCommitDue();
         if (remainingWait > TimeSpan.Zero && remainingWait < TimeSpan.MaxValue && !Interlocked.Exchange(ref isTimerSet, true))
         {
-            // Timers have a resolution of one millisecond. With a shorter delay, this timer would fire immediately and
-            // spin.
+            // Wait for the whole MaxBatchDelay, not just for remainingWait. Timers have a resolution of one
+            // millisecond, so a shorter delay would make the timer fire immediately, again and again.
             _ = delayTimer.Change(MaxBatchDelay, Timeout.InfiniteTimeSpan);
         }
 

@@ -3,7 +3,8 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// The Raft operations that proposals and reads need. <see cref="RaftNode"/> and the simulation implement it.
+/// The Raft operations needed to propose commands and to read the state. Implemented by <see cref="RaftNode"/> and by
+/// the simulation.
 /// </summary>
 internal interface IConsensus
 {

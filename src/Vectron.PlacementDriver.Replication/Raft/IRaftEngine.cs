@@ -50,13 +50,15 @@ internal interface IRaftEngine
     ValueTask<bool> ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Commits the entries up to an index. A majority of the members must have the entries on disk. As an exception,
-    /// this node may count towards that majority before it has flushed the entries. It applies them only after the
-    /// flush. The commit index never decreases.
+    /// Commits the entries up to an index. A majority of the members must have the entries on disk. However, this node
+    /// may count towards that majority before it has flushed the entries. It applies them only after the flush. The
+    /// commit index never decreases.
     /// </summary>
     ValueTask CommitAsync(long index, CancellationToken cancellationToken);
 
-    /// <summary>Appends the request's entries that are not in the log yet. Acknowledged entries are on disk.</summary>
+    /// <summary>
+    /// Appends the request's entries that are not in the log yet. Entries are acknowledged only once they are on disk.
+    /// </summary>
     ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap);
 
     /// <summary>Installs a snapshot: first the member list, then the state.</summary>

@@ -12,6 +12,8 @@ internal interface IVotingMember
     /// <summary>Asks the member for its current term. Returns null if it does not answer.</summary>
     Task<long?> RequestTermAsync();
 
-    /// <summary>Sends this node's entries to the member while this node is the leader; null for this node itself.</summary>
+    /// <summary>
+    /// The replicator that sends entries to the member while this node is the leader. Null if the member is this node.
+    /// </summary>
     FollowerReplicator? Replicator { get; }
 }

@@ -9,7 +9,7 @@ internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
     private readonly TimeProvider time = time ?? TimeProvider.System;
     private CancellationTokenSource leaderChangedSource = new();
 
-    // When the leader was lost. A node starts without a leader.
+    // The time at which the leader was lost. A node starts without a leader.
     private long leaderLostTimestamp = (time ?? TimeProvider.System).GetTimestamp();
     private volatile bool isLeaderKnown;
 
@@ -20,8 +20,8 @@ internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
     public bool IsLeaderlessFor(TimeSpan duration) => !isLeaderKnown && time.GetElapsedTime(Volatile.Read(ref leaderLostTimestamp)) > duration;
 
     /// <summary>
-    /// Signals a change of leader. Raft holds its lock while this method runs, so the method resumes any waiting tasks
-    /// on other threads.
+    /// Signals a change of leader. Raft holds its lock while this method runs, so waiting tasks must not continue on
+    /// the calling thread. They continue on the thread pool instead.
     /// </summary>
     /// <param name="hasLeader">Whether a leader is known.</param>
     public void NotifyLeaderChanged(bool hasLeader = true)

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Proves that this node is still the leader, by checking that a majority, including itself, is still in its term. A
-/// newer leader would need a vote from that majority, and a node enters a term before it votes in that term (Raft,
-/// section 5.4.3). So this node's commit index covers every write that was acknowledged before the check began. Asking
-/// for a term needs no append, lock or disk access, so reads do not wait for writes.
+/// Proves that this node is still the leader. It checks that a majority of the members, including this node, have not
+/// entered a newer term. A newer leader would need a vote from one of them, and a node enters a term before it votes in
+/// that term (Raft, section 5.4.3). So this node's commit index covers every write that was acknowledged before the
+/// check began. Asking a member for its term needs no append, lock or disk access, so reads do not wait for writes.
 /// </summary>
 /// <remarks>
 /// DotNext's read barrier is not safe, for two reasons. On a follower, it asks the leader without involving a majority.

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, ElectionControl elections, EntryGate entryGate, ILogger logger)
 {
-    // Electing a new leader may take several elections. They are started by the successor or by the followers' timers.
+    // It may take several elections to get a new leader. Each is started by the successor or by a follower's timer.
     private const int MaxElectionTimeoutsToWait = 4;
 
     private readonly Lock sync = new();
@@ -147,8 +147,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         {
             await RequestElectionAsync(successor, term, cancellationToken);
 
-            // Limit the wait. If the successor has died, this node may be the only node with every entry, so no other
-            // node can be elected.
+            // Limit the wait, because it might never end. If the successor has died, this node may be the only one with
+            // every entry. Then no other node can be elected, and this node stays out of elections while it waits.
             _ = await engine.WaitForLeaderAsync(maxWait, cancellationToken);
         }
 

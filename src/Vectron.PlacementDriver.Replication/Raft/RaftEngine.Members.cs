@@ -136,7 +136,7 @@ internal sealed partial class RaftEngine
 
         if (list.Count > 0 && list.Count % 2 == 0)
         {
-            // Despite its name, this log event warns about an even number of members.
+            // Warn that the cluster should have an odd number of members.
             ConsensusLog.OddSize(Logger, list.Count);
         }
 

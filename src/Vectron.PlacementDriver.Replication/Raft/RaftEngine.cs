@@ -11,9 +11,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// DotNext's Raft, connected to our transport. It passes calls from peers to DotNext's handlers, keeps the members in
-/// sync with the member list, and records the term in which this node becomes leader. Use it only inside this project:
-/// some inherited members are unsafe, especially the read barrier.
+/// DotNext's Raft, connected to our transport. It passes calls from peers to DotNext's handlers, makes DotNext use the
+/// newest saved member list, and records the term in which this node becomes leader. Use it only inside this project:
+/// parts of the inherited API are unsafe, especially the read barrier.
 /// </summary>
 internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 {
@@ -76,7 +76,8 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
 
     /// <summary>
-    /// Where this leader's first replication round starts: DotNext's default index, and the index that we use instead.
+    /// The log index at which this leader's first replication round starts. <c>DotNextStartIndex</c> is DotNext's
+    /// default, and <c>StartIndex</c> is the index that we use instead.
     /// </summary>
     public (long DotNextStartIndex, long StartIndex) FirstRound { get; private set; }
 
@@ -106,8 +107,8 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         memberSyncLoop = ProcessMemberChangesAsync();
         if (Members.Count == 1 && !Members.Single().IsRemote)
         {
-            // DotNext would let a single node resume its old term, although entries that it wrote in that term may have
-            // been lost.
+            // This node is the only member, so DotNext would let it resume its old term. Start a new term instead,
+            // because entries that the node wrote in the old term may have been lost.
             _ = await AuditTrail.IncrementTermAsync(local.Identity.MemberId, cancellationToken);
         }
 

@@ -14,13 +14,13 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <para>
 /// To start, call <see cref="Open"/>, start the listener for <see cref="PeerServer"/>, and call
 /// <see cref="StartAsync"/>. To stop, finish all proposals, run <see cref="LeadershipTransfer"/>, and call
-/// <see cref="StopAsync"/> and <see cref="DisposeAsync"/>, which flushes the log. If <see cref="Failure"/> completes, ignore
-/// all further results and exit with a non-zero code.
+/// <see cref="StopAsync"/> and then <see cref="DisposeAsync"/>. Disposing flushes the log. If <see cref="Failure"/>
+/// completes, ignore all further results and exit with a non-zero code.
 /// </para>
 /// <para>
 /// To write, read <see cref="LeadershipTerm"/> once, put the proposal ids into the payload, and call
-/// <see cref="ReplicateAsync"/> with that term. Trust an outcome only if its proposal id and term are the ones that
-/// were sent. Keep at most four entries in flight.
+/// <see cref="ReplicateAsync"/> with that term. Trust a command's outcome only if the applied entry has the proposal id
+/// and term that you sent. Keep at most four entries in flight.
 /// </para>
 /// <para>
 /// To read, get a read index from <see cref="ProveLeadershipAsync"/> or, on a follower, from the leader. Then call
@@ -180,13 +180,13 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends an entry, replicates it, and waits until its index is applied here. Cancelling the token only ends the wait;
-    /// the entry may still be committed.
+    /// Appends an entry, replicates it, and waits until this node has applied the log up to the entry's index.
+    /// Cancelling the token only ends the wait; the entry may still be committed.
     /// </summary>
     /// <param name="payload">The entry's content; must not be empty.</param>
     /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read before this call.</param>
     /// <param name="context">
-    /// Passed back in <see cref="AppliedEntry.Context"/> when this node applies the entry's index.
+    /// Passed back in <see cref="AppliedEntry.Context"/> when this node applies whichever entry ends up at that index.
     /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<ReplicationOutcome> ReplicateAsync(
@@ -199,7 +199,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// until this index is applied is linearizable. Concurrent reads should share one call that starts after they have
     /// all arrived.
     /// </summary>
-    /// <param name="witness">A member that has just reported its term and need not be asked; default for none.</param>
+    /// <param name="witness">
+    /// A member that has just reported its term and need not be asked for it. Pass <c>default</c> if there is none.
+    /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken) =>
         proof.GetReadIndexAsync(witness, cancellationToken);

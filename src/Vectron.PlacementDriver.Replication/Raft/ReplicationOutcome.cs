@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 internal enum ReplicationOutcome
 {
     /// <summary>
-    /// The entry's index was applied on this node. After a leader change, that index may hold a different entry.
-    /// To find out, check whether the applied entry has the expected term and proposal id.
+    /// This node has applied the log up to the entry's index. After a leader change, that index may hold a different
+    /// entry, so check that the applied entry has the expected term and proposal id.
     /// </summary>
     IndexApplied,
 

@@ -3,9 +3,9 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>
 /// Sends the leader's entries while earlier entries are still in flight, and commits the entries that a majority has
 /// stored (Ongaro, sections 3.5 and 10.2.2). DotNext on its own waits for a member's answer before sending it more
-/// entries. So without this pipeline, a write between distant nodes would take one and a half round trips. DotNext's
-/// replication rounds still run alongside the pipeline. They serve as heartbeats, and after an outage they find where a
-/// member's log ends.
+/// entries. Without this pipeline, a write would first have to wait for the previous answer. Between distant nodes, it
+/// would then take about one and a half round trips instead of one. DotNext's replication rounds still run alongside
+/// the pipeline. They serve as heartbeats, and after an outage they find where a member's log ends.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -13,9 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// is flushed to disk. However, the entry is applied and acknowledged only after that flush.
 /// </para>
 /// <para>
-/// The leader counts itself only if its term is still the same after it has appended the entry. A node always enters a
-/// candidate's newer term before it compares logs to decide its vote. So if the term is still the same, any such
-/// comparison will include the entry, and this node will not vote for a candidate that lacks it. Therefore, an entry
+/// After appending an entry, the leader checks its term, and counts itself only if the term is unchanged. This check
+/// works because a node always adopts a candidate's newer term first, and only then compares logs to decide its vote.
+/// An unchanged term therefore means that this node has not yet compared logs with a newer candidate. Any later
+/// comparison will include the entry, so this node will not vote for a candidate that lacks it. As a result, an entry
 /// stored on a majority stays committed, even if this node loses its leadership before it updates the commit index.
 /// </para>
 /// </remarks>

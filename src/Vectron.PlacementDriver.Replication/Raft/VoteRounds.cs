@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Decides how long a candidate waits for pre-votes and votes. DotNext waits for every member, even one that hangs.
-/// This class ends the wait once a majority has granted its vote, and doubles the timeout after each round in which a
-/// request timed out. DotNext still counts the votes.
+/// This class ends the wait once a majority has voted for the candidate. It also doubles the timeout after each round
+/// in which a request timed out. DotNext still counts the votes.
 /// </summary>
 internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 {

@@ -43,8 +43,8 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
             {
                 _ = engine.LeadershipToken;
 
-                // Check the free space here too. When an append fails for lack of space, the caller cannot distinguish
-                // that failure from a bug or a transient error.
+                // A full disk also makes appends fail, but their callers cannot tell that failure from a bug or a
+                // transient error. So check the free space directly.
                 log.ThrowIfDiskFull();
             }
         }

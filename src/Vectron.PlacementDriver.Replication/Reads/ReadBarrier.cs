@@ -41,9 +41,9 @@ internal sealed class ReadBarrier
     }
 
     /// <summary>
-    /// Returns the state to answer the read from. During an election, it waits briefly for a new leader.
+    /// Returns the state to answer the read from. During an election, this method waits briefly for a new leader.
     /// </summary>
-    /// <param name="deadline">When the caller stops waiting, UTC.</param>
+    /// <param name="deadline">The time (UTC) at which the caller stops waiting.</param>
     /// <param name="cancellationToken">Checked between rounds; a round ends by itself within seconds.</param>
     /// <exception cref="ReplicationException">
     /// There is no leader, the leader cannot reach a majority, or this node lags far behind.
@@ -73,8 +73,9 @@ internal sealed class ReadBarrier
         }
     }
 
-    // Returns an inner task that waits until the read index is applied, or null if no read index was obtained. The
-    // round does not await that task, so the next round can start while entries are being applied.
+    // Gets the read index, and returns a second task that completes once that index is applied. Returns null if no read
+    // index was obtained. The round does not await the second task, so the next round can start while entries are being
+    // applied.
     private async Task<Task<PlacementSnapshot>?> RunRoundAsync()
     {
         var index = node.IsLeader

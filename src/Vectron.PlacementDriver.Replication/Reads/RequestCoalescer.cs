@@ -21,13 +21,14 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// </param>
 /// <param name="time">The clock for the pause.</param>
 /// <param name="requesterTag">
-/// The value of the asked_by metrics tag, "here" or "followers"; null to record no metrics.
+/// The value of the metrics tag asked_by: "here" for this node's own reads, or "followers" for requests from followers.
+/// If this parameter is null, no metrics are recorded.
 /// </param>
 /// <param name="callerThreshold">The number of waiting callers that ends a pause early.</param>
 internal sealed class RequestCoalescer<T>(
     Func<Task<T>> runRound, Func<int, TimeSpan>? getPause = null, TimeProvider? time = null, string? requesterTag = null, int callerThreshold = int.MaxValue)
 {
-    /// <summary>Kept small, so that a slow caller delays only a few others.</summary>
+    /// <summary>The batch size. It is small, so that a slow caller delays only a few others.</summary>
     private const int CallersPerBatch = 16;
 
     private readonly Lock sync = new();

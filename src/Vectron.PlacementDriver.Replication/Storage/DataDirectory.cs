@@ -10,8 +10,8 @@ internal sealed class DataDirectory : IDisposable
 {
     private const int FileVersion = 1;
 
-    // The version of the marker file when the log is in the segment format. The driver's first release cannot read such
-    // a log. It does not know this version either, so it reports a clear error.
+    // The marker file has this version when the log is in the segment format, which the driver's first release cannot
+    // read. The higher version number makes that release stop with a clear error.
     private const int SegmentLogMarkerVersion = 2;
 
     private const string IdentityKind = "vectron-identity";
@@ -145,7 +145,10 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>Records durably that this directory's state differs from the majority's. The node will refuse to start with it.</summary>
+    /// <summary>
+    /// Records on disk that this node's state differs from the majority's. From then on, the node refuses to start with
+    /// this directory.
+    /// </summary>
     public void Quarantine(StateMismatch mismatch) =>
         ChecksummedFile.Write(QuarantinePath, QuarantineKind, FileVersion, mismatch, StorageJson.Default.StateMismatch);
 
@@ -269,6 +272,6 @@ internal sealed class DataDirectory : IDisposable
     }
 
     private DataDirectoryException CreateMissingFileException(string path) => new(
-        $"data directory {Path} has lost {path}: starting without it could lose acknowledged writes. Restore it, " +
+        $"data directory {Path} has lost {path}: starting without it could lose acknowledged writes. Restore what is missing, " +
         "or, if the cluster has a majority without this node, empty the directory and readmit the node");
 }

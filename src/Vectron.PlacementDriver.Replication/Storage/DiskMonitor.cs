@@ -22,7 +22,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     private long? lastWarningTimestamp;
 
     /// <summary>
-    /// A message if the current write has taken far longer than the append timeout; otherwise empty.
+    /// A message if the current write has taken more than twice the append timeout; otherwise empty.
     /// </summary>
     public string StallMessage => Volatile.Read(ref writeStartTimestamp) is not NotWriting and var startTimestamp && time.GetElapsedTime(startTimestamp) is var elapsed
         && elapsed > options.Timings.AppendTimeout * 2

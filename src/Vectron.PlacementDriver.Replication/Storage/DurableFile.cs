@@ -4,8 +4,9 @@ using Microsoft.Win32.SafeHandles;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Writes files atomically: after a crash, a file is either complete or absent. On Linux, .NET's flush to disk hides
-/// errors. So this class writes files with write-through, and syncs directories by calling fsync directly.
+/// Writes files atomically: after a crash, a file is either complete or absent. On Linux, <c>FileStream.Flush(true)</c>
+/// reports success even if the write failed. So this class opens files in write-through mode instead, and syncs
+/// directories by calling fsync directly.
 /// </summary>
 internal static partial class DurableFile
 {
@@ -17,7 +18,7 @@ internal static partial class DurableFile
     private const int BufferSize = 1 << 20;
     private const int ReadOnlyFlag = 0;
 
-    /// <summary>Creates a file with write-through: when a write returns, its data is on disk or the write has failed.</summary>
+    /// <summary>Creates a file in write-through mode: a flush either puts the data on disk or throws.</summary>
     public static FileStream Create(string path) => new(path, new FileStreamOptions
     {
         Mode = FileMode.Create,

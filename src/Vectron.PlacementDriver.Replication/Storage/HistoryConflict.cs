@@ -10,7 +10,7 @@ internal sealed record HistoryConflict(long CommitIndex, long CommitTerm, ulong 
 {
     /// <summary>Returns a message that tells the operator what happened and what to do.</summary>
     public string Describe() =>
-        $"this node's history conflicts with the leader's: it has committed the log up to entry {CommitIndex} of term {CommitTerm}, but entry " +
+        $"this node's history conflicts with the leader's: this node has committed the log up to entry {CommitIndex} of term {CommitTerm}, but entry " +
         $"{LeaderIndex} of term {LeaderTerm} on node {LeaderNodeId} contradicts that. Other nodes have lost acknowledged writes, probably because one of them " +
         "was reset to an older copy of its data directory. Keep this node's data directory: it may hold the only copy of those writes. Stop " +
         "the node and save its state with 'vectron-placementdriver salvage'";

@@ -52,7 +52,7 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     {
     }
 
-    /// <summary>Called when the request that <see cref="BeginVoteRequest"/> announced has been answered.</summary>
+    /// <summary>Called after a vote request has been answered. Pairs with <see cref="BeginVoteRequest"/>.</summary>
     void EndVoteRequest(VoteCandidate candidate)
     {
     }

@@ -45,8 +45,8 @@ internal static class NodeLogFactory
         return log;
     }
 
-    // Deletes the legacy log, including any leftovers from a crash. The new log's directory entry must be on disk
-    // first.
+    // Deletes the legacy log, including any leftovers from a crash. The data directory is flushed first, so that the
+    // new log is certain to exist on disk before the legacy log is deleted.
     private static void DeleteLegacyLog(DataDirectory directory)
     {
         if (File.Exists(directory.SealPath) || Directory.Exists(directory.LegacyLogPath))

@@ -12,21 +12,22 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Counting entries is not enough, because under load one entry holds thousands of commands. A snapshot is due once the
-/// log is <see cref="LogSizeThresholdBytes"/> larger than the last snapshot, even if the log has only a few entries. A
-/// large snapshot is not rewritten until the log has grown by a quarter of the snapshot's size. As a result, the data
-/// directory stays below four times the snapshot size plus 64 MiB, and writing snapshots costs at most four times as
-/// much as writing the log.
+/// Counting entries is not enough, because under load one entry holds thousands of commands. So a snapshot is also due
+/// when the log has grown by the size of the last snapshot plus <see cref="LogSizeThresholdBytes"/>, even if that took
+/// only a few entries. A snapshot of at least <see cref="LogSizeThresholdBytes"/> counts as large. A large snapshot is
+/// not rewritten until the log has grown by a quarter of the snapshot's size. As a result, the data directory stays
+/// below four times the snapshot size plus 64 MiB, and writing snapshots costs at most four times as much as writing
+/// the log.
 /// </para>
 /// <para>
-/// The time spent applying entries also triggers snapshots. A restart must replay the log, and that can be slow: just a
-/// few entries may place a million shards. So a snapshot is due when applying the entries since the last snapshot took
-/// longer than <see cref="ReplayTimeLimit"/>, and also longer than it took to write that snapshot.
+/// A restart must replay the log, and that can be slow: just a few entries may place a million shards. So this class
+/// adds up the time that it has spent applying entries since the last snapshot. A new snapshot is due when this total
+/// exceeds both <see cref="ReplayTimeLimit"/> and the time it took to write the last snapshot.
 /// </para>
 /// <para>
-/// A lower limit, <see cref="IdleReplayTimeLimit"/>, lets an idle cluster restart quickly. It applies if the last
-/// snapshot is both large and old. A snapshot is old when its age is at least 30 seconds and at least ten times the
-/// time it took to write.
+/// If the last snapshot is both large and old, the total only has to reach <see cref="IdleReplayTimeLimit"/>, which is
+/// shorter. This lets an idle cluster restart quickly. A snapshot counts as old after 30 seconds, or after ten times as
+/// long as it took to write, whichever is later.
 /// </para>
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable

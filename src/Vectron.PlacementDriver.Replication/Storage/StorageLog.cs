@@ -30,7 +30,7 @@ internal static partial class StorageLog
     public static partial void NeighboursFound(ILogger logger, string path, string neighbours);
 
     [LoggerMessage(2107, LogLevel.Information,
-        "{Path}: the node stopped while the entries after {Index} were being replaced. The log now ends at that entry, and the leader will resend the rest")]
+        "{Path}: the node stopped while it was replacing the entries that follow entry {Index}. The log now ends at that entry, and the leader will resend the rest")]
     public static partial void ReplacementInterrupted(ILogger logger, string path, long index);
 
     [LoggerMessage(2104, LogLevel.Information, "Members as of log index {Version}: {Members}")]

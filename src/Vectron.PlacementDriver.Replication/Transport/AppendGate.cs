@@ -24,7 +24,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     public event Action<HistoryConflict>? ConflictFound;
 
     /// <summary>
-    /// Raised before installing a snapshot that may not contain this node's committed entries. If a handler throws, the
+    /// Raised before installing a snapshot that might lack this node's committed entries. If a handler throws, the
     /// snapshot is not installed.
     /// </summary>
     public event Action<SnapshotHeader>? ReplacingHistory;
@@ -42,7 +42,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     {
         if (conflict is { } knownConflict)
         {
-            // The message is read on the calling node, so "it" refers to this node.
+            // The calling node displays this message, so the message describes this node in the third person.
             throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving and reports: {knownConflict.Describe()}"));
         }
     }

@@ -147,6 +147,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
             if (!hasEntriesInLog)
             {
+                // A snapshot has replaced the entries that the member needs.
                 progress.RecordFailure(term);
                 return;
             }
@@ -202,7 +203,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
         {
-            // The member's log is no longer known to match. DotNext's next round finds out what the member has.
+            // The leader no longer knows which entries the member has. DotNext's next round will find out.
         }
     }
 
@@ -254,8 +255,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             progress.RecordMatched(endPosition);
 
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
-            // earlier terms. The leader would then commit those entries by counting replicas, although a newer leader
-            // may still replace them (Raft, figure 8).
+            // earlier terms. For those entries, change the outcome to Replicated. Otherwise the leader would commit
+            // them once a majority has them, although a newer leader may still replace them (Raft paper, figure 8).
             outcome = endPosition.Term == endPosition.LeaderTerm ? outcome : HeartbeatResult.Replicated;
         }
         else

@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends appends to a peer in call order, without waiting for the responses, which arrive in the same order. The
-/// stream and all its unanswered appends fail if the connection fails, if the peer refuses an append, or if a response
-/// times out. Nothing is resent. The owner opens a new stream.
+/// Sends append requests to a peer in the order in which they were queued, without waiting for responses. The responses
+/// arrive in the same order. The stream and all its unanswered appends fail if the connection fails, if the peer
+/// refuses an append, or if a response times out. A failed stream resends nothing; its owner must open a new one.
 /// </summary>
 internal sealed class AppendStream : IDisposable
 {

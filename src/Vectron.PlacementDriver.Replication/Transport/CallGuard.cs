@@ -11,7 +11,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
 {
     private const string DirectoryMismatchKey = "vectron-other-directory";
 
-    // Nodes of the first release send no trailer, so their refusal is recognized by this text.
+    // Nodes of the first release do not send the above key as a gRPC trailer. Their refusal is recognized by this text.
     private const string DirectoryMismatchText = "its data directory is not the one that was admitted";
 
     private string lastRefusal = string.Empty;

@@ -39,8 +39,9 @@ internal sealed class FollowerProgress
     }
 
     /// <summary>
-    /// Returns the last entry that was sent in a leader term. It is null if the member's log is not known to match, for
-    /// example after a failed append. DotNext's replication rounds then find out where the member's log ends.
+    /// Returns the position of the last entry that was sent in a leader term. Returns null if the member's log might
+    /// not match the leader's log, for example after a failed append. In that case, DotNext uses its replication rounds
+    /// to find out where the member's log ends.
     /// </summary>
     public LogPosition? GetLastSentPosition(long term)
     {

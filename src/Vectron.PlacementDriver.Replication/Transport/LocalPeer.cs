@@ -22,7 +22,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public string ClusterUid => directory.BoundClusterUid ?? string.Empty;
 
     /// <summary>
-    /// The names of other nodes' data directories that are in the same parent folder as this node's and are not in use.
+    /// The names of unused data directories next to this node's data directory. They belong to other nodes.
     /// Empty unless this node's data directory is new.
     /// </summary>
     public string UnusedSiblingDirectories => directory.UnusedSiblingNames;

@@ -27,7 +27,7 @@ internal static class PeerCallFailure
     /// </summary>
     public static string? FindMisconfiguration(RpcException failure) =>
         IsUnknownHost(failure) ? "its host name cannot be resolved: correct the name or check DNS"
-        : IsPeerUsingPlainText(failure) ? "it answers in plain text, but this node uses TLS: give all nodes -tls-cert, -tls-key and -tls-ca, or none"
+        : IsPeerUsingPlainText(failure) ? "it answers in plain text, but this node uses TLS: set -tls-cert, -tls-key and -tls-ca on all nodes or on none"
         : IsTlsRequiredByPeer(failure) ? "it does not accept plain text: if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too"
         : FindCertificateRejection(failure);
 

@@ -12,7 +12,9 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 internal sealed class PeerChannel : IPeerCalls, IDisposable
 {
-    /// <summary>The largest chunk of a snapshot, and the approximate limit for a batch of entries, in bytes.</summary>
+    /// <summary>
+    /// The maximum size of a snapshot chunk, in bytes. This is also the approximate size limit for a batch of entries.
+    /// </summary>
     public const int ChunkSize = 1 << 20;
 
     private static readonly AskTermRequest EmptyAskTermRequest = new();
@@ -78,7 +80,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
 
     /// <summary>Asks the leader for the index that a linearizable read must wait for.</summary>
     /// <param name="term">
-    /// This node's term. The caller must fetch it after the arrival of every read that will use the result.
+    /// This node's term. Several reads may share the returned index. The caller must get the term only after all of
+    /// those reads have arrived.
     /// </param>
     /// <param name="deadline">How long the leader may take.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -16,7 +16,8 @@ internal static class PeerConnection
         {
             ConnectCallback = (context, cancellationToken) => ConnectAsync(dial ?? DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
 
-            // This timeout also covers the TLS handshake. It is doubled because of the extra round trips and CPU time.
+            // The timeout is doubled because it also covers the TLS handshake, which needs extra round trips and CPU
+            // time.
             ConnectTimeout = configureTls is null ? Timeout.InfiniteTimeSpan : timings.ConnectTimeout * 2,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,

@@ -21,8 +21,8 @@ internal sealed partial class PeerMember
             vote => vote.Outcome is PreVoteOutcome.Accepted,
             cancellationToken);
 
-        // The member refuses every pre-vote until this node has caught up with its term. DotNext ignores the term in
-        // the response, so adopt it here.
+        // If the member has a newer term, it refuses every pre-vote until this node adopts that term. DotNext ignores
+        // the term in the response, so adopt it here.
         if (response?.Term > term + 1)
         {
             await engine.EnterTermAsync(Id, response.Term, cancellationToken);

@@ -104,12 +104,12 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     public void MarkAsRemoved() => isRemoved = true;
 
     /// <summary>
-    /// When this node sent the latest append request that the member answered; see
+    /// The time at which this node sent the latest append request that the member has answered. See
     /// <see cref="AppendSender.LastConfirmedSendTimestamp"/>.
     /// </summary>
     public long LastConfirmedSendTimestamp => appendSender?.LastConfirmedSendTimestamp ?? long.MaxValue;
 
-    /// <summary>The index of the last entry of this leader's log that the member is known to have on disk.</summary>
+    /// <summary>The highest index up to which the member is known to have this leader's log on disk.</summary>
     public long MatchIndex => appendSender?.MatchIndex ?? long.MaxValue;
 
     ulong IVotingMember.NodeId => Identity.NodeId;

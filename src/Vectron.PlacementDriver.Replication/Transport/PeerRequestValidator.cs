@@ -12,7 +12,7 @@ internal static class PeerRequestValidator
 
     private const int MaxConfigurationBytes = 1 << 20;
 
-    /// <summary>Checks a vote or pre-vote.</summary>
+    /// <summary>Checks a request for a vote or pre-vote.</summary>
     /// <exception cref="RpcException">INVALID_ARGUMENT, naming the field.</exception>
     public static void Validate(VoteRequest request)
     {
@@ -22,7 +22,7 @@ internal static class PeerRequestValidator
         RequireValidConfiguration(request.ConfigurationVersion, request.Configuration.Span, isRequired: request.ConfigurationVersion > 0);
     }
 
-    /// <summary>Checks an append.</summary>
+    /// <summary>Checks a request to append entries.</summary>
     /// <exception cref="RpcException">INVALID_ARGUMENT, naming the field.</exception>
     public static void Validate(AppendEntriesRequest request)
     {

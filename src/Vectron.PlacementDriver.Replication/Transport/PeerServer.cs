@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// The gRPC service that peers call on the Raft address. Its errors name the node and give the reason. Register the
-/// service as a singleton, with no limit on the size of received messages.
+/// The gRPC service for peers, served at this node's Raft address. Its error messages include the node and the reason.
+/// Register the service as a singleton, with no limit on the size of received messages.
 /// </summary>
 internal sealed class PeerServer(
     RaftEngine engine, ElectionControl elections, LocalPeer local, CallGuard guard, AppendGate gate, SnapshotReceiver snapshotReceiver,
@@ -170,8 +170,8 @@ internal sealed class PeerServer(
 
     private bool HasNoRaftState => local.Members.Count == 0 && engine.AuditTrail is { LastEntryIndex: 0, Term: 0 };
 
-    // A newly added member may not know yet that it was added, so this method accepts a newer member list from a
-    // candidate. Otherwise an election that needs the new member's vote could never succeed.
+    // This node may have just been added to the cluster without knowing it yet. So if the candidate has a newer member
+    // list, adopt that list first. Otherwise an election that needs this node's vote could never succeed.
     private async Task<PeerCaller> RequireMemberAsync(VoteRequest request, ServerCallContext context)
     {
         PeerRequestValidator.Validate(request);

@@ -96,7 +96,7 @@ internal sealed class SnapshotReceiver(
 
             if (file.Length + part.Chunk.Length > header.Length)
             {
-                throw PeerRequestValidator.CreateInvalidArgumentError($"the snapshot is longer than the {header.Length} bytes in its header");
+                throw PeerRequestValidator.CreateInvalidArgumentError($"the snapshot is longer than the {header.Length} bytes that its header declares");
             }
 
             RequireDiskSpace(header, file.Length);

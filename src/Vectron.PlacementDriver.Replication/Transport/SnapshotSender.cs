@@ -10,9 +10,10 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Sends a snapshot to one member without blocking the leader. DotNext holds the log's read lock while it calls this
-/// class, so the file is transferred in the background, over the bulk connection. Until the file has arrived, each
-/// replication round reports "rejected" to DotNext and sends only a probe: an empty append that also serves as a
-/// heartbeat. A round waits briefly for the transfer, so a small snapshot needs only one round.
+/// class, so each call must return quickly. The file is therefore transferred in the background, over the bulk
+/// connection. Until the file has arrived, each replication round reports "rejected" to DotNext and sends only a probe:
+/// an empty append that also serves as a heartbeat. A round waits briefly for the transfer, so a small snapshot needs
+/// only one round.
 /// </summary>
 internal sealed class SnapshotSender(
     PeerIdentity peer, PeerChannel channel, AppendSender appendSender, SnapshotStore snapshots, RaftTimings timings, ILogger logger)

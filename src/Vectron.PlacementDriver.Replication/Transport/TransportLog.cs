@@ -14,7 +14,7 @@ internal static partial class TransportLog
     [LoggerMessage(2002, LogLevel.Warning, "Node {NodeId} at {Address} does not answer: {Reason}")]
     public static partial void PeerSilent(ILogger logger, ulong nodeId, PeerAddress address, string reason);
 
-    [LoggerMessage(2003, LogLevel.Error, "Node {NodeId} at {Address} refuses this node and cannot vote or acknowledge entries for it: {Reason}")]
+    [LoggerMessage(2003, LogLevel.Error, "Node {NodeId} at {Address} refuses calls from this node, so it gives this node no votes and acknowledges no entries: {Reason}")]
     public static partial void PeerRefuses(ILogger logger, ulong nodeId, PeerAddress address, string reason);
 
     [LoggerMessage(2004, LogLevel.Information, "Sending the snapshot of index {Index} to node {NodeId}: {Bytes} bytes")]
@@ -42,10 +42,10 @@ internal static partial class TransportLog
         ILogger logger, string from, ulong nodeId, string claimed, PeerAddress address, string initialMembers);
 
     // A new cluster is starting for the first time, and some of its initial members are not ready yet.
-    [LoggerMessage(2010, LogLevel.Warning, "First start of {Members}: waiting for {Waiting}")]
+    [LoggerMessage(2010, LogLevel.Warning, "First start of a cluster with the members {Members}: waiting for {Waiting}")]
     public static partial void FirstStartWaits(ILogger logger, string members, string waiting);
 
-    [LoggerMessage(2011, LogLevel.Information, "First start: every member has answered, the cluster is {Members}")]
+    [LoggerMessage(2011, LogLevel.Information, "First start: every member has answered. The cluster's members are {Members}")]
     public static partial void FirstStartDone(ILogger logger, string members);
 
     [LoggerMessage(2012, LogLevel.Warning,

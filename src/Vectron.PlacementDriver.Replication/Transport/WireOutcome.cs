@@ -15,7 +15,7 @@ internal static class WireOutcome
         AppendOutcome.Replicated => HeartbeatResult.Replicated,
         AppendOutcome.ReplicatedWithLeaderTerm => HeartbeatResult.ReplicatedWithLeaderTerm,
         AppendOutcome.UnsupportedVersion => HeartbeatResult.UnsupportedVersion,
-        _ => throw new RpcException(new Status(StatusCode.Internal, $"the peer answered with outcome {(int)outcome}")),
+        _ => throw new RpcException(new Status(StatusCode.Internal, $"the peer answered with the unknown outcome code {(int)outcome}")),
     };
 
     /// <summary>Converts to the wire format.</summary>

@@ -9,7 +9,9 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// already doing it.
 /// </summary>
 /// <param name="stateMachine">The state machine, already restored.</param>
-/// <param name="findCommittedEntry">Returns the entry at an index once it is committed and on this node's disk; null before that.</param>
+/// <param name="findCommittedEntry">
+/// Returns the entry at an index if that entry is committed and on this node's disk. Otherwise it returns null.
+/// </param>
 /// <param name="onApplied">Called with the last index that was applied.</param>
 #pragma warning disable CA1001 // The semaphore is never disposed: late signals may still use it, and it holds no handle.
 internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long, LogEntry?> findCommittedEntry, Action<long> onApplied)

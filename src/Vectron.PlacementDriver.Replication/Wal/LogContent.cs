@@ -7,7 +7,7 @@ internal sealed class LogContent
 {
     /// <summary>
     /// How many payload bytes of already applied entries are kept in memory. Older payloads are read from disk if a
-    /// lagging follower needs them. With a small limit, most payloads are garbage-collected before they reach
+    /// lagging follower needs them. The limit is small so that most payloads are garbage-collected before they reach
     /// generation 2.
     /// </summary>
     public const long MaxCachedBytes = 2 << 20;

@@ -18,8 +18,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// corrupt.
 /// <para>
 /// If a write fails, the kernel keeps the frame in the page cache until the next boot. So the last frame may look valid
-/// without being on disk, and rewriting it in place might not fix that. Instead, when the log is opened, the file that
-/// holds such a frame is replaced with a fresh copy.
+/// without being on disk, and rewriting it in place might not fix that. When the log is opened, the last file is
+/// therefore replaced with a fresh copy if it extends past the position that <see cref="LogEndMarker"/> recorded.
 /// </para>
 /// </remarks>
 internal sealed class LogSegments : IDisposable
@@ -144,7 +144,9 @@ internal sealed class LogSegments : IDisposable
         throw corruptionError;
     }
 
-    /// <summary>Prevents <see cref="ReleaseUpTo"/> from releasing segments until <see cref="EndReading"/>.</summary>
+    /// <summary>
+    /// Prevents <see cref="ReleaseUpTo"/> from releasing segments until <see cref="EndReading"/> is called.
+    /// </summary>
     public void BeginReading() => Interlocked.Increment(ref readerCount);
 
     /// <summary>Ends a read that <see cref="BeginReading"/> started.</summary>

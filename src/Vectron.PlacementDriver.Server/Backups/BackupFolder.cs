@@ -105,7 +105,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         }
     }
 
-    // A backup holds the whole state, so other users must not read it. Each write reaches the disk before it returns.
+    // A backup holds the whole state, so other users must not read it. A write returns only when its data is on disk.
     private static FileStreamOptions CreatePrivateFileOptions()
     {
         var options = new FileStreamOptions

@@ -87,7 +87,7 @@ internal sealed partial class BackupService
             throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, string.Create(
                 CultureInfo.InvariantCulture,
                 $"the backup was made at feature level {request.Version}, and this cluster is at level {clusterLevel}. These nodes do not support "
-                + $"level {request.Version} or do not answer: {string.Join(", ", outdatedNodeIds)}. Run a version that supports it on every node, without -max-feature-level, and restore again")));
+                + $"level {request.Version} or do not answer: node {string.Join(", node ", outdatedNodeIds)}. Run a version that supports it on every node, without -max-feature-level, and restore again")));
         }
 
         if (!request.DryRun)

@@ -23,7 +23,7 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
         var cancellationToken = context.CancellationToken;
         await responseStream.WriteAsync(new TakeBackupResponse { Description = CreateDescription(snapshot) }, cancellationToken);
 
-        // Limits the data that waits in the pipe: a slow reader pauses the writer.
+        // Limit how much data the pipe buffers. If the reader is slow, the writer pauses.
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 * PartBytes, resumeWriterThreshold: 2 * PartBytes));
         var writeTask = Task.Run(() => WriteSnapshotAsync(snapshot, (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue), pipe.Writer), CancellationToken.None);
         try

@@ -14,7 +14,7 @@ internal static class LibraryMetrics
 
     private static readonly double[] MillisecondBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500];
 
-    // The exporter allocates all series of an instrument up front, 2,000 by default. Most instruments have only a few.
+    // By default, the exporter preallocates 2,000 series for each instrument. Most instruments need only a few.
     private const int MaxSeries = 100;
 
     // These instruments have labels with many values: methods, status codes, or types of errors.

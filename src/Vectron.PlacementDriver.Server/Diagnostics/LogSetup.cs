@@ -12,7 +12,7 @@ internal static class LogSetup
 {
     private const string OutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
-    // Sources whose information messages matter to developers, not to operators.
+    // Log sources whose Information-level messages matter to developers, not to operators.
     private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
 
     /// <summary>Configures the logger.</summary>

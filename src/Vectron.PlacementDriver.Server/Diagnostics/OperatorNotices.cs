@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Recent problems on this node that only an operator can fix. <c>vectron-pd doctor</c> and the web page show these
-/// notices, no matter which node they connect to.
+/// Keeps notices about recent problems on this node that only an operator can fix. Other nodes can fetch the notices,
+/// so <c>vectron-pd doctor</c> and the web page show them even when connected to a different node.
 /// </summary>
 internal sealed class OperatorNotices(TimeProvider time)
 {

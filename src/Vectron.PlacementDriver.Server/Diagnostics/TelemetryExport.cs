@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <summary>Sends metrics and traces to an OpenTelemetry collector, if one is configured.</summary>
 internal static class TelemetryExport
 {
-    // The activity sources of .NET's own clients. Each call between nodes creates a span in both sources, and the HTTP
-    // client sends the trace context.
+    // The activity sources of .NET's gRPC client and HTTP client. Each call between nodes creates a span in both
+    // sources. The HTTP client is the one that sends the trace context to the other node.
     private const string GrpcClientSource = "Grpc.Net.Client";
     private const string HttpClientSource = "System.Net.Http";
 

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// </summary>
 internal sealed class HealthReportCache(TimeProvider time)
 {
-    // GetRecent reuses a report until it expires. Its lifetime is its build time multiplied by this factor. This limits
-    // the time spent building reports to 5% of one core.
+    // GetRecent reuses a report until it expires. A report's lifetime is the time that it took to build, multiplied by
+    // this factor. This limits the time spent building reports to 5% of one core.
     private const int LifetimeFactor = 20;
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);

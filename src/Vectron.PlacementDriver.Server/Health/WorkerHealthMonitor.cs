@@ -26,8 +26,8 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
         }
     }
 
-    // A linearizable read completes only after the Raft log has been replayed. Starting from its result prevents old
-    // worker failures from being logged again.
+    // A linearizable read completes only after the Raft log has been replayed. The health log starts from the state
+    // that this read returns, so old worker failures are not logged again.
     private async Task<PlacementSnapshot> CatchUpAsync(PeriodicTimer timer, CancellationToken stoppingToken)
     {
         while (true)

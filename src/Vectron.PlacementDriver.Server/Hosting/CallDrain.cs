@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
 /// The first step of a graceful stop: refuses new calls and waits for the calls in flight. Replication keeps running
-/// meanwhile, and the other nodes can still reach this node. Takes at most half of the shutdown timeout; the rest is
-/// for handing over leadership.
+/// meanwhile, and the other nodes can still reach this node. This step takes at most half of the shutdown timeout. The
+/// rest is for handing over leadership.
 /// </summary>
 internal sealed partial class CallDrain(
     CallGate gate, PlacementDriverOptions options, TimeProvider time, ILogger<CallDrain> logger) : IHostedLifecycleService

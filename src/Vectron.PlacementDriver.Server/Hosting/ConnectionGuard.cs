@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
 /// Protects the node from connections that cause load without making calls. A connection that sends many control frames
-/// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). If connections
-/// from one address keep flooding the node, or keep ending early without an answered call, new connections from that
-/// address are served with an increasing delay. This delay does not apply to connections that are already open, so
-/// other clients behind the same address keep working.
+/// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). An address is
+/// penalized for each flood, and for each short-lived connection on which no call was answered. If that keeps
+/// happening, new connections from the address are served with an increasing delay. This delay does not apply to
+/// connections that are already open, so other clients behind the same address keep working.
 /// </summary>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
@@ -27,8 +27,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     private static readonly TimeSpan ShortLivedConnectionThreshold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DelayPerStrike = TimeSpan.FromMilliseconds(50);
 
-    // A connection that would have to pause longer than this is closed. No well-behaved client exceeds its frame budget
-    // by that much.
+    // A connection that exceeds its frame budget is paused. If the pause would be longer than this, the connection is
+    // closed instead. No well-behaved client exceeds its budget by that much.
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private static readonly PathString PlacementPath = "/" + PlacementService.Descriptor.FullName;

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// </summary>
 internal sealed class ConnectionLimiter(RefusalLog refusalLog)
 {
-    // An idle node has about 200 files open. The log, snapshots and calls to other nodes need more.
+    // An idle node has about 200 files open. A busy node opens more for its log, snapshots and calls to peers.
     private const int ReservedFiles = 256;
     private const int MinConnections = 16;
     private const int MaxReservedConnections = 64;

@@ -3,8 +3,8 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>
 /// Limits how many control frames (all frames except call headers and bodies) an HTTP/2 client may send. The budget has
 /// a rate per second and a burst size. The connection earns extra frames for each answered call, and for the bytes sent
-/// to the client, because the client acknowledges those bytes with window updates. Only the connection's reader may
-/// spend the budget; any thread may add to it.
+/// to the client, because the client acknowledges those bytes with window updates. Any thread may add to the budget,
+/// but only the code that reads from the connection may spend it.
 /// <para>
 /// A stream reset costs more than other frames. It cancels a call, so the work already done for that call is wasted. It
 /// also frees a stream slot, so a client could use resets to start any number of calls. But well-behaved clients also

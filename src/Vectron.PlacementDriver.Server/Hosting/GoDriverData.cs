@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Recognizes the data directory of the Go placement driver, which uses the same flag and default path. Starting a new,
-/// empty cluster in that directory would assign worker and shard ids that are already in use.
+/// Recognizes the data directory of the Go placement driver. That driver and this program use the same <c>-data-dir</c>
+/// flag and the same default path. Starting a new, empty cluster in the Go driver's directory would assign worker and
+/// shard ids that are already in use.
 /// </summary>
 internal static class GoDriverData
 {

@@ -79,7 +79,9 @@ internal static class Listeners
         }
     }
 
-    /// <summary>Turns the failure to bind an address into an error that names the flag.</summary>
+    /// <summary>
+    /// Configures how addresses are bound. If binding fails, the error names the command-line flag for that address.
+    /// </summary>
     public static void Configure(SocketTransportOptions transport, PlacementDriverOptions options, HttpPort port) =>
         transport.CreateBoundListenSocket = endpoint =>
         {

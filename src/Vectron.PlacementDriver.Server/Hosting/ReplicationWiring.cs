@@ -11,8 +11,8 @@ internal static class ReplicationWiring
 {
     /// <summary>Registers the replication host, the hosted service that runs it, and the incarnation of its data directory.</summary>
     /// <remarks>
-    /// Hosted services stop in reverse order of registration, and these services are registered first. So by the time
-    /// the node hands over leadership, all calls have ended, but the listeners are still up.
+    /// The replication service hands over leadership when it stops. It is registered first, and hosted services stop in
+    /// reverse order of registration. So all calls have ended before the handover, but the listeners are still up.
     /// </remarks>
     public static void AddReplicationServices(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services

@@ -23,14 +23,15 @@ internal static class OfflineCommands
     public const string Usage =
         $"""
           vectron-placementdriver {InspectCommand} PATH [INDEX]
-              summarizes a backup or a stopped node's data directory; INDEX must still be in the log
+              summarizes a backup or a stopped node's data directory. With INDEX, uses the state at that log index,
+              which must still be in the log
           vectron-placementdriver {DumpCommand} PATH [INDEX]
               prints the whole state as JSON lines, in the backup format
           vectron-placementdriver {DiffCommand} PATH FROM [TO]
-              prints the objects that differ between two indexes or two backups (- marks old values, + new ones)
+              prints the objects that differ between two log indexes or two backups (- marks old values, + new ones)
           vectron-placementdriver {SalvageCommand} PATH FILE [{AcceptLossFlag}]
-              after a majority of the nodes is lost: reports what may be missing, and writes a backup from a
-              surviving node's data directory, to restore into a new cluster
+              for use after a majority of the nodes is lost. Reads a surviving node's data directory and reports what
+              may be missing. With {AcceptLossFlag}, also writes a backup that you can restore into a new cluster
         """;
 
     /// <summary>Whether an argument is one of these subcommands.</summary>
@@ -142,7 +143,7 @@ internal static class OfflineCommands
             CultureInfo.InvariantCulture,
             $"""
              Node {loaded.NodeId} has the log up to index {loaded.LastIndex} (workers: {state.Workers.Count}, collections: {state.Collections.Count}, shards: {state.Shards.Count}).
-             Entries that are included but may not have been committed: {loaded.LastIndex - loaded.CommitIndex}.
+             Number of entries that are included but may not have been committed: {loaded.LastIndex - loaded.CommitIndex}.
              Anything that the lost nodes acknowledged after index {loaded.LastIndex} is lost for good: workers that
              registered, collections that were created or deleted, replicas that moved.
              Salvage every surviving node, and restore the backup with the highest index into a new cluster with empty data

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Offline;
 /// <param name="Workers">The number of registered workers.</param>
 /// <param name="Collections">The number of collections.</param>
 /// <param name="Shards">The number of shards, including those that are being deleted.</param>
-/// <param name="StateHash">SHA-256 of the canonical state.</param>
+/// <param name="StateHash">The SHA-256 hash of the serialized state. Equal states have equal hashes.</param>
 internal sealed record OfflineDescription(
     string Kind,
     ulong NodeId,

@@ -19,7 +19,8 @@ internal sealed class PageApi(IReplicationHost replication, TimeProvider time)
     private long progressTimestamp;
 
     /// <summary>
-    /// Explains a shard. With <c>?worker=ID</c>, also explains why the shard is or is not on that worker.
+    /// Explains a shard's state and placement. With <c>?worker=ID</c>, also explains why the shard is or is not on that
+    /// worker.
     /// </summary>
     public Task ServeExplanationAsync(HttpContext context)
     {

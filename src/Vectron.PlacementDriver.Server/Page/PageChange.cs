@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
-/// One message to the page. It holds the full state if <see cref="Whole"/> is true. Otherwise it holds the changes
-/// since the last message.
+/// A message that the node sends to the web page. It holds the full state if <see cref="Whole"/> is true. Otherwise it
+/// holds the changes since the last message.
 /// </summary>
 internal sealed record PageChange
 {

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Collections;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>A collection, as the page shows it.</summary>
+/// <summary>A collection, as the web page shows it.</summary>
 /// <param name="Name">The collection's name.</param>
 /// <param name="Dimension">The number of components in each vector.</param>
 /// <param name="Distance">The distance metric, in lower case.</param>

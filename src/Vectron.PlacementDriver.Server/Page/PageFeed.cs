@@ -28,8 +28,8 @@ internal sealed class PageFeed(
 
     private static readonly TimeSpan MinEventInterval = TimeSpan.FromSeconds(1);
 
-    // Finding the changes in a large state takes time. So the pause after an event is at least this many times as long
-    // as it took to build and send the event.
+    // Finding the changes in a large state takes time. So the feed pauses after each event, for at least the time spent
+    // building and sending that event multiplied by this factor.
     private const int PauseFactor = 20;
 
     private readonly Lock sync = new();

@@ -22,7 +22,7 @@ internal sealed record PageHealth(
 {
     private const int MaxFindings = 30;
 
-    /// <summary>Describes the health of a state.</summary>
+    /// <summary>Describes the cluster's health in the given state.</summary>
     public static PageHealth Of(EvaluatedState state) => new(
         [.. state.Report.Findings.Take(MaxFindings).Select(PageFinding.Of)],
         Math.Max(0, state.Report.Findings.Length - MaxFindings),

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>The node that serves the page, as the page shows it.</summary>
+/// <summary>What the web page shows about the node that serves it.</summary>
 /// <param name="Id">The node's id.</param>
 /// <param name="Role">The node's Raft role: leader, follower, candidate or stopped.</param>
 /// <param name="Term">The node's Raft term.</param>

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Id">The shard's id.</param>
 /// <param name="C">The name of the shard's collection.</param>
 /// <param name="S">
-/// The first hash of the key range, as 16 hex digits, because a JavaScript number cannot hold 64 bits.
+/// The first hash of the key range, as 16 hex digits. It is a string because a JavaScript number cannot hold a 64-bit
+/// integer exactly.
 /// </param>
 /// <param name="E">The last hash of the key range, in the same format.</param>
 /// <param name="Ep">The shard's epoch.</param>

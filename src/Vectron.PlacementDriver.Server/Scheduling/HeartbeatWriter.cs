@@ -24,7 +24,8 @@ internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider
             return null;
         }
 
-        // If the entry is full, more heartbeats may be waiting to be written, so run the next check without delay.
+        // One command holds a limited number of heartbeats. If this command is full, more heartbeats may be waiting, so
+        // run the next check without delay.
         var dueHeartbeats = replication.BufferedHeartbeats.BuildDueCommand(state, replication.NowUnixMs);
         lastCheckTimestamp = dueHeartbeats is not null && HeartbeatBuffer.IsFull(dueHeartbeats) ? 0 : time.GetTimestamp();
         return dueHeartbeats;

@@ -16,13 +16,13 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// <remarks>Observations are kept in memory. A command is proposed only when a worker's hung replicas change.</remarks>
 internal sealed class HungReplicaMonitor : IScheduledTask
 {
-    // Allows for two missed reports, because a report may be late if the shard's leader is new or is changing its
-    // group's members.
+    // Twice the 15 s interval between reports. A report may be late if the shard's leader is new or is changing the
+    // shard's members.
     private const long ReportOverdueMs = 30_000;
     private const long LeaderStallMs = 60_000;
 
-    // Followers get more time, because a replica's applied index may be recorded a minute late. That happens when
-    // nothing else about its worker changes.
+    // Followers get more time, because the driver may record a replica's applied index a minute late. That happens
+    // when nothing else in the worker's heartbeats has changed.
     private const long FollowerStallMs = 150_000;
 
     // The workers are divided into 30 groups, and one group is checked per second. Each worker is therefore checked

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// <summary>On the leader: finds workers and rerankers that have been silent for too long.</summary>
 internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
-    // Each check scans all workers. A delay of one second does not matter for a timeout of half a minute.
+    // Each check scans all workers, so check only once per second. This delay is small compared with the heartbeat
+    // timeout of half a minute.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private const int CommandKindCount = 4;

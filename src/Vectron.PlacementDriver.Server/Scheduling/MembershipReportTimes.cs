@@ -48,7 +48,7 @@ internal sealed class MembershipReportTimes
         }
     }
 
-    /// <summary>Returns when a shard's members were last reported; the start time if there was no report.</summary>
+    /// <summary>Returns the time of a shard's last membership report, or the start time if there was none.</summary>
     public long GetLastReportUnixMs(ulong shardId)
     {
         lock (sync)

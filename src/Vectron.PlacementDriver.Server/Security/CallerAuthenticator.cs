@@ -56,8 +56,8 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
             return null;
         }
 
-        // RFC 7617: user:password. The token is the password, for browsers and scrapers that support only Basic
-        // authentication.
+        // Some browsers and scrapers support only Basic authentication (RFC 7617). They send "user:password" in Base64,
+        // with the token as the password.
         var bytes = new byte[authorization.Length];
         return Convert.TryFromBase64String(authorization[BasicPrefix.Length..].Trim(), bytes, out var length)
             && Encoding.UTF8.GetString(bytes, 0, length) is var userAndPassword

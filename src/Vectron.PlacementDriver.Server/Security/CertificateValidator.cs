@@ -60,7 +60,7 @@ internal static class CertificateValidator
 
         if (!Identity.TryParse(identityUris[0], out var certificateClusterId, out var identity))
         {
-            return AuthenticationResult.Failure($"{Describe(certificate)} is for {QuotedText.Of(identityUris[0])}, which is not {Identity.FormatDescription}");
+            return AuthenticationResult.Failure($"{Describe(certificate)} is for {QuotedText.Of(identityUris[0])}, which is not of the form {Identity.FormatDescription}");
         }
 
         return certificateClusterId == clusterId

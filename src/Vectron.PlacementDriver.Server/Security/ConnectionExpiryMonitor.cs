@@ -26,8 +26,8 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
     {
         try
         {
-            // A client that connects shortly before the expiry has no new certificate yet, so do not ask it to
-            // reconnect early.
+            // If a client connects with a certificate that is about to expire, it has evidently not renewed it yet. So
+            // do not ask that client to reconnect early.
             var hasTimeToRenew = notAfter - time.GetUtcNow() > 2 * Margin;
             await WaitUntilAsync(hasTimeToRenew ? notAfter - Margin : notAfter, connection.ConnectionClosed);
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();

@@ -60,6 +60,7 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
 
     private static partial class Log
     {
+        // {Tokens} is the number of tokens, not their values.
         [LoggerMessage(3400, LogLevel.Information, "New credentials are in use: certificate {Serial}, valid until {NotAfter:u}, tokens: {Tokens}")]
         public static partial void Reloaded(ILogger logger, string serial, DateTime notAfter, int tokens);
 

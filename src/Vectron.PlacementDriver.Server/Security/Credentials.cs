@@ -46,7 +46,7 @@ internal sealed class Credentials
     /// <summary>Checks the files again, and loads them if they have changed.</summary>
     /// <returns>Whether the files have changed.</returns>
     /// <exception cref="CredentialException">
-    /// The files cannot be used. Thrown only once for the same content.
+    /// The files cannot be used. This is not thrown again until their content changes.
     /// </exception>
     public bool Refresh()
     {
@@ -83,8 +83,8 @@ internal sealed class Credentials
         return new CredentialSet(tls, tokenFile is null ? TokenList.Empty : TokenList.Parse(tokenFile, ReadTokens()));
     }
 
-    // A single node calls no other nodes, so a server-only certificate is enough. But a renewed certificate must
-    // support every usage of the previous certificate, because nodes may have been added since startup.
+    // In a one-node cluster, the node calls no other nodes, so a server-only certificate is enough. But a renewed
+    // certificate must allow everything that the previous one allowed, because nodes may have been added since startup.
     private string? ValidateUsage(TlsMaterial tls, TlsMaterial? previous)
     {
         if (ValidateClientUsage(tls) is { } error && (hasPeers || (previous is not null && ValidateClientUsage(previous) is null)))

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>
 /// Prevents DNS rebinding attacks on a node that listens on loopback without TLS. In such an attack, a web page points
 /// its own host name to 127.0.0.1, so that the browser lets the page read from the node. The page's requests still
-/// carry its host name in the Host header, so only requests to localhost or an IP address are served.
+/// carry that host name in the Host header. This guard therefore refuses a request if its Host header names anything
+/// other than localhost or an IP address.
 /// </summary>
 internal static class DnsRebindingGuard
 {

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>The role and name of a caller in this cluster.</summary>
 /// <param name="Role">A single role: worker, gateway, operator or peer.</param>
 /// <param name="Name">
-/// The Raft address of a worker, the gRPC address of a reranker, or the node id of a peer. For other roles, any name
-/// for the audit log.
+/// For a worker, its Raft address. For a reranker, which also has the worker role, its gRPC address. For a peer, its
+/// node id. Gateways and operators can have any name; it identifies them in the audit log.
 /// </param>
 internal sealed record Identity(Role Role, string Name)
 {

@@ -95,7 +95,8 @@ internal static class PlainTextRefusal
         }
     }
 
-    // Wait for the first request. If GOAWAY arrives earlier, the client does not report the reason to its caller.
+    // Waits for the client's first request. A client that receives GOAWAY before sending a request does not report the
+    // reason in that frame to its caller.
     private static async Task SkipToRequestAsync(PipeReader input, CancellationToken cancellationToken)
     {
         var bytesToSkip = Http2PrefaceLength;

@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Logs refused connections and calls, at most once a minute for each address and reason. Refused clients keep
-/// retrying, so each address also has a limit on its total number of lines per minute. Refusals beyond that limit are
-/// only counted. As a result, one client cannot flood the log or hide the refusals of other clients.
+/// Logs refused connections and calls. Refused clients keep retrying, so each combination of address and reason is
+/// logged at most once a minute. The total number of lines per minute is also limited for each address. Refusals beyond
+/// that limit are only counted. As a result, one client cannot flood the log or hide the refusals of other clients.
 /// </summary>
 internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> logger) : IDisposable
 {
@@ -32,10 +32,10 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>Logs that this node rejected the certificate of the server at another node's address.</summary>
+    /// <summary>Logs that this node connected to another node, but rejected the certificate it received.</summary>
     public void NodeRefused(ulong nodeId, string reason)
     {
-        if (ShouldLog($"node {nodeId}", reason, isSubjectToSourceLimit: false))
+        if (ShouldLog($"node {nodeId}", reason, isSubjectToMaxSources: false))
         {
             Log.NodeRefused(logger, nodeId, reason);
         }
@@ -98,7 +98,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that a connection was closed because too many connections are open.</summary>
     public void TooMany(int limit)
     {
-        if (ShouldLog("too many connections", "", isSubjectToSourceLimit: false))
+        if (ShouldLog("too many connections", "", isSubjectToMaxSources: false))
         {
             Log.TooMany(logger, limit);
         }
@@ -113,12 +113,12 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     // Omits the port, which changes with every attempt.
     private static string FormatAddress(EndPoint? from) => (from as IPEndPoint)?.Address.ToString() ?? "an unknown address";
 
-    private bool ShouldLog(string from, string entryKey, bool isSubjectToSourceLimit = true)
+    private bool ShouldLog(string from, string entryKey, bool isSubjectToMaxSources = true)
     {
         lock (sync)
         {
             windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var key = sources.ContainsKey(from) || !isSubjectToSourceLimit || sources.Count < MaxSources ? from : OtherAddresses;
+            var key = sources.ContainsKey(from) || !isSubjectToMaxSources || sources.Count < MaxSources ? from : OtherAddresses;
             if (!sources.TryGetValue(key, out var source))
             {
                 sources[key] = source = new Source();

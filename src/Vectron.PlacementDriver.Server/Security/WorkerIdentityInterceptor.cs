@@ -9,9 +9,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Prevents a worker from registering or sending heartbeats as another worker. A worker's identity is its Raft address,
-/// which is permanently bound to its id. So a certificate or token can be issued before the worker has an id, and the
-/// driver needs no extra state to check the credential.
+/// Prevents a worker from registering or sending heartbeats as another worker. A worker's certificate or token names
+/// its Raft address, which is permanently bound to the worker's id. The credential does not name the id, so it can be
+/// issued before the worker has one. The driver needs no extra state to check the credential.
 /// </summary>
 internal sealed class WorkerIdentityInterceptor(IReplicationHost replication) : Interceptor
 {

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <item>A flag starts with one or two dashes, and is written as <c>-flag value</c> or <c>-flag=value</c>.</item>
 /// <item><c>--</c> ends the flags.</item>
 /// <item>If a flag is repeated, the last value wins.</item>
-/// <item><c>-flag=</c> sets an empty value. Neither this form nor a switch consumes the next argument.</item>
+/// <item><c>-flag=</c> sets an empty value, and does not consume the next argument.</item>
+/// <item>A switch is a flag that needs no value. It does not consume the next argument either.</item>
 /// <item>A value may begin with a dash or an @.</item>
 /// </list>
 /// </summary>
@@ -57,7 +58,7 @@ internal sealed record CommandLine
         {
             if (!TryParseFlag(args[i], out var flag, out var value))
             {
-                // Two dashes alone end the flags.
+                // Skip the argument "--", which marks the end of the flags.
                 i += args[i] == "--" ? 1 : 0;
                 if (takesOperands || i == args.Count)
                 {

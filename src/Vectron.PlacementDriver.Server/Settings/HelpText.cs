@@ -16,10 +16,11 @@ internal static class HelpText
 
             Usage:
               vectron-placementdriver [-flag value | -flag=value | --flag value | --flag=value]...
-              vectron-placementdriver healthcheck [the same flags]   exit 0 when the node on this machine is ready
+              vectron-placementdriver healthcheck [the same flags]   exits with 0 if the node on this machine is ready
               vectron-placementdriver readmit -grpc-addr HOST:PORT NODE_ID INCARNATION
-                  readmit a node that lost its data directory. That node logs its INCARNATION while it waits. The
-                  command can be sent to any node. Exit 0 if the node is a member again, 1 if not, 2 for a usage error
+                  readmits a node that lost its data directory. That node logs its INCARNATION while it waits to be
+                  readmitted. The command can be sent to any node. It exits with 0 if the node NODE_ID is a member
+                  again, with 1 if not, and with 2 after a usage error
             {OfflineCommands.Usage}
 
             Each setting can also be given as an environment variable or in the section "{NodeSettings.Section}" of

@@ -73,7 +73,8 @@ internal static partial class IgnoredSettings
             : NodeSettings.All.FirstOrDefault(setting => Spelling.IsClose(name, setting.Variable));
     }
 
-    // Kubernetes sets these variables for every service in the namespace, and the service may be called vectron-pd.
+    // Kubernetes sets variables for every service in the namespace. For a service named vectron-pd, they look like this
+    // program's settings (for example, VECTRON_PD_SERVICE_HOST).
     private static bool IsKubernetesServiceVariable(string name, string value) =>
         ServiceLinkRegex().IsMatch(name) || (name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal));
 

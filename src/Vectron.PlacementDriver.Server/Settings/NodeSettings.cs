@@ -30,7 +30,7 @@ internal static class NodeSettings
         "data-dir", "pd-data", "Directory for the log and snapshots; the node uses node-<id> inside it.");
 
     public static readonly Setting HttpAddr = new(
-        "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); the value none turns it off. If the default address is in use, the node runs without HTTP.");
+        "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); 'none' turns HTTP off. If the default address is in use, the node runs without HTTP.");
 
     public static readonly Setting AdvertiseGrpcAddr = new(
         "advertise-grpc-addr", "", "Address to advertise to clients (default: -grpc-addr).");
@@ -102,7 +102,7 @@ internal static class NodeSettings
         "shutdown-timeout", "8s", "Time to finish calls and transfer leadership when asked to stop.");
 
     public static readonly Setting BackupDir = new(
-        "backup-dir", "", "Directory for scheduled backups of the placement; none are taken without it.");
+        "backup-dir", "", "Directory for scheduled backups of the driver's state; none are taken without it.");
 
     public static readonly Setting BackupInterval = new("backup-interval", "1h", "Time between two scheduled backups.");
 

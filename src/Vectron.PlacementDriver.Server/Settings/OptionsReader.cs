@@ -59,6 +59,8 @@ internal static class OptionsReader
             BackupDirectory = reader.ReadOptionalPath(NodeSettings.BackupDir),
             BackupInterval = reader.ReadDuration(NodeSettings.BackupInterval, Seconds(1), Seconds(2_592_000)),
             BackupKeep = reader.ReadInt(NodeSettings.BackupKeep, 2, 10_000),
+
+            // The settings that a new cluster starts with. An existing cluster ignores them.
             Seed = ReadInitialClusterSettings(reader),
         };
         new SettingsValidator(values, errors).Validate(options, reader.ReadBool(NodeSettings.Insecure));
@@ -67,9 +69,9 @@ internal static class OptionsReader
 
     private static ClusterSettings ReadInitialClusterSettings(SettingReader reader) => new()
     {
-        ShardsPerCollection = reader.ReadIntFromGoVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection)
+        ShardsPerCollection = reader.ReadIntFromGoDriverEnvironmentVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection)
             ?? reader.ReadInt(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
-        ReplicationFactor = reader.ReadIntFromGoVariable(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustBeOdd: true)
+        ReplicationFactor = reader.ReadIntFromGoDriverEnvironmentVariable(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustBeOdd: true)
             ?? reader.ReadInt(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor),
         UnhealthyAfterMs = (long)reader.ReadDuration(NodeSettings.UnhealthyAfter, Seconds(1), Seconds(3_600)).TotalMilliseconds,
         DownAfterMs = (long)reader.ReadDuration(NodeSettings.DownAfter, Seconds(1), Seconds(86_400)).TotalMilliseconds,

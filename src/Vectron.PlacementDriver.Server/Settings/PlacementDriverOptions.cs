@@ -19,8 +19,8 @@ internal sealed record PlacementDriverOptions
     public required HostPort? HttpListen { get; init; }
 
     /// <summary>
-    /// Whether <see cref="HttpListen"/> is the default, on localhost. If the default address is in use, the node runs
-    /// without HTTP.
+    /// True if no HTTP address was configured, so that <see cref="HttpListen"/> is the default address on localhost. If
+    /// that address is in use, the node runs without HTTP.
     /// </summary>
     public bool HttpIsOptional { get; init; }
 

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>Collects everything that is wrong with the settings, so that a single start reports all errors.</summary>
+/// <summary>Collects all errors in the settings, so that the node can report them together at startup.</summary>
 internal sealed class SettingErrors
 {
     private readonly List<string> lines = [];

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>Parses setting values. An invalid value is reported as an error and replaced with a harmless placeholder.</summary>
 internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 {
-    private const string DurationFormatDescription = "a duration such as 500ms, 1.5s, 5m or 1h30m (a bare number means milliseconds)";
+    private const string DurationFormatDescription = "durations are written like 500ms, 1.5s, 5m or 1h30m, and a bare number means milliseconds";
 
     // Stands in for an address that could not be read, so that the remaining checks can run.
     private static readonly HostPort PlaceholderAddress = new("localhost", 0);
@@ -40,10 +40,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 
     /// <summary>
     /// Reads a setting from the environment variable that the original Go driver uses. Returns null if the setting was
-    /// given explicitly, or if the variable is unset or invalid. An invalid value causes only a warning, because it
-    /// does not prevent the Go driver from starting either.
+    /// given explicitly, or if the variable is unset or invalid. An invalid value causes only a warning, because the
+    /// Go driver also starts with such a value.
     /// </summary>
-    public int? ReadIntFromGoVariable(Setting setting, int min, int max, bool mustBeOdd = false)
+    public int? ReadIntFromGoDriverEnvironmentVariable(Setting setting, int min, int max, bool mustBeOdd = false)
     {
         if (values.FindGoValue(setting) is not { } text)
         {
@@ -70,7 +70,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             return duration;
         }
 
-        errors.Add(values[setting], $"must be {DurationFormatDescription} from {GetText(min)} to {GetText(max)}");
+        errors.Add(values[setting], $"must be a duration from {GetText(min)} to {GetText(max)} ({DurationFormatDescription})");
         return min;
     }
 
@@ -159,7 +159,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     /// <summary>Reads a path; returns null if the value is empty.</summary>
     public string? ReadOptionalPath(Setting setting) => values[setting].Text.Length == 0 ? null : ReadPath(setting);
 
-    /// <summary>Reads the TLS file paths; returns null if none is set. Setting only some is an error.</summary>
+    /// <summary>Reads the three TLS file paths; returns null if none is set. If one is set, all must be.</summary>
     public TlsFiles? ReadTlsFiles(Setting certificate, Setting key, Setting authorities)
     {
         Setting[] tlsSettings = [certificate, key, authorities];

@@ -73,7 +73,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             var (setting, address) = listeners[i];
             if (!address.IsLoopback && options.Tls is null && !isInsecure)
             {
-                AddError(setting, "accepts plain text from other machines: set -tls-cert, -tls-key and -tls-ca, set -insecure if the network is trusted, or use localhost");
+                AddError(setting, "accepts plain text from other machines: turn on TLS (-tls-cert, -tls-key and -tls-ca), use localhost, or set -insecure if the network is trusted");
             }
 
             foreach (var (other, _) in listeners.Take(i).Where(earlier => address.Port != 0 && earlier.Address.Overlaps(address)))
@@ -121,7 +121,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             AddError(
                 NodeSettings.InitialMembers,
-                $"has {members.Length} members; 1, 3 and 5 are supported: an even number tolerates no more failures than the odd number below it");
+                $"has {members.Length} members, but must have 1, 3 or 5: an even number tolerates no more failures than the odd number below it");
         }
 
         foreach (var duplicates in members.GroupBy(member => member.NodeId).Where(group => group.Count() > 1))

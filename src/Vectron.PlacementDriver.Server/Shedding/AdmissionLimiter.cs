@@ -55,7 +55,8 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     public bool IsShedding => limit != int.MaxValue;
 
     /// <summary>
-    /// Returns the status with which to refuse a new call; null to admit it. Bulk operations get half the limit.
+    /// Returns the status with which to refuse a new call, or null if the call is admitted. Bulk calls can be retried
+    /// later, so they are refused as soon as the number of calls in flight reaches half the limit.
     /// </summary>
     public EncodedStatus? FindRefusal(bool isBulk)
     {

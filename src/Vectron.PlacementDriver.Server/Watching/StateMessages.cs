@@ -42,7 +42,7 @@ internal static class StateMessages
         view.Replicas = worker.Shards.Count;
         view.RetiringReplicas = worker.RetiringShards.Count;
 
-        // A shard that the worker runs but was never assigned; 0 for none.
+        // A shard that is running on the worker, although it was never assigned to that worker; 0 for none.
         view.StrangeShardId = worker.StrangeShardId;
 
         // Whether the worker reports a state newer than the driver's.

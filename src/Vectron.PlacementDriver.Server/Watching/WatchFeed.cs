@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// The latest changes of the state, in order, shared by all watchers. The changes made by one log entry form a step,
-/// which is kept only if watchers can see any of them. The feed holds a limited number of changes. A watcher that needs
-/// a change that was already dropped must receive a full snapshot instead.
+/// The latest changes of the state, in order, shared by all watchers. The changes made by one log entry form a step.
+/// A step is kept only if at least one of its changes is visible to watchers. The feed holds a limited number of
+/// changes. A watcher that needs a change that was already dropped must receive a full snapshot instead.
 /// </summary>
 internal sealed class WatchFeed
 {
@@ -67,8 +67,8 @@ internal sealed class WatchFeed
 
             var next = node is null ? steps.First : node.Next;
 
-            // A watcher cannot resume from a revision that is too old, too new, or in the middle of a log entry. In the
-            // last case, no state was ever published at that revision.
+            // A watcher cannot resume from a revision that is too old or too new. Nor can it resume from a revision in
+            // the middle of a log entry, because no state was ever published at such a revision.
             var needsSnapshot = revision < oldestRevision || revision > latestState.Revision || next?.Value.Changes.FromRevision < revision;
             return new WatchLookup(needsSnapshot, needsSnapshot ? [] : GetStepsFrom(next), latestState, changeSignal.Task);
         }

@@ -20,7 +20,8 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     public bool IsFiltered => Collection.Length > 0 || WorkerId != 0;
 
     /// <summary>
-    /// Provides each shard's health for snapshots of the whole state. Null if the watcher did not ask for health.
+    /// Provides each shard's health; null if the watcher did not ask for it. Health is sent only in snapshots, and only
+    /// if the watcher sees the whole state.
     /// </summary>
     public HealthReportCache? Health { get; init; }
 

@@ -12,10 +12,14 @@ internal interface IDriver
     /// <param name="onCompleted">Receives the result, immediately or later, on the timeline's thread.</param>
     void Send(IMessage request, Action<DriverCallResult> onCompleted);
 
-    /// <summary>Changes one of the cluster's settings, or asks the user to do so.</summary>
+    /// <summary>
+    /// Changes one of the cluster's settings. If the driver is a real process, the user is asked to make the change.
+    /// </summary>
     void ChangeSetting(string setting, long value);
 
-    /// <summary>Applies a fault to the driver, or asks the user to do so.</summary>
+    /// <summary>
+    /// Applies a fault to the driver. If the driver is a real process, the user is asked to cause the fault.
+    /// </summary>
     /// <param name="fault">The fault.</param>
     /// <param name="duration">How long the driver is down, if the fault causes an outage.</param>
     void InjectFault(DriverFault fault, TimeSpan duration);

@@ -44,7 +44,8 @@ internal sealed class SimulatedGateway(
     public void Fill(string collection, int vectorsPerShard, Action onCompleted) => Fill(collection, vectorsPerShard, [], onCompleted);
 
     /// <summary>
-    /// Generates load: every second, writes a vector, reads a vector, and runs a single-shard and a fan-out search.
+    /// Generates load. Every second, the gateway writes a vector, reads a vector, and runs two searches: one on a
+    /// single shard and one on all shards.
     /// </summary>
     public void GenerateLoad()
     {
@@ -70,7 +71,7 @@ internal sealed class SimulatedGateway(
 
     /// <summary>
     /// Reads back every tracked vector, using the driver's current routes. A worker may learn a new epoch a few seconds
-    /// after the gateway, so reads that are refused as stale are retried for a while.
+    /// later than the gateway does, so reads that are refused for a stale epoch are retried for a while.
     /// </summary>
     /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
     public void ReadAll(Action<int, int> onCompleted) => ReadAll([.. collections], 0, (0, 0), MaxReadRetries, onCompleted);

@@ -29,7 +29,7 @@ internal sealed class ReplayCommand
     private readonly Option<string> route = new("--route")
     {
         Description = "first: use one node until it fails, as workers and gateways do; round-robin: use the next node for each call; "
-            + "each: send writes round-robin and reads to every node",
+            + "each: like round-robin, but send each read to every node",
         DefaultValueFactory = _ => "first",
     };
 
@@ -40,7 +40,7 @@ internal sealed class ReplayCommand
 
     private readonly Option<string> httpAddress = new("--http-address")
     {
-        Description = "The nodes' HTTP addresses, separated by commas, to compare their states at the end",
+        Description = "The nodes' HTTP addresses, separated by commas. If given, the nodes' states are compared at the end",
     };
 
     private readonly Option<int> lookups = new("--lookups")

@@ -41,6 +41,7 @@ internal static class ScenarioSummary
         ("replicas_made_anew", report.Moves),
         ("least_possible", report.MinimumMoves),
         ("needed_data_deleted", report.Tally.UnsafeDeletions),
+        // The number of instructions to bootstrap a group a second time or with the wrong members.
         ("double_bootstraps", report.Tally.DoubleBootstraps),
         ("members_removed", report.Tally.RemovedMembers),
         ("failed_changes", report.Tally.FailedChanges),

@@ -50,8 +50,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>
-    /// Announces that a collection is about to be created, because responses to other callers may show the new
-    /// collection before the creation is acknowledged.
+    /// Announces that a collection is about to be created. The checks need to know this in advance, because responses
+    /// to other callers may show the new collection before the creation is acknowledged.
     /// </summary>
     public void Announce(CreateCollectionRequest request)
     {
@@ -118,8 +118,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>
-    /// Records that a collection exists. Does nothing if newer information about the collection arrived during the
-    /// call.
+    /// Records that a collection exists. Does nothing if newer information about the collection arrived while the call
+    /// to the driver was in progress.
     /// </summary>
     /// <param name="expectedVersion">The collection's <see cref="GetCollectionVersion"/> at the time the call was sent.</param>
     /// <param name="status">The driver's response.</param>
@@ -140,8 +140,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>
-    /// Records that a collection does not exist. Does nothing if newer information about the collection arrived during
-    /// the call.
+    /// Records that a collection does not exist. Does nothing if newer information about the collection arrived while
+    /// the call to the driver was in progress.
     /// </summary>
     /// <param name="expectedVersion">The collection's <see cref="GetCollectionVersion"/> at the time the call was sent.</param>
     /// <param name="collection">The collection's name.</param>

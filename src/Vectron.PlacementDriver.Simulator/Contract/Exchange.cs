@@ -35,7 +35,8 @@ internal sealed record Exchange
 
     /// <summary>
     /// The value of <see cref="ObservedCluster.DeletionCount"/> when the call was sent. The response need not reflect
-    /// later deletions. By default it must reflect all deletions, which suits runs that make one call at a time.
+    /// later deletions. The default value treats every deletion as earlier than the call, which suits runs that make
+    /// one call at a time.
     /// </summary>
     public int DeletionCountAtSend { get; init; } = int.MaxValue;
 

@@ -10,7 +10,8 @@ internal interface IContractCheck
     string Rule { get; }
 
     /// <summary>
-    /// Returns the breaches in a response. The result is empty if the response is correct or the rule does not apply.
+    /// Checks a response and describes each breach of the rule. The result is empty if the response is correct or the
+    /// rule does not apply.
     /// </summary>
     /// <param name="exchange">The call and its response.</param>
     /// <param name="cluster">What was known about the cluster before this response.</param>

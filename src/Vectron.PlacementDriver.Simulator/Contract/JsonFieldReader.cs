@@ -69,7 +69,7 @@ internal readonly struct JsonFieldReader(JsonElement element, string path, Immut
                 || member.Value.ValueKind != JsonValueKind.String)
             {
                 problems.Add(
-                    $"{path}.{name} has {member.Name}: {member.Value.GetRawText()}, not a worker id and address");
+                    $"{path}.{name} maps '{member.Name}' to {member.Value.GetRawText()}, but must map worker ids to addresses");
             }
             else if (!addresses.TryAdd(id, member.Value.GetString()!))
             {
@@ -102,7 +102,7 @@ internal readonly struct JsonFieldReader(JsonElement element, string path, Immut
             return number;
         }
 
-        problems.Add($"{path}.{name} holds {value.GetRawText()}, not an unquoted, unsigned 64-bit integer");
+        problems.Add($"{path}.{name} holds {value.GetRawText()}, which is not an unsigned 64-bit integer without quotes");
         return 0;
     }
 

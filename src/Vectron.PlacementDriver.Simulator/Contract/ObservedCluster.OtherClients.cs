@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <content>
 /// Handles collections that other clients create and delete during a run. If a shard unexpectedly appears in an
-/// assignment list or disappears from the list, the run asks the driver about the shard's collection. The driver's
-/// response takes precedence, because it is newer than the list.
+/// assignment list or disappears from the list, the simulator asks the driver about the shard's collection. The
+/// driver's response takes precedence, because it is newer than the list.
 /// </content>
 internal sealed partial class ObservedCluster
 {
@@ -16,8 +16,8 @@ internal sealed partial class ObservedCluster
     public int DeletionCount { get; private set; }
 
     /// <summary>
-    /// Returns how many times the driver has reported that the collection does or does not exist. If this number
-    /// changes during a call, that call's response may be outdated.
+    /// Returns a counter that grows each time the driver reports whether the collection exists. If the counter changes
+    /// during a call, that call's response may be outdated.
     /// </summary>
     public int GetCollectionVersion(string name) => versions.GetValueOrDefault(name);
 
@@ -92,9 +92,9 @@ internal sealed partial class ObservedCluster
         && collection.Dimension == item.Dimension
         && collection.Distance == item.Distance;
 
-    // Records each shard's epoch from before the deletion. The last epoch that GetCollectionStatus returned is always
-    // such an epoch. An epoch from an assignment list is not safe to use, because the deletion may already have
-    // raised it.
+    // Records the epoch that each shard had before the deletion. This uses the highest epoch that GetCollectionStatus
+    // returned, which always predates the deletion. An epoch from an assignment list is not safe to use, because the
+    // deletion may already have raised it.
     private void MarkShardsDeleted(IReadOnlyCollection<ulong> shards)
     {
         if (shards.Count == 0)

@@ -195,7 +195,8 @@ internal sealed partial class ObservedCluster
 
     private void RecordStatus(GetCollectionStatusResponse status)
     {
-        // Shard ids are never reused, so this is a late response from before the deletion.
+        // Ignore a response that lists a deleted shard. Shard ids are never reused, so such a response must have been
+        // created before the deletion.
         if (status.Shards.Any(shard => DeletedShards.ContainsKey(shard.ShardId)))
         {
             return;

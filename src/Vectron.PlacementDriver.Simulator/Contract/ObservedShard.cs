@@ -18,8 +18,8 @@ internal sealed class ObservedShard(ulong id, string collection, KeyRange range)
     public ulong Epoch { get; set; }
 
     /// <summary>
-    /// The highest epoch returned by GetCollectionStatus, or 0. Deleting a collection raises its shards' epochs, but
-    /// this value never includes that increase.
+    /// The highest epoch returned by GetCollectionStatus, or 0. Deleting the collection raises the shard's epoch, but
+    /// this value is always from before the deletion.
     /// </summary>
     public ulong HighestStatusEpoch { get; set; }
 

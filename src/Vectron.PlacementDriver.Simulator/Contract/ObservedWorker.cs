@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAddress, bool isSearchOnly)
 {
     /// <summary>
-    /// After this much silence, the driver must consider a worker dead. The limit covers the 30 s timeout, plus another
-    /// 30 s after a leader change.
+    /// After this much silence, the driver must consider a worker dead. The limit covers the driver's 30 s heartbeat
+    /// timeout, another 30 s in case the driver's leader changes, and a 5 s margin.
     /// </summary>
     public static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(65);
 

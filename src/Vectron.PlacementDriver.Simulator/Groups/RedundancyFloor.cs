@@ -2,11 +2,11 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// The minimum number of live, complete replicas that the driver must keep for a shard. The minimum is the number of
-/// replicas that the shard had, minus the replicas lost to faults.
+/// replicas that the shard had when its membership was last stable, minus the replicas lost to faults since then.
 /// </summary>
 /// <remarks>
 /// During a move a shard has one extra replica, which must not raise the minimum. The minimum therefore rises only
-/// after five minutes without membership changes, and never above the member count rounded down to an odd number.
+/// after five minutes without membership changes. It never rises above the member count, rounded down to an odd number.
 /// </remarks>
 internal sealed class RedundancyFloor
 {
@@ -23,7 +23,7 @@ internal sealed class RedundancyFloor
     /// <summary>Lowers the minimum after a replica was lost, whatever the reason.</summary>
     public void RecordReplicaLoss(int completeReplicas) => MinCompleteReplicas = Math.Min(MinCompleteReplicas, completeReplicas);
 
-    /// <summary>Raises the minimum if the members have not changed for long enough.</summary>
+    /// <summary>Raises the minimum if the membership has been stable for <see cref="QuietPeriod"/>.</summary>
     /// <returns>The time at which to call this method again; <see cref="DateTimeOffset.MaxValue"/> if not needed.</returns>
     public DateTimeOffset RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
     {

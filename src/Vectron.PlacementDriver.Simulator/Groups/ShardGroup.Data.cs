@@ -13,7 +13,7 @@ internal sealed partial class ShardGroup
 
     private readonly List<VectorWrite> log = [];
 
-    // The position of the newest entry of each key.
+    // For each vector key, the position in the log of its newest entry.
     private readonly Dictionary<ulong, int> latestPositionByKey = [];
 
     /// <summary>The number of entries in the log.</summary>

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
-    private readonly Dictionary<ShardGroup, int> copiedEntries = [];
+    private readonly Dictionary<ShardGroup, int> copyPositionByOrigin = [];
     private readonly List<ShardGroup> successors = [];
     private ImmutableArray<ShardGroup> origins = [];
     private KeyRange range;
@@ -23,8 +23,9 @@ internal sealed partial class ShardGroup
     public ulong SealedEpoch { get; private set; }
 
     /// <summary>
-    /// Whether the group's data can be deleted safely. This is true if the group is sealed and its successors have all
-    /// its data, or if it holds only copies of data that its origins still have.
+    /// Whether the group's data can be deleted safely. This is true if the group is superseded, which means that it is
+    /// sealed and its successors have all its data. It is also true if the group holds only copies of data that its
+    /// origins still have.
     /// </summary>
     public bool IsRedundant => wasAbandoned
         || IsSuperseded
@@ -55,12 +56,12 @@ internal sealed partial class ShardGroup
         (origins, range) = (originGroups, keyRange);
         foreach (var origin in originGroups)
         {
-            copiedEntries[origin] = 0;
+            copyPositionByOrigin[origin] = 0;
             origin.successors.Add(this);
         }
     }
 
-    /// <summary>Seals the group against writes, or reopens it if the epoch is 0. Fails without a quorum.</summary>
+    /// <summary>Seals the group, or unseals it if the given epoch is 0. Returns false without a quorum.</summary>
     public bool TrySeal(ulong epoch)
     {
         if (!CanCommit)
@@ -95,7 +96,7 @@ internal sealed partial class ShardGroup
         wasAbandoned |= !wasDeletedAsSuperseded && IsRedundant;
     }
 
-    private bool HasCopiedAllEntriesOf(ShardGroup origin) => copiedEntries.TryGetValue(origin, out var entries) && entries == origin.log.Count && initialCopyEndsAt is not null;
+    private bool HasCopiedAllEntriesOf(ShardGroup origin) => copyPositionByOrigin.TryGetValue(origin, out var entries) && entries == origin.log.Count && initialCopyEndsAt is not null;
 
     private void CopyFromOrigins(DateTimeOffset now)
     {
@@ -107,12 +108,12 @@ internal sealed partial class ShardGroup
         initialCopyEndsAt ??= now + timings.CatchUpTime;
         foreach (var origin in origins.Where(origin => now >= initialCopyEndsAt && origin.CanCommit))
         {
-            foreach (var entry in origin.log.Skip(copiedEntries[origin]).Where(entry => range.Contains(entry.Key)))
+            foreach (var entry in origin.log.Skip(copyPositionByOrigin[origin]).Where(entry => range.Contains(entry.Key)))
             {
                 Append(entry);
             }
 
-            copiedEntries[origin] = origin.log.Count;
+            copyPositionByOrigin[origin] = origin.log.Count;
         }
     }
 }

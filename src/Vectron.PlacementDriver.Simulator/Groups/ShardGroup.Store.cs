@@ -9,7 +9,9 @@ internal sealed partial class ShardGroup
     /// <summary>The vectors in a replica's store.</summary>
     public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding([.. GetMissingEntries(workerId)]);
 
-    /// <summary>Returns the vectors in a copy that applied only the log entries from the given position on.</summary>
+    /// <summary>
+    /// Returns the vectors that a copy would hold if it had missed all log entries before the given position.
+    /// </summary>
     public StoredVector[] GetVectorsWrittenSince(int position) => GetVectorsExcluding([new LogGap(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>

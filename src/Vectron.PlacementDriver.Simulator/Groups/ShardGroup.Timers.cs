@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>Simulates the processes that take time in a group: elections and catching up.</summary>
+/// <summary>Simulates a group's activities that take time: elections and catching up.</summary>
 internal sealed partial class ShardGroup
 {
     /// <summary>Applies all events that are due.</summary>

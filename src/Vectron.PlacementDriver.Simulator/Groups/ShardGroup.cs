@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// Models the parts of a shard's Raft group that matter to the driver: the members, which of them are running and have
-/// the data, and the leader. Events that are due are applied before each access, and the seed decides who wins an
-/// election. Not thread-safe; <see cref="ShardGroups"/> adds the locking.
+/// the data, and the leader. Before each access, the group applies any timed events that are due. The random seed
+/// decides who wins an election. Not thread-safe; <see cref="ShardGroups"/> adds the locking.
 /// </summary>
 internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers, ulong seed, GroupTimings timings)
@@ -142,9 +142,9 @@ internal sealed partial class ShardGroup(
     /// <param name="workerId">Worker id.</param>
     /// <param name="address">The worker's Raft address.</param>
     /// <param name="epoch">
-    /// The epoch of the assignment list that requests the change, or 0 for a request made now. The request is checked
-    /// against the state that the group had when a worker first saw that epoch, because the driver could not know
-    /// about later events.
+    /// The epoch of the assignment list that requests the change. The request is checked against the state that the
+    /// group had when a worker first saw that epoch, because the driver could not know about later events. Pass 0 to
+    /// check the request against the group's current state.
     /// </param>
     /// <param name="now">The current time.</param>
     public GroupChangeResult TryAddMember(ulong workerId, string address, ulong epoch, DateTimeOffset now)
@@ -188,7 +188,7 @@ internal sealed partial class ShardGroup(
         Members = Members.Remove(workerId);
         var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
         var problem = wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas
-            ? $"shard {shardId} lost its replica {workerId} and has only {remainingComplete} complete replica(s) left instead of {redundancyFloor.MinCompleteReplicas}"
+            ? $"shard {shardId} lost its replica on worker {workerId} and has only {remainingComplete} complete replica(s) left instead of {redundancyFloor.MinCompleteReplicas}"
             : remainingComplete < InitialMembers.Count && IsIrreplaceableCopy(workerId) ? $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member" : null;
         redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
         OnMembershipChanged(now);

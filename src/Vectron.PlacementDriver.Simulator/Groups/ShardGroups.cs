@@ -18,7 +18,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     private readonly SortedSet<string> deletedCollections = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// The shards that have lost data: their group has formed, but some data is missing from every member's disk.
+    /// The shards that have lost data: their group has formed, but some of its data is not on any member's disk.
     /// </summary>
     public ImmutableArray<ulong> ShardsWithDataLoss
     {
@@ -119,7 +119,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     }
 
     /// <summary>
-    /// Announces that a collection is about to be created. The data of its new groups must not be lost.
+    /// Announces that a collection is about to be created. The data of its new groups counts as needed, even if a
+    /// collection with the same name was deleted earlier.
     /// </summary>
     public void AnnounceCreation(string collection)
     {
@@ -131,7 +132,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>
     /// Records that a collection exists, possibly under the name of a deleted collection. The data of its new groups
-    /// must not be lost, but the given shards of the deleted collection are no longer needed.
+    /// counts as needed, but the given shards of the deleted collection are no longer needed.
     /// </summary>
     public void RecordCollectionExists(string collection, IEnumerable<ulong> formerShardIds)
     {
@@ -158,15 +159,14 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public void RecordEpochSeen(ulong shardId, ulong epoch) => WithGroup(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
 
     /// <summary>
-    /// Adds a member through the leader. The epoch identifies the assignment list that requested the change, and so
-    /// tells when the request was made. If the epoch is 0, the current time is used.
+    /// Adds a member through the leader. The epoch is the shard epoch in the assignment that requested the change. The
+    /// request counts as made when a worker first saw that epoch. If the epoch is 0, it counts as made now.
     /// </summary>
     public GroupChangeResult TryAddMember(ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
 
     /// <summary>
-    /// Removes a member through the leader. The epoch identifies the assignment list that requested the change, and so
-    /// tells when the request was made. If the epoch is 0, the current time is used.
+    /// Removes a member through the leader. The epoch has the same meaning as in <see cref="TryAddMember"/>.
     /// </summary>
     public GroupChangeResult TryRemoveMember(ulong shardId, ulong leader, ulong workerId, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) =>

@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>The finalizer of SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, 2014).</summary>
+/// <summary>
+/// The bit-mixing function of SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, 2014).
+/// </summary>
 internal static class SplitMix
 {
     /// <summary>Returns a pseudorandom number that depends only on the given value.</summary>

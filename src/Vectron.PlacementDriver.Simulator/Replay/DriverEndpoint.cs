@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
 /// A connection to one node. It bypasses the client library, because a replay must send exactly the recorded calls and
-/// see every status.
+/// see the gRPC status of every call.
 /// </summary>
 internal sealed class DriverEndpoint : IDisposable
 {

@@ -13,8 +13,8 @@ internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
     /// <param name="addresses">host:port of each node's HTTP listener.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <returns>
-    /// One state per address, in the same order. All states have the same index, unless the nodes did not converge in
-    /// time.
+    /// One state per address, in the same order. The states of all reachable nodes have the same index, unless those
+    /// nodes did not converge in time.
     /// </returns>
     public async Task<ImmutableArray<NodeState>> ReadAsync(
         ImmutableArray<string> addresses, CancellationToken cancellationToken)

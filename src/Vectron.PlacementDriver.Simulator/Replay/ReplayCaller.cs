@@ -13,7 +13,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     private readonly long startTimestamp = time.GetTimestamp();
     private int nodeIndex;
 
-    /// <summary>The nodes, in the order of the options.</summary>
+    /// <summary>The nodes, in the same order as <see cref="ReplayOptions.Addresses"/>.</summary>
     public ImmutableArray<DriverEndpoint> Endpoints { get; } =
         [.. options.Addresses.Select(address => new DriverEndpoint(address, time))];
 

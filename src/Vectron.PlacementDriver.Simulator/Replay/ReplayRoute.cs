@@ -9,6 +9,6 @@ internal enum ReplayRoute
     /// <summary>Use the next address for each call.</summary>
     RoundRobin,
 
-    /// <summary>Send writes round-robin, and send each read to every address.</summary>
+    /// <summary>Use the next address for each write, and send each read to every address.</summary>
     Each,
 }

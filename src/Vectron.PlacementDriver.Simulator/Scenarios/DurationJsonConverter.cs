@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
 /// <summary>
-/// Converts durations in scenario files. The format is that of the command line, and <c>0s</c> is also allowed.
+/// Converts durations in scenario files. They are written as on the command line, except that <c>0s</c> is allowed.
 /// </summary>
 internal sealed class DurationJsonConverter : JsonConverter<TimeSpan>
 {

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 internal static class MinimumMoves
 {
     /// <summary>
-    /// Every replica on an unusable worker must be replaced, and every usable worker must reach its even share. One
-    /// move can serve both purposes, so the result is the larger of the two counts.
+    /// Counts the moves needed to replace every replica on an unusable worker, and the moves needed to bring every
+    /// usable worker up to its even share. One move can serve both purposes, so the result is the larger count.
     /// </summary>
     /// <param name="initialReplicaCounts">
     /// How many replicas each worker held before the scenario's first step. The key is the worker's number.

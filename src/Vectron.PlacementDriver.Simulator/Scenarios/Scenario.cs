@@ -61,7 +61,9 @@ internal sealed record Scenario
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int Vectors { get; init; } = 150;
 
-    /// <summary>Messages lost per thousand between workers and driver, in each direction; 0 to 900.</summary>
+    /// <summary>
+    /// How many of every 1,000 messages between the workers and the driver are lost, in each direction; 0 to 900.
+    /// </summary>
     public int LossPerMille { get; init; }
 
     /// <summary>The steps, in time order.</summary>

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>The state that the cluster must reach at the end of a scenario.</summary>
 internal sealed record ScenarioEndState
 {
-    /// <summary>The time allowed after the last step to reach the final state.</summary>
+    /// <summary>How long the cluster may take to reach the final state, counted from the last step.</summary>
     public TimeSpan Within { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>How long the final state must last without further moves.</summary>

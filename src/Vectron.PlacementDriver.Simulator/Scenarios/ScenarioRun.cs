@@ -201,7 +201,7 @@ internal sealed class ScenarioRun
     private string? FindSafetyViolation() => Cluster switch
     {
         { Tally.UnsafeDeletions: > 0 } => "a worker deleted data that was still needed",
-        { Tally.DoubleBootstraps: > 0 } => "the driver asked to bootstrap a shard group twice",
+        { Tally.DoubleBootstraps: > 0 } => "the driver told a worker to bootstrap a shard group a second time or with the wrong members",
         _ when Cluster.Gateway.Requests.GetCount(RequestOutcome.WrongAnswer) > 0 => "a written vector was not found on the worker that the driver routed to",
         { Problems.Count: > 0 } => "the driver gave a worker an invalid instruction",
         { Inspector.BreachCount: > 0 } => "the driver broke its contract",
@@ -228,7 +228,7 @@ internal sealed class ScenarioRun
         {
             missedGoals = [string.Create(
                 CultureInfo.InvariantCulture,
-                $"requests refused as impossible: {Cluster.RefusalCount}, expected {refusals}")];
+                $"drain requests that the driver refused: {Cluster.RefusalCount}, expected {refusals}")];
         }
 
         Report = new ScenarioReport

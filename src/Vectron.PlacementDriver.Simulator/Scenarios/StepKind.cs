@@ -35,8 +35,8 @@ internal enum StepKind
     Stall,
 
     /// <summary>
-    /// Makes the workers' leader replicas hang, forever or for the step's duration. Heartbeats continue, but
-    /// writes time out.
+    /// Makes replicas on the workers hang, forever or for the step's duration. Only replicas that are shard leaders are
+    /// affected. Heartbeats continue, but writes time out.
     /// </summary>
     Hang,
 
@@ -61,6 +61,6 @@ internal enum StepKind
     /// <summary>Changes one of the driver's settings.</summary>
     Set,
 
-    /// <summary>Applies a fault to the driver.</summary>
+    /// <summary>Simulates a fault in the driver, such as the loss of its leader.</summary>
     Driver,
 }

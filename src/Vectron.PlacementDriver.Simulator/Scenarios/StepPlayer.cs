@@ -94,7 +94,8 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             cluster.Inspector.Announce(request);
             SendWithRetries(request, deleteResult =>
             {
-                // A split may have created more shards in the meantime.
+                // A split may have created more shards in the meantime. This call marks them as deleted too, even
+                // though the list is empty.
                 cluster.Groups.RecordShardsDeleted(name, []);
                 return deleteResult.Status is StatusCode.OK or StatusCode.NotFound;
             });

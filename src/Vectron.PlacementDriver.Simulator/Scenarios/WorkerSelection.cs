@@ -8,7 +8,7 @@ internal static class WorkerSelection
 {
     private const string ZonePrefix = "zone:";
 
-    /// <summary>Returns the numbers of the selected workers in ascending order.</summary>
+    /// <summary>Returns each selected worker's 1-based number, in ascending order.</summary>
     /// <exception cref="FormatException">The text is malformed, or selects workers that do not exist.</exception>
     public static ImmutableArray<int> Parse(Scenario scenario, string text)
     {
@@ -23,7 +23,7 @@ internal static class WorkerSelection
         };
         return selected.IsEmpty || selected[0] < 1 || selected[^1] > allNumbers.Count()
             ? throw new FormatException(
-                $"workers is '{text}', must be numbers from 1 to {allNumbers.Count()}, 'zone:NAME', 'all' or 'spare'")
+                $"the workers field is '{text}', but must be numbers from 1 to {allNumbers.Count()}, 'zone:NAME', 'all' or 'spare'")
             : selected;
     }
 
@@ -35,6 +35,6 @@ internal static class WorkerSelection
             && int.TryParse(bounds[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last)
             && first <= last
                 ? Enumerable.Range(first, last - first + 1)
-                : throw new FormatException($"'{part}' in workers must be a number or a range like 3-5");
+                : throw new FormatException($"'{part}' in the workers field must be a number or a range like 3-5");
     }
 }

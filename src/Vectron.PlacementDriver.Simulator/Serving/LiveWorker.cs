@@ -18,7 +18,7 @@ public sealed class LiveWorker : IAsyncDisposable
     private WorkerListener? listener;
     private BackgroundLoop? heartbeatLoop;
 
-    /// <summary>Creates a worker that does not run yet. It gets its addresses when it first starts.</summary>
+    /// <summary>Creates a worker without starting it. It gets its addresses when it first starts.</summary>
     internal LiveWorker(WorkerProfile profile, ShardGroups groups, PlacementDriverClient driver, TimeProvider time)
     {
         (this.groups, this.driver, this.time) = (groups, driver, time);
@@ -65,7 +65,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>Stops the worker and keeps its disk. Calls fail with UNAVAILABLE from now on.</summary>
     public async Task StopAsync()
     {
-        // Wait for a heartbeat in flight, so that it cannot arrive after the next start.
+        // Let any heartbeat in flight finish first, so that it cannot arrive after the worker has restarted.
         await heartbeatLock.WaitAsync();
         lock (gate)
         {
@@ -110,7 +110,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// </summary>
     public void CopyStoreFrom(LiveWorker source)
     {
-        Require(!IsRunning && !source.IsRunning, $"and source worker {source.Id} must both be stopped");
+        Require(!IsRunning && !source.IsRunning, $"cannot copy the store of worker {source.Id} until both workers are stopped");
         foreach (var shardId in worker.Disk.Directories.Keys)
         {
             groups.CopyStoreFromDonor(shardId, Id, source.Id);

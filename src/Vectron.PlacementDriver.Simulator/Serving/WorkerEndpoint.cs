@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// <param name="worker">The worker.</param>
 /// <param name="gate">The lock that protects the worker.</param>
 /// <param name="groups">The simulated Raft groups of the shards.</param>
-/// <param name="time">The clock for expiring cached results.</param>
+/// <param name="time">The clock that determines when cached results expire.</param>
 internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGroups groups, TimeProvider time) : WorkerService.WorkerServiceBase
 {
     private const int DefaultResultCount = 10;

@@ -30,7 +30,7 @@ internal sealed class GatewayLoop(
                 Dimension = options.Dimension,
                 Distance = "cosine",
             };
-            // Workers may learn of the collection before this call returns.
+            // Tell the inspector first, because workers may learn of the collection before CreateCollection returns.
             inspector.Announce(request);
             var created = await driver.CallAsync(
                 "CreateCollection", request, driver.Client.CreateCollectionAsync, cancellationToken);

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>
-/// Records latencies in buckets that grow by 5%. Any number of latencies fits into a few kilobytes, and percentiles are
-/// accurate to 5%. Safe for concurrent callers.
+/// Records latencies in buckets, each 5% wider than the previous one. Any number of latencies fits into a few
+/// kilobytes, and percentiles are accurate to 5%. Safe for concurrent callers.
 /// </summary>
 internal sealed class LatencyHistogram
 {

@@ -6,7 +6,10 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// <summary>How evenly replicas are spread over workers.</summary>
 /// <param name="MinReplicas">The lowest replica count of any worker.</param>
 /// <param name="MaxReplicas">The highest replica count of any worker.</param>
-/// <param name="MinDistinctReplicaSets">The lowest number of distinct replica sets among the shards of any one collection.</param>
+/// <param name="MinDistinctReplicaSets">
+/// The lowest number of distinct replica sets in any collection. A replica set is the set of workers that hold one
+/// shard.
+/// </param>
 internal sealed record PlacementSpread(int MinReplicas, int MaxReplicas, int MinDistinctReplicaSets)
 {
     /// <summary>Computes the spread of the given collections.</summary>

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// <summary>Checks a GetWorker response against a collection's routes.</summary>
 internal static class RouteCheck
 {
-    /// <summary>Returns a description of the error in a response, or null if the response is correct.</summary>
+    /// <summary>Describes what is wrong with a response. Returns null if the response is correct.</summary>
     public static string? FindProblem(CollectionRoutes routes, string vectorId, GetWorkerResponse response)
     {
         var owner = routes.ShardOf(vectorId);

@@ -23,7 +23,7 @@ internal sealed class WorkerLoop(
     private bool isRegistrationCounted;
     private int consecutiveRefusals;
 
-    /// <summary>Runs the worker until cancelled. The worker's disk is retained.</summary>
+    /// <summary>Runs the worker until cancelled. The data on its simulated disk is kept when it stops.</summary>
     /// <param name="startDelay">
     /// How long to wait before starting. Each worker gets a different delay, so that their heartbeats are not in sync.
     /// </param>

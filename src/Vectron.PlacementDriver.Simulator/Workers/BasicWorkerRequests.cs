@@ -16,8 +16,8 @@ internal static class BasicWorkerRequests
     };
 
     /// <summary>
-    /// A basic worker can report a running shard only through a leader entry. If it knows no leader, it reports
-    /// leader id 0.
+    /// Converts a heartbeat. A basic worker can report that it runs a shard only by listing the shard in
+    /// <c>ShardLeaderInfo</c>. If it does not know the shard's leader, it reports leader id 0.
     /// </summary>
     public static HeartbeatRequest From(HeartbeatRequest heartbeat) => new()
     {

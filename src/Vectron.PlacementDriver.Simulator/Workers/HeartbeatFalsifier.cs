@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal static class HeartbeatFalsifier
 {
     // The worker falsely claims to run shards 1 to 6. These shards exist in every test cluster.
-    // Unknown ids are avoided, because the driver would treat them as a sign that its own state is outdated.
+    // If the worker reported an unknown shard id, the driver would take it as a sign that its state is outdated.
     private const ulong ForeignShardCount = 6;
     private const ulong NonMemberLeaderId = 1_000_000;
 

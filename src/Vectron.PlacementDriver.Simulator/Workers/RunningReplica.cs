@@ -5,11 +5,11 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>What a worker's process knows about a replica that it runs.</summary>
 internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
 {
-    /// <summary>The latest assignment from the driver. Reads and writes must carry its epoch.</summary>
+    /// <summary>The latest assignment from the driver. Every read or write request must carry its epoch.</summary>
     public Assignment Assignment { get; set; } = assignment;
 
     /// <summary>
-    /// The last log index on disk when this process started the replica. The worker reports progress only once it has
+    /// The last log index on disk when this process started the replica. The worker reports no progress until it has
     /// applied a later index.
     /// </summary>
     public ulong IndexAtStart { get; } = indexAtStart;

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Simulator.Groups;
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
 /// <summary>
-/// Makes the membership of each group that the worker leads match the assigned replicas. Changes run one at a time,
-/// additions before removals. A leader that is not an assigned replica transfers leadership first. The worker sends no
-/// heartbeat until all changes are done.
+/// In each group that the worker leads, it adds and removes members until they match the assigned replicas. Changes run
+/// one at a time, additions before removals. A leader that is not an assigned replica transfers leadership first. The
+/// worker sends no heartbeat until all changes are done.
 /// </summary>
 internal sealed partial class SimulatedWorker
 {

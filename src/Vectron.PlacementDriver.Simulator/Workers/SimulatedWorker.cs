@@ -111,8 +111,8 @@ internal sealed partial class SimulatedWorker(
     }
 
     /// <summary>
-    /// Starts or ends a simulated deadlock. The deadlock affects only this worker's replicas that are shard leaders. A
-    /// restart also ends it.
+    /// Starts or ends a simulated deadlock. A replica on this worker hangs only if it is its shard's leader.
+    /// Restarting the worker also ends the deadlock.
     /// </summary>
     public void SetHanging(bool isHanging) => groups.SetHanging(Id, isHanging);
 

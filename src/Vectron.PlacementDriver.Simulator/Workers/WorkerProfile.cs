@@ -50,8 +50,8 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     public bool ReportsDiskId { get; init; }
 
     /// <summary>
-    /// Whether the worker reports group memberships one heartbeat late. The reports then predate its latest assignment
-    /// list.
+    /// Whether the worker reports group memberships one heartbeat late. Each report then describes the groups as they
+    /// were before the worker received its latest assignment list.
     /// </summary>
     public bool ReportsMembershipLate { get; init; }
 }

@@ -53,7 +53,7 @@ public sealed class EmptyReplicaWarningTests
         forecast.UnrepairableShards.Should().BeEmpty();
         forecast.Sentences.TakeLast(2).Should().Equal(
             "Shard 1 would never be repaired, because new replicas might be empty; run 'vectron-pd doctor' for details.",
-            "They may stop. To remove them for good, drain them first.");
+            "The selected workers may stop. To remove them for good, drain them first.");
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class EmptyReplicaWarningTests
         SendHeartbeats(appliedIndex: 300, 1, 2, 3);
 
         cluster.Current.GetFindingsText("copies").Should().StartWith(
-            "shard 1 has an unverified replica that might lack vectors on worker 3: check collection 'docs' with 'vectron-pd scrub', then run 'vectron-pd worker confirm 3'");
+            "shard 1 has an unverified replica that might lack vectors (on worker 3): check collection 'docs' with 'vectron-pd scrub', then run 'vectron-pd worker confirm 3'");
         Explain().Should().Contain("Worker 3 (follower) is live. Its copy is unverified and might lack vectors.");
     }
 

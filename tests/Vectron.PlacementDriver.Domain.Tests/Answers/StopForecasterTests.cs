@@ -26,7 +26,7 @@ public sealed class StopForecasterTests
             $"{replicaCount} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
             $"Gateways send requests to these workers for {replicaCount} shards. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.",
             "If the stopped workers did not return, the other eligible workers (3) could take over every lost replica.",
-            "They may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
+            "The selected workers may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class StopForecasterTests
         }
 
         StopForecaster.Forecast(cluster.Current, [1]).Sentences.Should().Contain(
-            "They use about 75.0 GiB of disk; the others have 30.0 GiB left below their high-water mark, which is too little.");
+            "The selected workers use about 75.0 GiB of disk; the others have 30.0 GiB left below their high-water mark, which is too little.");
     }
 
     [Fact]
@@ -88,6 +88,6 @@ public sealed class StopForecasterTests
         cluster.Register(5);
 
         StopForecaster.Forecast(cluster.Current, [5]).Sentences.Should().Equal(
-            "If worker 5 stopped now, 0 of 4 shards would lose at least one replica.", "No shard would lose its quorum.", "They may stop.");
+            "If worker 5 stopped now, 0 of 4 shards would lose at least one replica.", "No shard would lose its quorum.", "The selected workers may stop.");
     }
 }

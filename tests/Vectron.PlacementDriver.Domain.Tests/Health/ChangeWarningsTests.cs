@@ -19,7 +19,7 @@ public sealed class ChangeWarningsTests
         var fleet = new Fleet("a b c a b c").CreateCollection();
         fleet.Cluster.Apply(new PauseScheduling(SchedulingKind.Drain, ""));
 
-        fleet.ApplyAndGetWarnings(new DrainWorker(1)).Should().Equal("No move starts while an operator has paused drain.");
+        fleet.ApplyAndGetWarnings(new DrainWorker(1)).Should().Equal("No move starts because an operator has paused drain.");
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class GracePeriodTests
         fleet.StopWorkers(1);
         fleet.Workers.RunFor(40_000);
 
-        fleet.DescribeMoveProgress().Should().Contain("Worker 1 is silent. No move starts while an operator has paused repair.").And.NotContain("disk-lost");
+        fleet.DescribeMoveProgress().Should().Contain("Worker 1 is silent. No move starts because an operator has paused repair.").And.NotContain("disk-lost");
     }
 
     [Fact]

@@ -96,7 +96,7 @@ public sealed class ReplicaSpreadTests
 
     [Theory]
     [InlineData(FeatureLevels.PlacementFixes - 1, "Shard 1 is waiting. This kind of move cannot start until all driver nodes are upgraded.")]
-    [InlineData(FeatureLevels.PlacementFixes, "No move starts while an operator has paused rebalance.")]
+    [InlineData(FeatureLevels.PlacementFixes, "No move starts because an operator has paused rebalance.")]
     public void ZoneSpreadFinding_WhenMovesAreBlocked_ExplainsTheReason(int featureLevel, string expectedOutlook)
     {
         var fleet = new Fleet("a a b b", featureLevel).CreateCollection();

@@ -59,7 +59,7 @@ public sealed class MoveLimitTests
 
         cluster.Current.Shards.Values.Count(shard => shard.Move!.Phase == MovePhase.Adding).Should().Be(2);
         MoveObstacle.Find(cluster.Current, cluster.Shard(3)).Should()
-            .Be("the leader, worker 2, has reached its limit on concurrent membership changes (2)");
+            .Be("the leader, worker 2, has reached its limit on concurrent membership changes (2 in progress)");
     }
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class SplitTests
         var outcome = scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.FromText("because"))]));
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
-        outcome.Message.Should().Be("worker 1, which holds shard 1, cannot split: it does not announce the capability 'split'");
+        outcome.Message.Should().Be("worker 1, which holds shard 1, cannot split shards: it does not announce the capability 'split'");
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class SplitTests
         scenario.Cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         scenario.SendAllHeartbeats();
 
-        const string expectedReason = "worker 1, which holds shard 1, cannot split: it does not announce the capability 'full_snapshots'";
+        const string expectedReason = "worker 1, which holds shard 1, cannot split shards: it does not announce the capability 'full_snapshots'";
         scenario.PlanReshapes().Should().BeEmpty();
         MovePlan.CreateForNextMoves(scenario.Cluster.Current).Describe(scenario.Cluster.Current).Should().Contain($"A split of shard 1 is waiting: {expectedReason}.");
         var outcome = scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.FromText("because"))]));

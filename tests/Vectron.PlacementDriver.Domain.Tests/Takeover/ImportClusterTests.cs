@@ -144,7 +144,7 @@ public sealed class ImportClusterTests
 
         usedCluster.Apply(ValidImport).ShouldBeRejected(
             RejectionReason.FailedPrecondition,
-            "the cluster is not empty: it has assigned ids up to worker 1 and shard 0 (workers: 1, collections: 0); import into a cluster with empty data directories");
+            "the cluster is not empty: it has used worker ids up to 1 and shard ids up to 0 (workers: 1, collections: 0); import into a cluster with empty data directories");
         cluster.Apply(ValidImport);
         cluster.Apply(ValidImport with { ImportId = new string('b', 32) }).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }

@@ -19,8 +19,8 @@ public sealed class UnstartedNodeTests
         var read = () => node.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None);
         var write = () => node.Host.ProposeAsync(new RemoveWorker(1), null, DateTime.MaxValue, CancellationToken.None);
 
-        read.Should().Throw<ReplicationException>("the read fails without waiting").WithMessage("node 2*does not answer*")
+        read.Should().Throw<ReplicationException>("the read fails without waiting").WithMessage("waiting for node 2*does not answer*")
             .Which.Kind.Should().Be(ReplicationFailure.Unavailable);
-        (await write.Should().ThrowAsync<ReplicationException>()).WithMessage("node 2*does not answer*");
+        (await write.Should().ThrowAsync<ReplicationException>()).WithMessage("waiting for node 2*does not answer*");
     }
 }

@@ -50,7 +50,7 @@ public sealed class FirstStartTests
 
         await wipedNode.StartAsync();
         await TestWait.UntilAsync(() => wipedNode.Log.HasLineContaining("readmit node", "waiting for"));
-        await TestWait.UntilAsync(() => cluster.Leader.Log.HasLineContaining("refuses this node and cannot vote", "readmit node"));
+        await TestWait.UntilAsync(() => cluster.Leader.Log.HasLineContaining("refuses calls from this node, so it gives this node no votes", "readmit node"));
         await TestWait.UntilAsync(() => otherFollower.Log.HasLineContaining("its data directory was replaced"));
         var oldLeader = cluster.Leader;
         await otherFollower.StopAsync();

@@ -34,7 +34,7 @@ internal static class BackupCommand
     private static Command BuildCheck()
     {
         var file = new Argument<string>("file") { Description = "Backup file" };
-        return new Command("check", "Checks a backup without a cluster, and shows what it contains") { file }.WithReport(
+        return new Command("check", "Checks a backup and shows what it contains; needs no cluster") { file }.WithReport(
             (session, _) => Task.FromResult<Report>(new BackupReport(BackupFile.Check(session.GetRequired(file)))));
     }
 
@@ -117,7 +117,8 @@ internal static class BackupCommand
         return new BackupReport(await checkTask);
     }
 
-    // Avoid the console stream for pipes. It ignores broken-pipe errors, so a failed backup would look successful.
+    // If standard output is a pipe, this method does not use the console stream. That stream ignores broken-pipe
+    // errors, so a failed backup would look successful.
     private static Stream OpenStandardOutput()
     {
         if (OperatingSystem.IsWindows())
@@ -125,7 +126,7 @@ internal static class BackupCommand
             return Console.OpenStandardOutput();
         }
 
-        // The stream must own the handle, because disposing the stream blocks until the handle is closed.
+        // Disposing of the stream blocks until the handle is closed, so the stream must own the handle.
         var descriptor = new SafePipeHandle(1, ownsHandle: true);
         try
         {

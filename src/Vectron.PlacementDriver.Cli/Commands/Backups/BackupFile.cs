@@ -26,7 +26,7 @@ internal static class BackupFile
     /// <summary>Checks a whole stream, and copies it line by line while reading.</summary>
     /// <param name="source">The backup.</param>
     /// <param name="name">The backup's name, for error messages.</param>
-    /// <param name="copy">An optional stream that receives the lines as the cluster wrote them (see
+    /// <param name="copy">An optional stream that receives the lines with their original encoding and line endings (see
     /// <see cref="BackupLineReader"/>). It receives them even if the backup turns out to be damaged.</param>
     /// <exception cref="InvalidDataException">The input is damaged, truncated or not a backup.</exception>
     /// <exception cref="IOException">The input cannot be read, or the copy cannot be written.</exception>

@@ -3,7 +3,7 @@ using System.Text;
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 
 /// <summary>
-/// Reads the lines of a backup as the cluster wrote them. Editors, shells and secret stores may add a byte-order mark,
+/// Reads a backup's lines in their original form. Editors, shells and secret stores may add a byte-order mark,
 /// convert to UTF-16, change line endings, and add or drop a line break at the end. This class reverses those changes.
 /// The backup's checksum later shows whether the original bytes were recovered.
 /// </summary>

@@ -35,7 +35,7 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>The checksum of the backup's lines.</summary>
     public string Sha256 { get; init; } = "";
 
-    /// <summary>Returns a copy of this summary that also includes the given line of the backup.</summary>
+    /// <summary>Returns a copy of this summary, updated with the information in one line of the backup.</summary>
     /// <exception cref="FormatException">The line's kind is unknown in this format version.</exception>
     /// <exception cref="KeyNotFoundException">The line lacks a required property.</exception>
     public BackupSummary WithLine(JsonElement line)

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary><c>restore FILE</c>: restores a backup into a new cluster.</summary>
 internal static class RestoreCommand
 {
-    private static readonly Argument<string> FileArgument = new("file") { Description = "Backup file; '-' is standard input, which needs --yes" };
+    private static readonly Argument<string> FileArgument = new("file") { Description = "Backup file, or '-' for standard input. With '-', you must also give --yes" };
     private static readonly Option<string> Reason = new("--reason") { Description = "Reason to record in the history" };
 
     /// <summary>Builds the command.</summary>

@@ -71,8 +71,8 @@ internal static class MembersCommand
         (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.LeaderNodeId == nodeId;
 
     // Validates both node ids before changing anything. Otherwise a typo in the old id would be found only after the
-    // new node had been added. If an earlier replacement was interrupted, the new node may already be a member, and
-    // the number of members is then even. In that case, the command resumes the replacement.
+    // new node had been added. An interrupted replacement can leave both nodes as members, which makes the number of
+    // members even. In that case, the command resumes the replacement.
     private static void ValidateReplacement(GetClusterStatusResponse status, ulong oldId, ulong newId, string address)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();

@@ -78,8 +78,8 @@ internal static class VerifyCommand
         {
             var reason = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
 
-            // A node that is down gets only a warning, because it cannot serve wrong data. A running node that cannot
-            // be compared is an error, because it may be serving a wrong state.
+            // If the node is down, report only a warning, because it cannot serve wrong data. If it is running, report
+            // an error, because it may be serving a wrong state.
             return (node, null, new DoctorFinding(
                 node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",

@@ -30,7 +30,7 @@ internal static class CreateCollectionCommand
         return new ChangeCommand { BuildRequests = ChangeCommand.SingleRequest(BuildRequest), Execute = ExecuteAsync, ShouldShowWarnings = true, IsLongRunning = true }.AttachTo(command);
     }
 
-    // Without custom options, use the call that every version of the driver supports.
+    // If no custom option is given, use CreateCollection, because every version of the driver supports that call.
     private static DryRunRequest BuildRequest(Session session) => CustomOptions.All(option => session.ParseResult.GetResult(option) is null or { Implicit: true })
         ? new() { CreateCollection = new CreateCollectionRequest { Name = session.GetRequired(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
         : new()

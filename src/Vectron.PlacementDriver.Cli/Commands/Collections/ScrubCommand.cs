@@ -13,7 +13,7 @@ internal static class ScrubCommand
     public static Command Build()
     {
         var collection = new Argument<string>("collection") { Description = "The collection" };
-        return new Command("scrub", "Compares the replicas of a collection by sampling; routes then avoid the replicas that lack vectors")
+        return new Command("scrub", "Compares a collection's replicas by sampling, and marks incomplete ones so that routes avoid them")
         {
             collection, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun,
         }.WithReport(async (session, cancellationToken) =>

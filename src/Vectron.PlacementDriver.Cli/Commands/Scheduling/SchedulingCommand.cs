@@ -103,7 +103,7 @@ internal static class SchedulingCommand
             : $" Data held only by lost or unknown members may be deleted: {string.Join("; ", freeze.Obstacles)}.";
         var adoptedMembersText = freeze.DivergingShardIds.Count == 0
             ? ""
-            : $" Shards that will adopt the member list reported by their leader: {freeze.DivergingShardIds.Count}.";
+            : $" Number of shards that will adopt the member list reported by their leader: {freeze.DivergingShardIds.Count}.";
         return $"Workers will follow their assignment lists again, and delete the shards that are not listed.{adoptedMembersText}{dataLossText}";
     }
 

@@ -72,8 +72,8 @@ internal static class ConfirmCommand
         return new MessageReport($"the copies on worker {request.WorkerId} ({response.Value.Confirmed} in total) count as complete. {scrubSummary}");
     }
 
-    // Leaves out the copies of other search-only workers. A scrub never uses them as the reference for a comparison,
-    // so an unreachable search-only worker must not block the confirmation.
+    // Leaves out copies on search-only workers, except on the worker being confirmed. A scrub never compares against
+    // those copies, so an unreachable search-only worker must not block the confirmation.
     private static ImmutableArray<ShardCopies> ExcludeOtherSearchOnlyCopies(CopyListing listing, ulong workerId) =>
     [
         .. listing.Shards.Select(shard =>

@@ -43,7 +43,7 @@ internal static class DrainCommand
             ShouldShowWarnings = true,
             IsLongRunning = true,
         }.AttachTo(new Command(
-            "drain", "Moves every replica off a worker, which keeps serving until the moves finish. The worker can never hold these shards again under its current id") { worker });
+            "drain", "Moves every replica off a worker, which keeps serving until the moves finish. Once the worker has left a shard, it can never rejoin that shard under its current id") { worker });
     }
 
     private static async Task WarnIfDrainPausedAsync(Session session, CancellationToken cancellationToken)

@@ -16,8 +16,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     /// <summary>
     /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>. By then, no gateway has a
     /// cached route to it. The wait fails if the worker stays in a route, or if stopping it would leave a shard without
-    /// a majority. Even a failing wait lasts for <paramref name="routeTtl"/>, which gives other workers time to finish
-    /// their own restarts.
+    /// a majority. A failure is reported only after <paramref name="routeTtl"/> has passed. This gives other workers
+    /// time to finish their own restarts.
     /// </summary>
     /// <param name="routeTtl">How long gateways cache routes.</param>
     /// <param name="untilUnixMs">The end of the maintenance.</param>
@@ -31,6 +31,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         while (true)
         {
             var stopImpact = (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;
+
+            // Older versions of the driver do not send the ShardsRouted field.
             if (!stopImpact.HasShardsRouted)
             {
                 return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver");

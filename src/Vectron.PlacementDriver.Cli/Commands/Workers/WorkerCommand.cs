@@ -74,8 +74,8 @@ internal static class WorkerCommand
         }.AttachTo(new Command("disk-lost", "Declares that a worker's data disk is permanently lost: its replicas are replaced") { id });
     }
 
-    // A worker that lost its disk rarely sends heartbeats. If this worker is still healthy, the operator may have given
-    // the wrong id.
+    // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the
+    // operator may have given the wrong id.
     private static async Task<string> DescribeLastHeartbeatAsync(Session session, string id, CancellationToken cancellationToken)
     {
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
@@ -110,7 +110,7 @@ internal static class WorkerCommand
             (stopImpact.ShardsLosingRedundancy, "serve with reduced redundancy"),
             (stopImpact.ShardsWithoutRefill, "have no eligible worker for a replacement replica"),
         ];
-        return [.. losses.Where(loss => loss.ShardCount > 0).Select(loss => $"Shards that {loss.Consequence} while the worker is away: {loss.ShardCount}.")];
+        return [.. losses.Where(loss => loss.ShardCount > 0).Select(loss => $"Number of shards that would {loss.Consequence} while the worker is away: {loss.ShardCount}.")];
     }
 
     /// <summary>Creates the argument for the worker's id.</summary>

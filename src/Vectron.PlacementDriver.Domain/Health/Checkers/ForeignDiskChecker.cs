@@ -12,7 +12,7 @@ internal sealed class ForeignDiskChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
-    // Skips a worker whose heartbeat showed a newer state than the driver has.
+    // A worker that has seen a newer state than the driver's is skipped here, because NewerStateChecker reports it.
     public override Violation? Check(HealthContext context, Worker worker) => worker is { StrangeShardId: not 0, ShowsLaterState: not true }
         ? new Violation(
             Severity.Error,

@@ -12,7 +12,7 @@ internal sealed class NewerStateChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker) => worker.ShowsLaterState == true
         ? new Violation(
             Severity.Error,
-            $"{DescribeWorker(worker)} is impaired: it reports a worker, shard or epoch that is newer than the driver's state, so it gets empty assignment lists",
+            $"{DescribeWorker(worker)} is impaired: it reports a worker id, shard id or epoch that is newer than the driver's state, so it gets empty assignment lists",
             "if its data directory belongs to another cluster, mount the correct directory; if the driver was restored to an old state, run 'vectron-pd freeze declare'")
         : null;
 }

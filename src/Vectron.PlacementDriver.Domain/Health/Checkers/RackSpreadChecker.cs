@@ -25,7 +25,8 @@ internal sealed class RackSpreadChecker : SpreadChecker
 
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) => colocated.InRack > 1;
 
-    // The limit is exclusive, so the target must be less crowded than the replica's current location.
+    // After the move, the replica must have fewer neighbours than it has now. Its neighbours are the shard's other
+    // replicas in the same zone or rack.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => neighbours;
 
     protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>

@@ -12,10 +12,10 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// Replaces dead replicas, then adds missing replicas. Shards with the fewest live replicas come first.
 /// </summary>
 /// <remarks>
-/// <para>No member is added while another member is down. So if several replicas are dead, all but the last are removed
-/// without a replacement. Only then is the last one replaced.</para>
-/// <para>A silent worker keeps its replica if the replacement might be empty. The worker's disk may still hold a
-/// complete copy, and a removed member can never rejoin.</para>
+/// <para>A dead replica is not replaced while another replica of the shard is dead too. So if several are dead, all but
+/// one are first removed without a replacement. Then the remaining one is replaced.</para>
+/// <para>A silent worker keeps its replica if a new replica might end up without the shard's vectors. The silent
+/// worker's disk may still hold a complete copy, and a removed member can never rejoin.</para>
 /// </remarks>
 internal sealed class RedundancyChecker : ShardChecker
 {

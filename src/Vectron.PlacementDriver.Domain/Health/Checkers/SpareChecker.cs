@@ -15,8 +15,8 @@ internal sealed class SpareChecker : ShardChecker
 
     public override bool CanBlockMoves => true;
 
-    // A cluster that is simply too small is not reported here: RepairHeadroomChecker or ReplicationFactorChecker
-    // reports that once for all shards.
+    // A cluster that is simply too small is not reported here. In that case, RepairHeadroomChecker or
+    // ReplicationFactorChecker reports a single finding for all shards.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.ReplicationFactor > 1
         && !context.GetMatchingWorkers(tally.Shard).HasSpareWorker(tally.Shard)
@@ -27,5 +27,5 @@ internal sealed class SpareChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} no spare worker: {ConsequenceMessage}",
-        "add a worker: former members of a shard cannot rejoin it; with reserve_spare_worker=1, balancing leaves each shard one spare");
+        "add a worker: former members of a shard cannot rejoin it; with reserve_spare_worker=1, balancing keeps one spare worker for each shard");
 }

@@ -17,8 +17,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </remarks>
 internal abstract class SpreadChecker : ShardChecker
 {
-    // Planning stops once the concurrency limits have blocked this many moves. That means that the target workers are
-    // busy, so the remaining shards are left for a later plan.
+    // Once the concurrency limits have blocked this many moves, the target workers are evidently busy. Planning then
+    // stops and leaves the remaining shards for a later plan.
     private const int MaxThrottledMoves = 1_000;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;

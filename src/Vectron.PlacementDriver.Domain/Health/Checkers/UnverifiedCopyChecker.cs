@@ -28,7 +28,7 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} an unverified replica that might lack vectors"
-                + (shardIds.Count == 1 ? InvariantText.Of($" on worker {workerId}") : InvariantText.Of($", such as shard {firstShard.Id} on worker {workerId}")),
+                + (shardIds.Count == 1 ? InvariantText.Of($" (on worker {workerId})") : InvariantText.Of($", such as shard {firstShard.Id} on worker {workerId}")),
             InvariantText.Of($"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', then run 'vectron-pd worker confirm {workerId}'"));
     }
 

@@ -33,8 +33,9 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
         colocated.InZone > (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
 
     // A replica's neighbours are the shard's other replicas in the same zone or rack. The replica must end up with
-    // fewer neighbours in its zone than it has now. The limit is exclusive and zone counts are compared first, so a
-    // rack limit of 0 rules out a zone with the same number of neighbours.
+    // fewer neighbours in its zone than it has now. A target's (zone, rack) counts must be below the returned limit,
+    // and the rack counts are compared only if the zone counts are equal. No rack count is below 0, so a target with an
+    // equal zone count is always rejected.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
 
     protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>

@@ -2,14 +2,14 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Prevents a replica from being replaced by one that may be empty.</summary>
+/// <summary>Prevents a move from replacing an existing replica with a new replica that might be empty.</summary>
 internal sealed class CopyDecider : IDecider
 {
     /// <inheritdoc/>
     public string Name => "copy";
 
     /// <inheritdoc/>
-    /// <remarks>Describes workers on which the new replica might not receive the shard's data.</remarks>
+    /// <remarks>A worker is rejected if a new replica on it might not receive the shard's data.</remarks>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersWithoutCopy.With();
 
     /// <inheritdoc/>

@@ -10,9 +10,10 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <para>Balancing must not refill a worker whose replicas were moved away to free space. So balancing stops adding
 /// replicas at a lower disk usage than other moves do. If the disk was full before, balancing also stops when one more
 /// replica of average size would fill the disk again.</para>
-/// <para>Apart from these balancing rules, a move is rejected only if the reported sizes show that the replica does not
-/// fit. If only the estimated sizes suggest this, the move is delayed. It waits until earlier moves have finished,
-/// because the disk usage then shows how much space they really took.</para>
+/// <para>Apart from these balancing rules, the decision uses the two sizes in <see cref="ReplicaSize"/>: a lower bound
+/// and an estimate. A move is rejected only if even the lower bound does not fit. If the lower bound fits but the
+/// estimate does not, the move waits until earlier moves to the same worker have finished. The disk usage then shows
+/// how much space they really took.</para>
 /// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {
@@ -38,7 +39,8 @@ internal sealed class DiskSpaceDecider : IDecider
         return state.FeatureLevel >= FeatureLevels.PlacementFixes
             && (usedMilliPercent >= GetLimitMilliPercent(state, MoveKind.Rebalance) || (worker.DiskWasFull == true && WouldRefill()));
 
-        // The worker gets one replica at a time, because its disk usage does not show the effect of a move in progress.
+        // If the disk was full before, balancing adds only one replica at a time, because the reported disk usage does
+        // not yet show the effect of a move in progress.
         bool WouldRefill() => context.InFlight.CountForWorker(worker.Id) > 0
             || (!worker.Shards.IsEmpty && usedMilliPercent + (usedMilliPercent / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent);
     }

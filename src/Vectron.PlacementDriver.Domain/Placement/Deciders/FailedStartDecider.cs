@@ -15,8 +15,8 @@ internal sealed class FailedStartDecider : IDecider
     public CodedMessage ShortReason { get; } = MessageCode.WorkersThatFailed.With();
 
     /// <summary>
-    /// Whether other workers should be preferred, because a shard recently failed to start on this one. This matters
-    /// for moves such as repairs. Balancing moves reject the worker outright.
+    /// Whether other workers should be preferred, because a shard recently failed to start on this one. Repairs and
+    /// other necessary moves can still fall back on this worker. Balancing moves never use it.
     /// </summary>
     public static bool ShouldAvoid(IPlacementState state, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailure(worker, state.ClockUnixMs);
@@ -60,8 +60,8 @@ internal sealed class FailedStartDecider : IDecider
     private static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
         worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
 
-    // A cancelled move also blocks the worker for a while, so that the same move is not planned again at once. But a
-    // cancellation does not count as a failure.
+    // After a move is cancelled, its target cannot get that shard for a while, so that the same move is not planned
+    // again at once. But a cancellation does not count as a failed start.
     private static bool WasOnlyCancelled(in PlacementRequest request) =>
         request.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
         && !HasRecentFailure(request.Worker, request.Context.State.ClockUnixMs);

@@ -6,9 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// Rejects workers whose disk holds data from another cluster, or data that is newer than this cluster's state.
 /// </summary>
 /// <remarks>
-/// In the decider's name and message codes, "history" means the sequence of cluster states that the disk's data comes
-/// from. A "strange" shard is one that the worker runs without ever having been assigned it. DeciderOwnHistory is the
-/// normal case: the worker runs no such shard, and its data is not newer than the cluster's state.
+/// A "history" is a sequence of cluster states. A rejected worker's data does not match this cluster's history.
 /// </remarks>
 internal sealed class ForeignDiskDecider : IDecider
 {
@@ -25,8 +23,11 @@ internal sealed class ForeignDiskDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>
         request.Worker is { StrangeShardId: 0, ShowsLaterState: true }
+            // The worker's data is newer than the cluster's state.
             ? MessageCode.WorkerShowsLaterState.With(request.Worker.Id)
         : request.Worker.StrangeShardId == 0
+            // The normal case: the worker's data matches the cluster's state.
             ? MessageCode.DeciderOwnHistory.With(request.Worker.Id)
+            // The worker runs a shard that was never assigned to it.
             : MessageCode.DeciderStrangeShard.With(request.Worker.Id, request.Worker.StrangeShardId);
 }

@@ -40,7 +40,8 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    // A worker may have taken over the address of a member whose disk was lost. That member must leave first.
+    // A worker may have taken over the address of a member whose disk was lost. That member must leave the group
+    // first. The exception is a move that replaces that very member, provided that members are identified by id only.
     private static bool IsAddressInUse(in PlacementRequest request)
     {
         foreach (var hostId in request.Shard!.Hosts)

@@ -17,8 +17,8 @@ internal sealed class FrequentRestartDecider : IDecider
 
     /// <summary>
     /// Chooses the workers for new shards. Workers that keep restarting are left out, unless too few workers would
-    /// remain. Using such a worker now is safer than adding the missing replica later, because a replica that is added
-    /// later might be empty.
+    /// remain for the replication factor. Using such a worker now is safer than starting with too few replicas, because
+    /// a replica that is added later might not receive the shard's data.
     /// </summary>
     public static ImmutableArray<Worker> PreferStableWorkers(IPlacementState state, ImmutableArray<Worker> workers, int replicationFactor) =>
         workers.RemoveAll(worker => worker.IsUnstableAt(state.ClockUnixMs)) is var stableWorkers && stableWorkers.Length >= replicationFactor ? stableWorkers : workers;

@@ -7,9 +7,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Rejects a rebalancing move that would use a shard's last spare worker, if the cluster reserves one. A spare worker
-/// is an eligible worker that was never a member of the shard. A repair needs a spare worker, because former members
-/// cannot rejoin.
+/// Keeps rebalancing moves from using a shard's last spare worker, if the cluster is set to reserve that worker for
+/// repairs. A spare worker is an eligible worker that was never a member of the shard. A repair needs a spare worker,
+/// because former members cannot rejoin.
 /// </summary>
 internal sealed class SpareWorkerDecider : IDecider
 {

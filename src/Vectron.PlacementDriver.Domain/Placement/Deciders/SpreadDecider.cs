@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Rejects a balancing move that would put more replicas of a shard into the same zone or rack. Other kinds of moves
-/// are not restricted.
+/// Rejects a balancing move that would leave a shard's replicas less spread out across zones or racks than they are
+/// now. Other kinds of moves are not restricted.
 /// </summary>
 internal sealed class SpreadDecider : IDecider
 {

@@ -14,9 +14,9 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>
-/// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the id is
-/// unknown, removed or retired. If a heartbeat shows that the worker knows a newer state than the driver, the cluster
-/// may be frozen, even if the heartbeat is rejected.
+/// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the
+/// worker is unknown, removed or retired. A heartbeat can freeze the cluster if it shows that the worker knows a newer
+/// state than the driver does. Even a rejected heartbeat can do so.
 /// </summary>
 public sealed record RecordHeartbeat(
     ulong WorkerId,
@@ -29,7 +29,7 @@ public sealed record RecordHeartbeat(
     /// <summary>The load of the worker's replicas; empty when not reported.</summary>
     public ImmutableArray<ShardLoad> ShardLoads { get; init; } = [];
 
-    /// <summary>The progress of the worker's successor shards in copying data from their origin shards.</summary>
+    /// <summary>How far the worker's successor shards have got with copying data from their origin shards.</summary>
     public ImmutableArray<OriginReport> Origins { get; init; } = [];
 
     /// <inheritdoc/>
@@ -152,10 +152,8 @@ public sealed record RecordHeartbeat(
         return worker.Copies.SetEquals(running) ? worker.Copies : running;
     }
 
-    // Finds a running shard that was never assigned to this worker. Shards that were deleted or moved away are ignored,
-    // because the worker just has not dropped them yet. A restore skips a range of shard ids. A shard in that range
-    // does not count as deleted, because it may hold data written after the backup. A search-only worker may run any
-    // existing shard.
+    // Finds a shard that this worker runs but that was never assigned to it. A search-only worker may run any existing
+    // shard. Shards that were deleted or moved away are ignored, because the worker just has not dropped them yet.
     private ulong FindUnassignedShard(PlacementDraft draft, Worker worker)
     {
         ulong unassignedShardId = 0;
@@ -173,6 +171,8 @@ public sealed record RecordHeartbeat(
         return unassignedShardId;
     }
 
+    // Restoring a backup skips a range of shard ids. A shard with an id in that range does not count as deleted,
+    // because it may hold data that was written after the backup was taken.
     private static bool IsShardDeleted(PlacementDraft draft, ulong shardId) =>
         draft.FindShard(shardId) is null && !IdRange.Contains(draft.SkippedShardIds, shardId);
 

@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>
-/// Records the heartbeat times and changed loads of many workers in one command, for heartbeats that needed no log
-/// entry of their own (see <see cref="SteadyHeartbeat"/>). Skips workers that have a newer heartbeat or are not
-/// serving.
+/// Records, in one command, many heartbeats that needed no log entry of their own (see <see cref="SteadyHeartbeat"/>).
+/// For each worker, it stores the heartbeat's time and any change in load. A worker is skipped if it is not serving, or
+/// if a newer heartbeat is already recorded.
 /// </summary>
 /// <param name="UnixMs">The reference time for <paramref name="AgesMs"/>, by the cluster clock.</param>
 /// <param name="WorkerIds">The workers' ids, in ascending order.</param>

@@ -4,8 +4,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 /// <summary>
 /// Declares a worker's data disk permanently lost. The worker's id is retired: its heartbeats are rejected and its
-/// replicas are replaced. The next worker to register with the same Raft address gets a new id. Without this command,
-/// the driver cannot tell a wiped disk from a restart unless the worker's <c>data_incarnation</c> changes.
+/// replicas are replaced. The next worker to register with the same Raft address gets a new id. The driver detects a
+/// wiped disk automatically only if the worker's <c>data_incarnation</c> changes. Otherwise the loss looks like an
+/// ordinary restart, and this command is needed.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Has no effect if the disk is already

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 /// <summary>
 /// Moves all replicas off a worker. The worker serves each replica until that replica has moved, and gets no new
-/// replicas. The drain continues across restarts until <see cref="UndrainWorker"/>.
+/// replicas. The drain continues across restarts, until an <see cref="UndrainWorker"/> command ends it.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with

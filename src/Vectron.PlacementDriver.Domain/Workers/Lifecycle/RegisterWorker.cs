@@ -78,8 +78,8 @@ public sealed record RegisterWorker(
             RegisteredUnixMs = draft.ClockUnixMs,
             LastHeartbeatUnixMs = isSilent ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
             DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
-            // Keep the stopped shards across restarts, so that the replicas of a crash-looping worker are eventually
-            // replaced.
+            // Remember across restarts which shards were not running, so that the replicas of a crash-looping worker
+            // are eventually replaced.
             StoppedShards = draft.FeatureLevel >= FeatureLevels.FailingWorkers && !before.IsDown
                 ? RunningReplicas.ResetAfterSilence(draft, before).StoppedShards
                 : [],

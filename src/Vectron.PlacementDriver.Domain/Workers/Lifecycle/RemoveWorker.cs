@@ -43,7 +43,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 
     private static CodedMessage ExplainRemainingReplicas(PlacementDraft draft, Worker worker)
     {
-        // The suffix of each code is the worker's state: down or draining.
+        // The advice in the message depends on whether the worker is down, draining or neither.
         var messageCode = worker switch
         {
             { IsDown: true } when MayHoldNeededCopy(draft, worker) => MessageCode.HoldsCopiesDown,
@@ -54,8 +54,8 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
         return messageCode.With(worker.Id, worker.Shards.Count, worker.Shards.Min);
     }
 
-    // A worker that is down keeps a replica if its disk may hold a complete copy that is still needed. Such a replica
-    // is not replaced, so waiting does not help.
+    // Whether the worker's disk may hold a complete copy that is still needed. The driver does not replace such a
+    // replica even if the worker is down, so the operator must not be told to wait for a replacement.
     private static bool MayHoldNeededCopy(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
         draft.FindShard(id) is { Retiring: false } shard
         && shard.Replicas.Contains(worker.Id)

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, with
-/// <see cref="RejectionReason.InvalidArgument"/> if the time is not in the future or too far ahead, and with
+/// <see cref="RejectionReason.InvalidArgument"/> if the time is too far ahead or is not in the future, and with
 /// <see cref="RejectionReason.FailedPrecondition"/> if the worker's disk is lost.
 /// </remarks>
 /// <param name="WorkerId">The worker.</param>

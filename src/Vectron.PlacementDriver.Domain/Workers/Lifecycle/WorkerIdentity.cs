@@ -7,8 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// <summary>Decides which worker an id belongs to.</summary>
 /// <remarks>
 /// A worker id is bound to the worker's disk, for two reasons. A worker fails if it starts on a disk that was written
-/// under another id. Also, a worker that reused its id with an empty disk could vote twice in a Raft election. The Raft
-/// address identifies the disk, unless an operator declares the disk lost or the <c>data_incarnation</c> changes.
+/// under another id. Also, a worker that reused its id with an empty disk could vote twice in a Raft election. The
+/// driver assumes that a worker with the same Raft address still has the same disk, unless an operator has declared
+/// the disk lost or the worker reports a different <c>data_incarnation</c>.
 /// </remarks>
 internal static class WorkerIdentity
 {

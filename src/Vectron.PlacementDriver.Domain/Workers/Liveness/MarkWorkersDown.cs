@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>
-/// Marks silent workers as down, so that their replicas are replaced. Skips a worker that has sent a heartbeat in the
-/// meantime, is in maintenance, or has been silent for less than the down timeout.
+/// Marks silent workers as down, so that their replicas are replaced. Skips a worker that has sent a heartbeat since
+/// the leader found it silent, is in maintenance, or has been silent for less than the down timeout.
 /// </summary>
 public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Command
 {

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>
-/// Marks silent workers as unhealthy. Skips a worker that has sent a heartbeat in the meantime, or has not been silent
-/// for the unhealthy timeout.
+/// Marks silent workers as unhealthy. A worker is skipped if it has sent a heartbeat since the command was created, or
+/// if it has been silent for less than <see cref="Settings.ClusterSettings.UnhealthyAfterMs"/>.
 /// </summary>
 public sealed record MarkWorkersUnhealthy(ImmutableArray<SilentWorker> Workers) : Command
 {

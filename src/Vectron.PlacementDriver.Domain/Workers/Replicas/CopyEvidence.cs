@@ -13,13 +13,14 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 /// </summary>
 internal static class CopyEvidence
 {
-    // Long enough for every other member to report after the restart: heartbeats come every 5 s.
+    // How long to wait after a worker restarts before checking its replicas. Heartbeats come every 5 s, so this gives
+    // all the other members of its shards time to report.
     private const long RestartCheckDelayMs = 10_000;
 
     /// <summary>The indexes that a worker's replicas had applied before it restarted; null if unknown.</summary>
     public static ImmutableArray<ReplicaIndex>? GetIndexesBeforeRestart(PlacementDraft draft, Worker worker)
     {
-        // EarlierIndexes holds the indexes from before a previous restart, until they have been checked.
+        // If EarlierIndexes is still set, the indexes saved at a previous restart have not been checked yet. Keep them.
         if (worker.EarlierIndexes is not null || worker.Indexes is null)
         {
             return worker.EarlierIndexes;
@@ -61,8 +62,8 @@ internal static class CopyEvidence
             draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlierIndexes) });
         }
 
-        // A worker with many shards takes a while to start them all, and the other replicas keep writing in the
-        // meantime.
+        // A worker with many shards takes a while to start them all. Meanwhile the other replicas keep writing, so a
+        // replica that was not running at the previous heartbeat may have missed log entries.
         foreach (var stopped in before.StoppedShards)
         {
             if (ReplicaIndexes.Find(before.Indexes, stopped.ShardId) is var appliedIndex and > 0)
@@ -96,8 +97,8 @@ internal static class CopyEvidence
 
     /// <summary>
     /// Handles a worker that has restarted with support for full snapshots. Its previous process may have sent or
-    /// received snapshots without vectors, so recently restarted replicas are checked before the new capability takes
-    /// effect.
+    /// received snapshots without vectors. So before the new capability takes effect, this method checks whether the
+    /// recently restarted replicas of the worker's shards still count as complete.
     /// </summary>
     public static void HandleUpgrade(PlacementDraft draft, Worker before)
     {
@@ -176,8 +177,9 @@ internal static class CopyEvidence
         }
     }
 
-    // A worker reports no index until something is written. If the worker has run the shard since the shard was
-    // created, a missing index means 0; otherwise the index is unknown. A basic worker never reports an index.
+    // A worker reports an index for a shard only after a write to that shard. If the worker has run the shard ever
+    // since its creation, a missing index means 0; otherwise the index is unknown. A basic worker never reports an
+    // index.
     private static ulong? FindAppliedIndex(IPlacementState state, Worker worker, Shard shard) =>
         ReplicaIndexes.Find(worker.Indexes, shard.Id) is var appliedIndex and > 0 ? appliedIndex
         : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && WasRegisteredBeforeShardCreation(state, worker, shard) ? 0

@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 /// </summary>
 /// <remarks>
 /// Requests are routed to other replicas of these shards, and the worker gets no new replicas. Nothing is moved,
-/// because restarting the worker fixes the hang. A hung replica may miss more entries than its shard's Raft log
-/// retains. It then no longer counts as complete, even after it recovers.
+/// because restarting the worker fixes the hang. If a hung replica misses more entries than its shard's Raft log
+/// retains, the replica no longer counts as complete, even after it recovers.
 /// </remarks>
 public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
 {

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 /// <summary>
-/// Tracks the log indexes that a worker's replicas have applied. An index of 0 means unknown, because a worker reports
-/// 0 until its first write.
+/// Tracks the log indexes that a worker's replicas have applied. An index of 0 means unknown: after a worker starts, it
+/// reports 0 for each shard until it first writes to that shard.
 /// </summary>
 internal static class ReplicaIndexes
 {

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 public static class ReplicaLag
 {
     /// <summary>
-    /// Returns the applied index of a replica that is at least <see cref="CopyProof.CompactionStartIndex"/> entries behind
-    /// another replica.
+    /// Returns the applied index of the worker's replica if it lags far behind another replica. The threshold is the
+    /// number of entries after which workers start to compact a log (<see cref="CopyProof.CompactionStartIndex"/>).
     /// </summary>
     /// <returns>Null when the replica is not that far behind, or when its index is unknown.</returns>
     public static ulong? FindLaggingIndex(PlacementSnapshot state, Shard shard, Worker worker)

@@ -10,8 +10,8 @@ internal static class ReplicaLoads
     private const int SmoothingDivisor = 4;
 
     /// <summary>
-    /// Merges reported loads into the worker's stored loads. The cost depends only on the number of shards that the
-    /// worker reports and hosts.
+    /// Merges reported loads into the worker's stored loads. The running time depends only on the number of shards that
+    /// the worker reports and hosts.
     /// </summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">

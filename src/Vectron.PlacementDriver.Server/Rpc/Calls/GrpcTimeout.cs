@@ -16,8 +16,8 @@ internal static class GrpcTimeout
 
     /// <summary>Reads the header.</summary>
     /// <returns>
-    /// Null if the header is invalid. Zero if the timeout is zero or too short to represent. For example, a client
-    /// sends a timeout of one nanosecond if its deadline expires while it is sending the request.
+    /// Null if the header is invalid. Zero if the timeout is zero or too short to represent. Such short timeouts do
+    /// occur: a client sends a timeout of one nanosecond if its deadline expires while it is sending the request.
     /// </returns>
     public static TimeSpan? Parse(StringValues header)
     {

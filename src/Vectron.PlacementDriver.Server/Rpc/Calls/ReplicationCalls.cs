@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key, and sets
-/// the trailer with the applied index.
+/// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key. Reports
+/// the applied index in a response trailer.
 /// </summary>
 internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvider time, ILogger<ReplicationCalls> logger)
 {

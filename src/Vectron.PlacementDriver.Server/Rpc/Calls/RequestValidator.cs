@@ -66,8 +66,9 @@ internal sealed class RequestValidator
     }
 
     /// <summary>
-    /// Converts a percentage to thousandths of a percent, 0 to 100,000. A busy worker may report more than 100 % by
-    /// rounding up or by summing its cores. Such values are capped, so that the heartbeat is not rejected.
+    /// Converts a percentage to thousandths of a percent, 0 to 100,000. A busy worker may report more than 100 %,
+    /// because it rounds up or adds up the usage of all its cores. Such values are capped, so that the heartbeat is not
+    /// rejected.
     /// </summary>
     public int ToMilliPercent(string field, float percent) => (int)Math.Min(
         ToThousandths(field, percent, RequestBounds.MaxPercent), RequestBounds.HundredPercentInMilliPercent);

@@ -65,7 +65,7 @@ internal sealed class DryRunService(
         }
     }
 
-    // Create MemberService per call, as the framework does. It is not injected like the other services because it
-    // needs the concrete ReplicationHost class, not just the interface.
+    // Create MemberService per call, as the framework does. The other services are injected, but this one needs the
+    // concrete ReplicationHost class, not just the interface.
     private MemberService CreateMemberService() => ActivatorUtilities.CreateInstance<MemberService>(services);
 }

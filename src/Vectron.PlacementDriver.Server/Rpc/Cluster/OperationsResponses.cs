@@ -66,7 +66,11 @@ internal static class OperationsResponses
 
             // Shards whose lost replicas could not be replaced on other workers.
             ShardsWithoutRefill = forecast.UnrepairableShards.Length,
+
+            // Shards whose routes include one of the workers to be stopped.
             ShardsRouted = forecast.RoutedShardCount,
+
+            // Shards that would lose their quorum if all other workers in maintenance stopped too.
             ShardsLosingQuorumWithMaintenance = forecast.LosingQuorumWithMaintenanceCount,
             Revision = revision,
         };
@@ -114,6 +118,8 @@ internal static class OperationsResponses
             {
                 SinceUnixMs = freeze.SinceUnixMs,
                 Reason = freeze.Reason,
+
+                // The highest ids and epoch that appeared in heartbeats but are unknown to this state; 0 for none.
                 SeenWorkerId = freeze.SeenWorkerId,
                 SeenShardId = freeze.SeenShardId,
                 SeenShardEpoch = freeze.SeenShardEpoch,

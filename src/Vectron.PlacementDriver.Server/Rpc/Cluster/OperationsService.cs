@@ -32,7 +32,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
                 $"this node does not have revision {request.Revision}: it has revisions from {archive.GetOldestRevision(current)} to {current.Revision}"));
         var shard = snapshot.FindShard(request.ShardId) ?? throw RpcStatus.NotFound(
             request.ShardId < snapshot.NextShardId && request.ShardId > 0
-                ? $"shard {request.ShardId} is gone: its collection was deleted, or it was split or merged, and its workers have dropped it"
+                ? $"shard {request.ShardId} is gone: it was split, merged, or deleted with its collection, and its workers have dropped it"
                 : $"shard {request.ShardId} not found");
         var worker = workerId == 0 ? null : snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
         return OperationsResponses.Of(ShardExplainer.Explain(snapshot, shard, worker));
@@ -182,8 +182,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     private static string DescribeChangedPlan(int moveCount) => moveCount switch
     {
         0 => "has no moves",
-        1 => "has a different move; plan again and review it",
-        _ => $"has {moveCount} different moves; plan again and review them",
+        1 => "is different and has 1 move; plan again and review the new plan",
+        _ => $"is different and has {moveCount} moves; plan again and review the new plan",
     };
 
     private static SchedulingKind ParseSchedulingKind(string name) => SchedulingKindName.Find(name)

@@ -31,7 +31,7 @@ internal static class SettingDescription
     }
 
     /// <summary>
-    /// Builds the response for the change that created a revision. The list of changes is empty if the history no
+    /// Builds a response that lists the setting changes made at the given revision. The list is empty if the history no
     /// longer has that revision.
     /// </summary>
     public static UpdateSettingsResponse Of(long revision, IEnumerable<SettingsRevision> history) =>

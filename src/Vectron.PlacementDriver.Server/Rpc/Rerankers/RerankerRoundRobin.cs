@@ -9,7 +9,7 @@ internal sealed class RerankerRoundRobin
     private readonly Lock sync = new();
     private ulong lastPickedId;
 
-    /// <summary>Returns the healthy reranker with the next higher id, wrapping around after the highest.</summary>
+    /// <summary>Returns the next healthy reranker in order of id, wrapping around after the highest id.</summary>
     /// <returns>Null if no reranker is healthy.</returns>
     public Reranker? PickNext(PlacementSnapshot snapshot)
     {

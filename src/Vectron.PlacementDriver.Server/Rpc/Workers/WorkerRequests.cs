@@ -44,7 +44,9 @@ internal static class WorkerRequests
                 validator.ToMilliPercent("disk_usage_percent", request.DiskUsagePercent),
                 validator.ToMilliRate("queries_per_second", request.QueriesPerSecond),
                 validator.RequireNonNegative("active_shards", request.ActiveShards)),
-            [.. request.RunningShards.Distinct()], // Running shards are counted, so a duplicate id could hide a stopped shard.
+            // The driver counts these ids to check that all assigned shards are running. A duplicate id would raise
+            // the count and could hide a stopped shard.
+            [.. request.RunningShards.Distinct()],
             Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId)),
             Map(request.ShardMembership, info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds])),
             Map(request.ShardProgress, info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch)))

@@ -20,8 +20,8 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
 
         foreach (var (shardId, previous) in sender.LastAssignments)
         {
-            // A shard may leave the list because of a split or merge. In that case the simulated groups check whether
-            // the shard's data is still needed.
+            // A shard may leave the list because of a split or merge. That case is checked elsewhere: the simulated
+            // Raft groups know whether the shard's data is still needed.
             if (list.Items.All(item => item.ShardId != shardId)
                 && !cluster.ReshapedShardIds.Contains(shardId)
                 && cluster.FindExistingCollection(previous.Collection) is { } collection

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
-/// <summary>Checks how shards of deleted collections are listed.</summary>
+/// <summary>Checks that assignment lists show a higher epoch for a shard once its collection is deleted.</summary>
 internal sealed class DeletedShardCheck : IContractCheck
 {
     public string Name => "deleted-shard";

@@ -9,7 +9,7 @@ internal sealed class LookupCheck : IContractCheck
     public string Name => "lookup";
 
     public string Rule =>
-        "GetWorker returns the shard that owns the vector, its epoch, and the address of a live replica.";
+        "GetWorker returns the shard that owns the vector, that shard's epoch, and the address of a live replica.";
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
@@ -43,11 +43,11 @@ internal sealed class LookupCheck : IContractCheck
         var worker = cluster.Workers.Values.FirstOrDefault(worker => worker.GrpcAddress == response.GrpcAddress);
         if (worker is null || !owner.Replicas.Contains(worker.Id))
         {
-            yield return $"shard {owner.Id} was routed to {response.GrpcAddress}, which is not one of its replicas";
+            yield return $"a request for shard {owner.Id} was routed to {response.GrpcAddress}, which has no replica of that shard";
         }
         else if (worker.LastHeartbeatAt is { } lastHeartbeat && exchange.CompletedAt - lastHeartbeat > ObservedWorker.DeadAfter)
         {
-            yield return $"shard {owner.Id} was routed to worker {worker.Id}, which has been silent for "
+            yield return $"a request for shard {owner.Id} was routed to worker {worker.Id}, which has been silent for "
                 + $"{(exchange.CompletedAt - lastHeartbeat).TotalSeconds:0} s";
         }
     }

@@ -7,9 +7,8 @@ internal sealed class ShardIdsCheck : IContractCheck
 {
     public string Name => "shard-ids";
 
-    // The comparison with a recording is made only when the simulator replays recorded calls.
     public string Rule =>
-        "A collection's shard ids match the replayed recording, never change, and belong to no other collection.";
+        "A collection's shard ids never change and belong to no other collection. When recorded calls are replayed, the ids match the recording.";
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
