@@ -28,7 +28,7 @@ public sealed partial class ManualLinkTests
     public void Readme_LinksToEveryPageOfTheManual() =>
         Repository.GetFiles("docs", "*.md").Select(Repository.GetRelativePath)
             .Except(ManualPage.All[0].RelativeLinks)
-            .Should().Equal(["docs/changing-decisions.md"], "only this page is linked from the contributing guide instead of the README");
+            .Should().Equal(["docs/changing-decisions.md"], "the README links to every page except this one, which the contributing guide links to");
 
     private static bool IsValidLink(ManualPage page, string link)
     {

@@ -71,7 +71,8 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         System.IO.File.GetUnixFileMode(BackupPath).Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    // In a shared directory, another user could create such a symlink to make the backup overwrite a file.
+    // In a shared directory, another user could put a symlink at the backup's temporary path, to make the backup
+    // overwrite another file.
     [Fact]
     public async Task Backup_WithASymlinkAtItsTemporaryPath_DoesNotWriteToTheLinkTarget()
     {

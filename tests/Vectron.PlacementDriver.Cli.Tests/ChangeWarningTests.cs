@@ -30,6 +30,7 @@ public sealed class ChangeWarningTests
         await using var fixture = await HeartbeatFixture.StartAsync("a", "b", "c", "a");
         var rules = new PlacementRules { ReplicationFactor = 3, RequiredCapabilities = { "gpus" } };
 
+        // Like an older client, this request does not set RequireEnoughWorkers.
         var response = await fixture.Client.Admin.SetPlacementAsync(new SetPlacementRequest { Collection = "docs", Rules = rules });
 
         response.Value.Warnings.Should().ContainMatch("*gpus*");

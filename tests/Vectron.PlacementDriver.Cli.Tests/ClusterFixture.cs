@@ -54,7 +54,9 @@ public sealed class ClusterFixture : IAsyncLifetime
     internal Task<CliRun> RunAsync(params string[] arguments) =>
         InProcessCli.RunAsync([.. arguments, "--address", Addresses]);
 
-    /// <summary>Waits until every member follows the same leader. A leadership transfer returns before that.</summary>
+    /// <summary>
+    /// Waits until every member follows the same leader. The command that transfers leadership does not wait for this.
+    /// </summary>
     internal Task WaitUntilAllMembersServeAsync() => Eventually.ResultAsync(
         () => Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest()).ResponseAsync,
         status => status.Nodes.Where(node => node.Member).All(node => node is { Problem: "", WaitingFor: "" })

@@ -75,6 +75,8 @@ public sealed class CollectionCommandTests
             () => "the delete command should finish once the workers have removed the shards");
 
         (await createTask).Output.Trim().Should().Be("notes is created, and all its shards have a leader");
+
+        // Progress goes to standard error. It counts the shards of the collection "notes" that still have no leader.
         (await createTask).Errors.Should().Contain("shards of notes without a leader: 0 left");
         timedOut.ExitCode.Should().Be(8, timedOut.ToString());
         timedOut.Output.Trim().Should().StartWith("notes is deleted; its workers are removing its shards; ").And.EndWith("; the change continues");

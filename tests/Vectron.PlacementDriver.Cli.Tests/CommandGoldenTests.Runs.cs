@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <content>Helpers that run commands and mask the output that varies between runs.</content>
+/// <content>
+/// Helpers that run commands and mask the output that varies between runs. If a helper is given no arguments for the
+/// CLI, it uses <c>goldenName</c> as the command.
+/// </content>
 public sealed partial class CommandGoldenTests
 {
     // Runs a command with --dry-run, checks its output, and asserts that the state did not change.

@@ -116,7 +116,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await CheckJsonAsync("scheduling-resume", "scheduling", "resume", "merge");
         foreach (var kind in new[] { "repair", "drain", "rebalance", "leader-balance" })
         {
-            // Pause scheduling, because later commands cause moves and no worker is running to execute them.
+            // Pause scheduling. Otherwise later commands would start moves, which no running worker could carry out.
             (await cluster.RunAsync("scheduling", "pause", kind)).ExitCode.Should().Be(0);
         }
 

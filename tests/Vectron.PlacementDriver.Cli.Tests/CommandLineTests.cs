@@ -71,7 +71,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     {
         var line = $"vectron-pd --address {cluster.Addresses} {typedText}";
 
-        // Retry, because completion returns no suggestions when the driver is slow, to avoid blocking the prompt.
+        // Completion must not block the prompt, so it returns no suggestions if the driver is slow. Retry in that case.
         var run = await Eventually.ResultAsync(
             () => InProcessCli.RunAsync($"[suggest:{line.Length}]", line), run => run.Output.Trim().Length > 0);
 

@@ -14,6 +14,8 @@ public sealed class DoctorCheckTests
     [Fact]
     public void WorkerAddressChecks_OfHealthyWorkers_FindNothing() => WorkerAddressChecks.Run(CreateClusterPicture()).Should().BeEmpty();
 
+    // In the "text-only" variants, the node runs the first release, which describes a problem without giving its kind.
+    // In the "waiting" variant, node 3 is waiting for a leader. The finding quotes the node's own text, "for a leader".
     [Theory]
     [InlineData("two", "node-count", nameof(DoctorSeverity.Warning), "2 nodes", "add a third node")]
     [InlineData("four", "node-count", nameof(DoctorSeverity.Warning), "4 nodes", "remove a node")]

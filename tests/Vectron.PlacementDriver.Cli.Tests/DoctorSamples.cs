@@ -27,6 +27,7 @@ internal static class DoctorSamples
             case "directory": (lastNode.Problem, lastNode.ProblemKind) = ("runs on another data directory", NodeProblem.OtherDirectory); break;
 
             // Nodes of the first release describe the problem only as text, and do not set ProblemKind.
+            // The first text means that node 3 has incarnation a1, but node 1 expects it to have incarnation a2.
             case "directory-text-only": lastNode.Problem = "this is node 3 (a1), the caller, node 1, knows it as a2: its data directory is not the one that was admitted"; break;
             case "refused-text-only": lastNode.Problem = "node 3 was refused: its certificate is not signed by an authority of -tls-ca"; break;
             case "refused": lastNode.ProblemKind = NodeProblem.Certificate; lastNode.Problem = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 00:00:00Z to 2025-12-31 00:00:00Z only"; break;
@@ -51,6 +52,8 @@ internal static class DoctorSamples
             case "lag-small": lastNode.AppliedIndex -= 10_000; break;
             case "loopback": lastNode.GrpcAddress = "127.0.0.1:9190"; break;
             case "same-address": lastNode.GrpcAddress = "n2:9190"; break;
+
+            // This is node 2's address, n2:9190, spelled differently.
             case "spelling": lastNode.GrpcAddress = "N2.:09190"; break;
             case "all-at-lower-level": foreach (var node in status.Nodes) { node.MaxFeatureLevel = 2; } (status.FeatureLevel, status.NewestFeatureLevel) = (2, 3); break;
             case "notice": lastNode.Notices.Add("two workers register with the same raft address w1:9191"); break;

@@ -18,7 +18,7 @@ public sealed class DrainCommandTests
             Move = new MoveView { Kind = "drain", Phase = "removing", SourceWorkerId = 1, TargetWorkerId = 4 },
         };
 
-        DrainCommand.CountHeldReplicas(CreatePicture(shard, heldReplicas: 1), 1).Should().Be(1, "removing the worker would still be refused");
+        DrainCommand.CountHeldReplicas(CreatePicture(shard, heldReplicas: 1), 1).Should().Be(1, "the worker cannot be removed until it has dropped this replica");
         shard.Move = null;
         DrainCommand.CountHeldReplicas(CreatePicture(shard, heldReplicas: 0), 1).Should().Be(0);
     }
@@ -31,7 +31,7 @@ public sealed class DrainCommandTests
     {
         var detectUndrain = DrainCommand.CreateUndrainDetector(1);
 
-        detectUndrain(PictureWithState("ready")).Should().BeNull("the cluster state may predate the drain, or come from a driver that never reports draining");
+        detectUndrain(PictureWithState("ready")).Should().BeNull("this state may be from before the drain, or the driver may never show workers as draining");
         detectUndrain(PictureWithState("draining")).Should().BeNull();
         detectUndrain(PictureWithState("in maintenance")).Should().BeNull("a worker in maintenance may still be draining");
         detectUndrain(ClusterPicture.Empty).Should().BeNull("the worker was removed, so it holds no replicas");

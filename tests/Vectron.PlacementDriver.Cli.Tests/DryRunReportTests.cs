@@ -13,6 +13,7 @@ public sealed class DryRunReportTests
         {
             Revision = 7,
             Sentences = { "worker 1: now draining" },
+            // Sample text: no further move can start now, and the plan leaves out 8 moves that are already in progress.
             Plan = { "Nothing more begins now.", "Not counted: 8 moves on the way already." },
         };
         using var writer = new StringWriter();

@@ -43,7 +43,7 @@ internal static partial class GoldenOutput
         return TrailingWhitespaceRegex().Replace(HorizontalRuleRegex().Replace(text, "──"), "");
     }
 
-    // These numbers depend on elections, node announcements and the scheduler.
+    // These numbers vary with the timing of elections, of the scheduler, and of the nodes' address registrations.
     [GeneratedRegex("((?:node|revision|index|epoch|term|\"(?:leaderNodeId|term|revision|index|assignmentsEpoch|clockOffsetMs|lag)\":) +)-?[0-9]+")]
     private static partial Regex VaryingNumberRegex();
 

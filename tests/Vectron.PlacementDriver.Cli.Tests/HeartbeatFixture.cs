@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Runs one node as a real process, with the collection <c>docs</c>. No workers run: this fixture sends their
-/// heartbeats. Scheduling is paused and the timeouts are long, so the state changes only when a test changes it.
+/// Runs one node as a real process, with the collection <c>docs</c>. There are no worker processes. Instead, this
+/// fixture registers fake workers and sends heartbeats for them. Scheduling is paused and the timeouts are long, so the
+/// state changes only when a test changes it.
 /// </summary>
 internal sealed class HeartbeatFixture(ProcessCluster cluster) : IAsyncDisposable
 {

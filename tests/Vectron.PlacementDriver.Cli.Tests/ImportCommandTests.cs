@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 [Collection(SharedCluster.Name)]
 public sealed class ImportCommandTests(ClusterFixture sharedCluster)
 {
-    // At this time in the recording there are three workers, every shard of 'products' has a leader, and 'articles' is
-    // deleted.
+    // At this time in the recording there are three workers, every shard of 'products' has a leader, and 'articles' has
+    // been deleted.
     private const long SteadyStateMs = 80_000;
 
     // At this time in the recording worker 1 is dead, and its shards have a fourth replica.
@@ -187,6 +187,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     {
         var status = await node.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "products" });
         status.Shards.Select(shard => shard.ShardId).Should().Equal(Enumerable.Range(1, 16).Select(id => (uint)id));
+        // The import raises every shard epoch by 2^20.
         status.Shards.Should().OnlyContain(shard => shard.Ready && shard.Replicas.Count == 3 && shard.ShardEpoch == (1 << 20) + 1);
         var registration = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest
         {

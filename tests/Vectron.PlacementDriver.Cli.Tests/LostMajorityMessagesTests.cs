@@ -19,6 +19,7 @@ public sealed class LostMajorityMessagesTests
         var createRun = await InProcessCli.RunAsync("collections", "create", "docs", "--dimension", "4", "--address", addresses);
 
         statusRun.ExitCode.Should().Be((int)ExitCode.Unreachable, statusRun.ToString());
+        // The status shows that only one of the three nodes answers.
         statusRun.Output.Should().Contain("unavailable").And.Contain("1 of 3 answer").And.Contain("workers      1")
             .And.Contain("a majority of the nodes").And.Contain($"node 2 at {cluster.Nodes[1].Addresses.Raft}: does not answer");
         foreach (var run in (CliRun[])[schedulingRun, createRun])

@@ -38,6 +38,7 @@ public sealed class MaintenanceCommandTests
             fixture.Workers[i % 2 == 0 ? 0 : 2].LoseVector(vectorIds[i]);
         }
 
+        // The scrub finds that workers 1 and 3 lack vectors, so it exits with code 7.
         (await fixture.ScrubAsync()).Should().Be((7, "1:lacking 3:lacking"));
         await ShouldFailAsync(2, "it is still in the routes of 2 shard(s)");
 

@@ -32,8 +32,8 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     [Trait("Category", "Long")]
     public async Task Add_OfANodeThatIsNotRunning_ReportsTheNodeAsUnreachable()
     {
-        // Run both at once, because the driver retries an unreachable new node for five seconds in case it is still
-        // starting.
+        // The driver keeps trying to reach a new node for five seconds, in case the node is still starting. Run both
+        // commands at once to save time.
         var runs = await Task.WhenAll(
             cluster.RunAsync("members", "add", "4", "127.0.0.1:1"), cluster.RunAsync("members", "add", "4", "127.0.0.1:1", "--dry-run"));
 
@@ -79,7 +79,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
         dryRun.ExitCode.Should().Be(0, dryRun.ToString());
         dryRun.Output.Should().Contain("node 2").And.Contain("would be a member").And.Contain("node 1 is the leader: it would transfer leadership");
-        replaced.ExitCode.Should().Be(0, "the old node, the only address given, redirects the CLI to the new leader: {0}", replaced);
+        replaced.ExitCode.Should().Be(0, "the CLI is given only the old node's address, and that node redirects it to the new leader: {0}", replaced);
         using var nodes = JsonDocument.Parse(remainingMembers.Output);
         nodes.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
             .Select(node => node.GetProperty("nodeId").GetInt32()).Should().Equal(2);

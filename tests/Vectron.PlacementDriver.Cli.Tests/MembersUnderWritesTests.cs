@@ -19,7 +19,7 @@ public sealed class MembersUnderWritesTests
         await using var fourthNode = cluster.CreateJoiningNode(4, followers);
         await using var fifthNode = cluster.CreateJoiningNode(5, [followers[1], fourthNode]);
 
-        // The node that will be removed is listed first, so that clients keep calling it for as long as they can.
+        // The leader will be replaced. It is listed first, so that clients keep calling it for as long as they can.
         DriverProcess[] nodes = [leader, .. followers, fourthNode, fifthNode];
         var addresses = nodes.Select(node => node.Addresses.Grpc).ToArray();
         await using var writers = new RateLimitedWriters("writer", addresses);

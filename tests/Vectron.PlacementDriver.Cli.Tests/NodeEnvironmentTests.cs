@@ -31,6 +31,7 @@ public sealed class NodeEnvironmentTests
         node.Start();
         await node.WaitUntilReadyAsync();
 
+        // Exit code 6 means that the caller is not authenticated or lacks permission.
         (await GetStatusExitCodeAsync(tokenFile: null)).Should().Be(6);
         (await GetStatusExitCodeAsync(GetPath("tom.token"))).Should().Be(0);
 

@@ -2,7 +2,10 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>The text, JSON and exit codes of the operator's commands.</summary>
+/// <summary>
+/// Tests the text output, JSON output and exit codes of the operator's commands. <see cref="ExitCode"/> explains each
+/// exit code.
+/// </summary>
 [Collection(SharedCluster.Name)]
 public sealed class OperationsCommandTests(ClusterFixture cluster)
 {

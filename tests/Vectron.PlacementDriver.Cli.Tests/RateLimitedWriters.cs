@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Clients that each create one collection after another through the client library, until they are stopped. A write
-/// that times out or is refused is recorded as a failure.
+/// Runs several clients that use the client library. Each client keeps creating collections until it is stopped. A
+/// write that times out or is refused is recorded as a failure.
 /// </summary>
 internal sealed class RateLimitedWriters : IAsyncDisposable
 {

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary><c>rebalance --wait</c> keeps waiting while moves are planned, even if none is running.</summary>
+/// <summary>
+/// <c>rebalance --wait</c> keeps waiting as long as the plan contains balancing moves, even if no move is running.
+/// </summary>
 public sealed class RebalanceCommandTests
 {
     [Fact]

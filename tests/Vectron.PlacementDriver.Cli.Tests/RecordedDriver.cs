@@ -13,8 +13,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// A fake Go driver that replays recorded traffic up to a chosen time. Each request gets the latest response that was
-/// recorded for the same request. Methods that are not replayed return UNIMPLEMENTED, as an older driver would.
+/// Imitates the earlier placement driver, which was written in Go, by replaying recorded traffic up to a chosen time.
+/// Each request gets the latest response that was recorded for the same request. Methods that are not replayed return
+/// UNIMPLEMENTED, as an older driver would.
 /// </summary>
 internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IAsyncDisposable
 {

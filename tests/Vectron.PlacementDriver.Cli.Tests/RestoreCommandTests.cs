@@ -53,7 +53,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Restore_IntoANewCluster_KeepsClusterFrozenUntilFreezeLeaveCommand()
+    public async Task Restore_IntoANewCluster_KeepsTheClusterFrozenUntilAnOperatorEndsTheFreeze()
     {
         await using var newCluster = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
         var address = string.Join(',', newCluster.Nodes.Select(node => node.Addresses.Grpc));
@@ -93,7 +93,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
         var output = restoreProcess.StandardOutput.ReadToEndAsync();
         var errors = restoreProcess.StandardError.ReadToEndAsync();
 
-        // The kill may hit the restore while it is sending or finishing.
+        // Kill the leader once the restore has begun. By then, the command may be sending the backup or finishing.
         await Eventually.TrueAsync(
             async () => (await newCluster.Nodes[0].GetStateAsync()).GetProperty("revision").GetInt64() > initialRevision || restoreProcess.HasExited,
             () => "the restore should begin");

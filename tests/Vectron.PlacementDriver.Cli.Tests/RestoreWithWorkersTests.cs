@@ -51,7 +51,8 @@ public sealed class RestoreWithWorkersTests : IDisposable
             }
             else if (line.StartsWith("now destroy the driver", StringComparison.Ordinal))
             {
-                // Suspend the workers, because an operator would not point them at the new driver before the restore.
+                // An operator would finish the restore before pointing the workers at the new driver. These workers
+                // already have its addresses, so suspend them until the restore is done.
                 Signals.Send(simulator.Id, Signals.Stop);
                 await ReplaceClusterFromBackupAsync(oldCluster, newCluster);
                 Signals.Send(simulator.Id, Signals.Continue);

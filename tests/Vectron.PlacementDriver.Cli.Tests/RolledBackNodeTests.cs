@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// A node is reset to an older copy of its directory, which loses a write. It then forms a majority with another
-/// node that also lacks that write.
+/// A node loses a write because its data directory is replaced with an older copy. The node then forms a majority with
+/// another node that also lacks that write.
 /// </summary>
 public sealed class RolledBackNodeTests
 {
@@ -31,8 +31,8 @@ public sealed class RolledBackNodeTests
         Directory.Delete(directory, recursive: true);
         Directory.Move(olderCopy, directory);
 
-        // Restart the two nodes that lack the write until their term is higher than the term of that write. Until they
-        // write an entry of their own, their log only looks outdated, not conflicting.
+        // Two nodes now lack the write. Keep restarting them until their term is higher than the term of the lost
+        // write. They must append an entry of their own, or their log would look merely outdated, not conflicting.
         while (!resetNode.IsRunning || await GetTermAsync(resetNode) <= lostWriteTerm)
         {
             await (resetNode.IsRunning ? Task.WhenAll(resetNode.KillAsync(), laggingNode.KillAsync()) : Task.CompletedTask);

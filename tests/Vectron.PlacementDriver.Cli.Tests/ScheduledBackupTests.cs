@@ -9,7 +9,8 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Runs the commands of <c>docs/backups.md</c>, which restore a scheduled backup of a TLS cluster into a new cluster.
+/// Runs the commands in <c>docs/backups.md</c>. They restore a scheduled backup of a cluster that uses TLS into a new
+/// cluster.
 /// </summary>
 public sealed partial class ScheduledBackupTests : IAsyncLifetime
 {
@@ -47,8 +48,8 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
         var restore = await RunScriptAsync(scripts[0], newNode);
         restore.ExitCode.Should().Be(0, restore.ToString());
         (await SendHeartbeatAsync(newNode)).Message.Should().Be("[]", "the cluster is frozen");
-        var freezeLeave = await RunScriptAsync(scripts[1], newNode);
-        freezeLeave.ExitCode.Should().Be(0, freezeLeave.ToString());
+        var unfreeze = await RunScriptAsync(scripts[1], newNode);
+        unfreeze.ExitCode.Should().Be(0, unfreeze.ToString());
 
         (await SendHeartbeatAsync(newNode)).Message.Should().Contain("\"collection\":\"docs\"");
         (await newNode.Client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = "a" })).GrpcAddress.Should().Be("localhost:9190");

@@ -7,6 +7,10 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// Tests <c>scrub</c> and <c>worker confirm</c> against workers that lose vectors in the same way as real Vectron
 /// workers.
 /// </summary>
+/// <remarks>
+/// A scrub result holds the exit code and the findings. In <c>(7, "3:lacking")</c>, exit code 7 means that the scrub
+/// found a problem, and "3:lacking" means that a copy on worker 3 lacks vectors.
+/// </remarks>
 public sealed class ScrubCommandTests
 {
     [Fact]
@@ -116,6 +120,8 @@ public sealed class ScrubCommandTests
     {
         await using var fixture = await LiveWorkersFixture.StartAsync();
         var id = fixture.Docs.Write(20)[0];
+
+        // Removing the vector from workers 1 and 2 simulates a delete that worker 3 missed.
         fixture.Workers[0].LoseVector(id);
         fixture.Workers[1].LoseVector(id);
         (await fixture.GetCopiesAsync()).Should().OnlyContain(copy => copy.Proven);

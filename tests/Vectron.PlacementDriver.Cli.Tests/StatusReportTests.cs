@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class StatusReportTests
 {
     [Fact]
-    public void Report_WithFindings_KeepsSeveritiesAndListsDegradingFindingsAsProblems()
+    public void Report_WithFindings_KeepsSeveritiesAndListsAProblemOnlyIfItDegradesTheCluster()
     {
         var report = StatusReport.Of(CreateResponse(new ClusterHealth
         {
@@ -55,7 +55,7 @@ public sealed class StatusReportTests
     }
 
     [Fact]
-    public void Report_FromOneNodesLocalState_WarnsThatStateMayBeOutdated()
+    public void Report_FromTheLocalStateOfOneNode_WarnsThatStateMayBeOutdated()
     {
         var localStatus = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
 

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Usage errors name the command-line option at fault. These tests need no running driver.</summary>
+/// <summary>Tests that a usage error says which command-line option is wrong. No running driver is needed.</summary>
 public sealed class UsageErrorTests : IAsyncLifetime
 {
     private readonly TestAuthority authority = TestAuthority.Create();

@@ -20,7 +20,7 @@ public sealed class LeaderRedirectTests
     }
 
     [Theory]
-    [InlineData(null)]
+    [InlineData(null)] // Stands for a valid address that nothing listens on.
     [InlineData("not an address")]
     public async Task Call_RedirectedToAnUnreachableAddress_FallsBackToConfiguredNodes(string? redirectAddress)
     {

@@ -61,7 +61,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Write_NodeFailsWithoutIdempotencyKey_IsNotRetriedAndReportsUnknownOutcome()
+    public async Task WriteWithoutIdempotencyKey_NodeFails_IsNotRetriedAndReportsUnknownOutcome()
     {
         await using var failingNode = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable);
         await using var healthyNode = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
@@ -76,7 +76,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Write_ConnectionRefusedWithoutIdempotencyKey_IsRetriedOnNextNode()
+    public async Task WriteWithoutIdempotencyKey_ConnectionRefused_IsRetriedOnNextNode()
     {
         await using var healthyNode = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
         await using var client = CreateClient(FakeDriverNode.GetUnusedAddress(), healthyNode.Address);
@@ -89,7 +89,7 @@ public sealed class PlacementDriverClientTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]
-    public async Task Write_UnavailableWithoutIdempotencyKey_IsRetriedOnlyIfNothingWasWritten(bool isOutcomeUnknown, int expectedAttempts)
+    public async Task WriteWithoutIdempotencyKey_NodeUnavailable_IsRetriedOnlyIfNothingWasWritten(bool isOutcomeUnknown, int expectedAttempts)
     {
         var callCount = 0;
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
@@ -268,7 +268,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Call_SlowNodeWithLongerPerCallAttemptTimeout_IsNotRetried()
+    public async Task Call_WithItsOwnLongerAttemptTimeout_WaitsForASlowNodeWithoutRetrying()
     {
         await using var node = await FakeDriverNode.StartAsync(async (_, context) =>
         {

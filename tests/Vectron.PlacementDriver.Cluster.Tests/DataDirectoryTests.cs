@@ -92,7 +92,7 @@ public sealed class DataDirectoryTests
     }
 
     // After a restore, the new cluster has the same -cluster-id, node ids and addresses as the old one. A node of the
-    // old cluster must not join it, even though that node has the longer log.
+    // old cluster must not join the new cluster, even if that node has a longer log than the new nodes.
     [Fact]
     [Trait("Category", "Long")]
     public async Task Start_NodeOfAnEarlierClusterWithTheSameClusterId_CannotJoin()
@@ -125,7 +125,7 @@ public sealed class DataDirectoryTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Start_WipedNode_DoesNotCountAsAMemberAndNodesLogHowToReadmitIt()
+    public async Task Start_WipedNode_IsNotCountedAsAMemberAndTheLogsExplainHowToReadmitIt()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
         var leader = await cluster.GetLeaderAsync();

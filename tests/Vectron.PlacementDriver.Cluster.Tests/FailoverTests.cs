@@ -47,7 +47,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Writes_FollowerKilled_Continue()
+    public async Task Writes_FollowerKilled_StillSucceed()
     {
         await using var cluster = await ClusterUnderLoad.StartAsync();
         var leader = await cluster.Processes.GetLeaderAsync();

@@ -4,7 +4,8 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>
 /// Tests nodes that are started with different <c>-initial-members</c>. A new cluster forms only when all nodes have
-/// the same list. An existing cluster ignores the setting. In either case, a node logs the two differing lists.
+/// the same list. An existing cluster ignores the setting. Whether the cluster is new or not, a node that finds a
+/// mismatch logs both its own list and the conflicting one.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class InitialMembersTests
@@ -49,6 +50,7 @@ public sealed class InitialMembersTests
         cluster.Nodes[1].Start();
         cluster.Nodes[2].Start();
 
+        // The message ends with the member ids of node 1's cluster. Node 1 is the only member.
         foreach (var node in cluster.Nodes.Skip(1))
         {
             await WaitForOutputAsync(node, $"node 1 at {cluster.Nodes[0].Addresses.Raft}, which belongs to a cluster that does not include this node (members: 1)");
@@ -68,8 +70,8 @@ public sealed class InitialMembersTests
             await node.KillAsync();
         }
 
-        // The first list has only the node itself, and the second has an unknown node. The third is only reordered,
-        // which does not count as a difference.
+        // Restart each node with a changed member list. Node 1 lists only itself. Node 2 lists an unknown node in place
+        // of node 3. Node 3 lists the right members in reverse order, which does not count as a difference.
         var members = cluster.Nodes.Select(FormatMember).ToArray();
         string[] membersWithUnknownNode = [members[0], members[1], $"9:127.0.0.1:{FreePorts.Take()}"];
         await using var singleMemberNode = cluster.CreateNodeWithInitialMembers(cluster.Nodes[0], members[0]);

@@ -103,6 +103,8 @@ public sealed class OfflineTests
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
         await CreateCollectionsAsync(cluster, collectionCount: 2);
+
+        // Wait until all nodes have applied the same entries.
         await cluster.GetStateHashesAsync();
         foreach (var node in cluster.Nodes)
         {

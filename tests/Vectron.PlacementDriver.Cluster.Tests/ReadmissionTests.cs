@@ -57,7 +57,8 @@ public sealed class ReadmissionTests
 
         await wipedNode.WaitUntilReadyAsync();
 
-        // Only a leader logs this, but the leader may have changed while it had only one follower.
+        // Only the leader logs this message. Check both other nodes, because the first leader may have resigned while
+        // it had only one follower.
         await Eventually.TrueAsync(
             () => Task.FromResult(cluster.Nodes.Any(node =>
                 node != wipedNode && node.Output.Contains("restarted with an empty data directory", StringComparison.Ordinal))),
@@ -80,8 +81,8 @@ public sealed class ReadmissionTests
         return (exitCode, output + error);
     }
 
-    // A leader with only one follower resigns when a single append is late, and the command does not wait for the next
-    // leader. Any other failure is returned at once.
+    // Retries while the command fails with Unavailable, and returns any other result at once. A leader with only one
+    // follower resigns if even one append is late, and the command does not wait for the next leader.
     private static Task<(int Code, string Output)> ReadmitWhenAvailableAsync(DriverProcess viaNode, ulong nodeId, string incarnation) =>
         Eventually.ResultAsync(
             () => ReadmitAsync(viaNode, nodeId, incarnation),

@@ -52,7 +52,7 @@ public sealed class SecureClusterTests
     {
         await using var cluster = SecureCluster.Start(thirdCertificateName: "vectron://8/peer/3");
 
-        // A node may log the refusal as the receiver or as the caller, in either order.
+        // A node logs a refusal both when it receives a call and when it makes one. Either line may come first.
         var (node1, node3) = (cluster.Nodes[0], cluster.Nodes[2]);
         (DriverProcess Node, string Text)[] expectedLogLines =
         [
@@ -85,6 +85,7 @@ public sealed class SecureClusterTests
         _ = await GetLeaderAsync(cluster, node);
 
         (await RunServerCommandAsync(["healthcheck", "-http-addr", node.Addresses.Http, .. certificateArguments])).Should().Be((0, "ready\n"));
+        // The error "runs with incarnation" shows that the credentials were accepted: only the incarnation is wrong.
         (await RunServerCommandAsync([.. readmitCommand, .. certificateArguments, .. unknownIncarnation])).Output.Should().Contain("runs with incarnation");
         (await RunServerCommandAsync([.. readmitCommand, .. trustArguments, "-token-file", Path.Combine(authority.Directory, "token"), .. unknownIncarnation]))
             .Output.Should().Contain("runs with incarnation");

@@ -66,7 +66,8 @@ public sealed class WatchTests
         Task WaitForChangesAsync() => Task.WhenAll(
             watchers.Select(watcher => WaitForIncreaseAsync(() => watcher.ChangeCount, ChangesBetweenFaults, "every watcher should get changes")));
 
-        // The writer and the watchers finish early only if they fail, so report that failure immediately.
+        // Waits until the count has grown by the given amount. If the writer or a watcher fails in the meantime, this
+        // throws its exception immediately. Those tasks do not end early for any other reason.
         async Task WaitForIncreaseAsync(Func<int> getCount, int increase, string because)
         {
             var targetCount = getCount() + increase;

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests;
 
-/// <summary>A release that this build must stay compatible with. <c>tests/released-commits</c> lists them, oldest first.</summary>
+/// <summary>
+/// A release that this build must stay compatible with. The file <c>tests/released-commits</c> lists all such releases,
+/// oldest first.
+/// </summary>
 /// <param name="Commit">The release's commit, which is also the name of the folder with its golden files.</param>
 /// <param name="FeatureLevel">The highest feature level that the release supports.</param>
 internal sealed record Release(string Commit, int FeatureLevel)

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Fuzzing;
 
-/// <summary>A parser of untrusted input that can be fuzzed.</summary>
+/// <summary>A parser that reads untrusted input and that the fuzzer can test.</summary>
 /// <param name="Name">The target's name on the command line and in the corpus.</param>
 /// <param name="GetSeeds">Returns the valid inputs that the fuzzer starts from.</param>
 /// <param name="Run">

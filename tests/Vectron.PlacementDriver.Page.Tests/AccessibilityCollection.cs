@@ -7,5 +7,6 @@ namespace Vectron.PlacementDriver.Page.Tests;
 [CollectionDefinition(Name)]
 public sealed class AccessibilityCollection : ICollectionFixture<Browser>
 {
+    // "axe" is the accessibility checker that the tests use.
     public const string Name = "browser with axe";
 }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 [Collection(AccessibilityCollection.Name)]
 public sealed class AccessibilityTests(SharedPageFixtures fixtures) : IClassFixture<SharedPageFixtures>
 {
-    // Report full details only for violations. For a passing rule, axe then lists just one element.
+    // With these options, axe gives full details only for violations. It lists just one element per rule that passes.
     private static readonly AxeRunOptions ViolationsOnlyOptions = new() { ResultTypes = [ResultType.Violations] };
 
     public static TheoryData<string> Views =>

@@ -24,8 +24,8 @@ public sealed class ChartTests(Browser browser)
         await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Img, new() { Name = "Queries on all workers: now 72 per second" })).ToBeVisibleAsync();
         (await GetChartRatesAsync(fixture)).Should().HaveCount(180).And.OnlyContain(rate => rate >= 5);
 
-        // Both charts fill the area under their line. Check that the pixels at a quarter of the width are painted. That
-        // position shows the data from about two minutes ago.
+        // Both charts fill the area under their line. Check that the pixels a quarter of the way from the left edge are
+        // painted. That position shows the data from about two minutes ago.
         await fixture.Page.WaitForFunctionAsync(
             "() => [...document.querySelectorAll('.chart canvas')].filter(canvas => { const { width, height } = canvas;" +
             " const { data } = canvas.getContext('2d').getImageData(width / 4, height / 3, 20, 20);" +

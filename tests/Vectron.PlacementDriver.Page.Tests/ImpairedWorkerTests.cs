@@ -53,7 +53,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
             await fixture.Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = $"large-{i}", Dimension = 4 });
         }
 
-        await AssertWorkerIsFlaggedAsync(fixture, "search:9090", "is longer than the 4 MiB");
+        await AssertWorkerIsFlaggedAsync(fixture, "search:9090", "longer than the 4 MiB");
     }
 
     private static async Task AssertWorkerIsFlaggedAsync(PageFixture fixture, string rowText, string problemText)

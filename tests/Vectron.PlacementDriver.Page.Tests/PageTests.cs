@@ -89,7 +89,7 @@ public sealed class PageTests(Browser browser, SharedPageFixtures fixtures, ITes
         await dialog.GetByLabel("Worker").PressAsync("Enter");
 
         await Assertions.Expect(dialog.Locator("table").Last).ToContainTextAsync("Decider");
-        await Assertions.Expect(dialog).ToContainTextAsync($"orker {nonMemberId}");
+        await Assertions.Expect(dialog).ToContainTextAsync($"orker {nonMemberId}"); // Matches "Worker" or "worker".
 
         await dialog.GetByLabel("Worker").FillAsync("99");
         await dialog.GetByLabel("Worker").PressAsync("Enter");
@@ -186,6 +186,7 @@ public sealed class PageTests(Browser browser, SharedPageFixtures fixtures, ITes
         await fixture.Page.GetByLabel("Find").FillAsync("eu-1b");
         await Assertions.Expect(rows).ToHaveCountAsync(4);
         await rows.First.ClickAsync();
+        // In "8 replicas, leads 3", for example, the worker has 8 replicas and is the leader of 3 shards.
         await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("replicas, leads");
     }
 

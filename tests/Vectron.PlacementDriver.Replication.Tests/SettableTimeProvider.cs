@@ -3,7 +3,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace Vectron.PlacementDriver.Replication.Tests;
 
 /// <summary>
-/// A fake clock whose wall time can be changed without affecting its timestamps, as on a real machine.
+/// A fake clock whose wall-clock time can be changed. As on a real machine, such a change does not affect the monotonic
+/// time that <see cref="GetTimestamp"/> returns.
 /// </summary>
 public sealed class SettableTimeProvider(DateTimeOffset start) : FakeTimeProvider(start)
 {

@@ -69,7 +69,8 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     public IdempotencyKey? LastIdempotencyKey { get; private set; }
 
     /// <summary>
-    /// The number of pending reads. Proposals are not counted, because the node also proposes commands by itself.
+    /// The number of pending reads. There is no such count for proposals, because it would also include the commands
+    /// that the node proposes by itself.
     /// </summary>
     public int PendingReadCount => Volatile.Read(ref pendingReadCount);
 

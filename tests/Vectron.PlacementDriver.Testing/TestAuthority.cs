@@ -41,7 +41,7 @@ public sealed class TestAuthority : IAsyncDisposable
         return renewed.ExportCertificatePem();
     }
 
-    /// <summary>Signs a certificate for localhost.</summary>
+    /// <summary>Signs a certificate for the loopback address and a host name (localhost by default).</summary>
     /// <param name="uri">The URI subject alternative name that identifies the holder to the driver, or null.</param>
     /// <param name="notAfter">The expiry time; ten days from now by default.</param>
     /// <param name="usages">The extended key usages; client and server authentication by default.</param>
@@ -66,7 +66,8 @@ public sealed class TestAuthority : IAsyncDisposable
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. usages ?? ClientAndServerUsages], false));
         var serial = RandomNumberGenerator.GetBytes(16);
         serial[0] &= 0x7f;
-        // Sign with the key instead of the CA certificate. The other overload refuses an expiry later than the CA's.
+        // Sign with the CA's key. The overload of Create that takes the CA's certificate refuses to issue a certificate
+        // that expires later than the CA's.
         using var signed = request.Create(
             certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(key), DateTimeOffset.UtcNow.AddDays(-20), notAfter ?? DateTimeOffset.UtcNow.AddDays(10), serial);
         return signed.CopyWithPrivateKey(leafKey);
@@ -91,7 +92,7 @@ public sealed class TestAuthority : IAsyncDisposable
 
     /// <summary>Creates an HTTP client handler that trusts this authority.</summary>
     /// <param name="clientCertificate">The client certificate to present; null for none.</param>
-    /// <param name="onServerCertificate">Called with the server's certificate of each connection.</param>
+    /// <param name="onServerCertificate">Called for each connection, with the server's certificate.</param>
     public SocketsHttpHandler CreateHttpHandler(X509Certificate2? clientCertificate, Action<X509Certificate2>? onServerCertificate = null) => new()
     {
         EnableMultipleHttp2Connections = true,

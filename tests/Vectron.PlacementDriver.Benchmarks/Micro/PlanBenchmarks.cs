@@ -40,11 +40,11 @@ public class PlanBenchmarks
     [Benchmark]
     public ImmutableArray<MoveStart> PlanAllWithOneDeadWorker() => MovePlanner.PlanAll(states.OneWorkerDead);
 
-    /// <summary>Plans all moves after 100 workers with 3,000 replicas have died.</summary>
+    /// <summary>Plans all moves after 100 workers have died. Together they held 3,000 replicas.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> PlanAllWith100DeadWorkers() => MovePlanner.PlanAll(states.HundredWorkersDead);
 
-    /// <summary>Plans all moves to drain 100 workers with 3,000 replicas.</summary>
+    /// <summary>Plans all moves to drain 100 workers. Together they hold 3,000 replicas.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> PlanAllWith100DrainingWorkers() => MovePlanner.PlanAll(states.HundredWorkersDraining);
 

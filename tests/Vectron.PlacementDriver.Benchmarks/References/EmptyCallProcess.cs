@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 
-/// <summary>Runs <see cref="EmptyCallServer"/> in its own process, as a driver node would run.</summary>
+/// <summary>Runs <see cref="EmptyCallServer"/> in its own process, just like a driver node.</summary>
 internal sealed class EmptyCallProcess : IAsyncDisposable
 {
     private readonly ChildProcess process;

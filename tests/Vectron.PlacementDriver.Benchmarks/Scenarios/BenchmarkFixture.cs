@@ -14,12 +14,15 @@ internal sealed class BenchmarkFixture : IAsyncDisposable
     public static GrpcPayload LookupPayload { get; } = GrpcPayload.ForPlacementService(
         nameof(PlacementService.PlacementServiceClient.GetWorker), new GetWorkerRequest { Collection = "docs", VectorId = "vec-1" });
 
-    /// <summary>A repeated registration, as a worker sends after a restart.</summary>
+    /// <summary>A repeated registration, like the one that a worker sends after a restart.</summary>
     public static GrpcPayload RegistrationPayload { get; } = GrpcPayload.ForPlacementService(
         nameof(PlacementService.PlacementServiceClient.RegisterWorker),
         new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" });
 
-    /// <summary>A heartbeat that reports none of the worker's shards as running, so it must be written to the log.</summary>
+    /// <summary>
+    /// A heartbeat that reports none of the worker's shards as running. The leader writes every heartbeat of a worker
+    /// with stopped shards to the log, so this payload measures writes.
+    /// </summary>
     public static GrpcPayload HeartbeatPayload { get; } = GrpcPayload.ForPlacementService(
         nameof(PlacementService.PlacementServiceClient.Heartbeat), new HeartbeatRequest { WorkerId = "1" });
 

@@ -10,7 +10,8 @@ internal sealed class IdleScenario() : Scenario("idle", "an idle three-node clus
     private const double Percent = 100;
     private const int CommandsPerRound = 5;
 
-    // An idle node calls its methods rarely, so the JIT compiler needs longer to finish than under load.
+    // An idle node warms up more slowly than a busy one. Its methods run rarely, so the JIT compiler optimizes them
+    // later.
     private const int WarmUpMultiplier = 2;
 
     /// <inheritdoc/>

@@ -16,7 +16,8 @@ internal sealed class LargeRestartScenario() : Scenario("large-restart", "memory
     private const double MaxMegabytes = 1_500;
     private const double MaxRestartSeconds = 6;
 
-    // The wait for a snapshot needs a limit: with few workers the log replays quickly, so the node never takes one.
+    // With few workers, the log replays so quickly that the node never takes a snapshot. The wait for a snapshot
+    // therefore needs a timeout.
     private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(1);
 
     /// <inheritdoc/>

@@ -50,7 +50,8 @@ internal sealed class OverloadScenario() : Scenario("overload", "successful call
             [new ChartLine("heartbeat, answered", heartbeatP99), new ChartLine("GetWorker", lookupP99)]));
     }
 
-    // A cold JIT-compiled node has a quarter of its final capacity, so measure until the rate stops growing.
+    // Until the JIT compiler has optimized its code, a node has only a quarter of its final capacity. So keep measuring
+    // until the rate stops growing.
     private static async Task<double> FindCapacityAsync(ScenarioRun run, string leaderAddress)
     {
         var (bestRate, steadyRounds) = (0d, 0);

@@ -10,7 +10,7 @@ internal static class ProcessUsage
     private const int SystemTimeField = 12;
     private const double KibibytesPerMegabyte = 1_000_000 / 1024.0;
 
-    /// <summary>The processor seconds that the process has used since it started.</summary>
+    /// <summary>The CPU time, in seconds, that the process has used since it started.</summary>
     public static double GetProcessorSeconds(int processId)
     {
         // The program's name, in parentheses, may contain spaces; the fields after it do not.

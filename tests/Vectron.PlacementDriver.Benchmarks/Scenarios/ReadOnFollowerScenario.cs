@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Benchmarks.Results;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Compares linearizable lookups on a follower with an empty call.</summary>
+/// <summary>
+/// Compares the rate of linearizable lookups on a follower with the rate of empty calls. An empty call goes to a server
+/// that only returns a constant response.
+/// </summary>
 internal sealed class ReadOnFollowerScenario() : Scenario("read-follower", "GetWorker on a follower, compared with an empty call, 64 calls in flight")
 {
     private static readonly LoadShape Shape = new(Connections: 8, Streams: 8);

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Benchmarks.Results;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Compares lookups on the leader with an empty call, while nothing is written.</summary>
+/// <summary>
+/// Measures lookups on the leader while nothing is written. The baseline is a gRPC call that does no work.
+/// </summary>
 internal sealed class ReadOnLeaderScenario() : Scenario("read-leader", "GetWorker on the leader, compared with an empty call")
 {
     private static readonly LoadShape Shape = new(Connections: 32, Streams: 32);

@@ -20,6 +20,8 @@ internal static class ScenarioCatalog
         },
         new ThroughputScenario("register", "registrations", ConcurrentLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1.3) { ShouldMeasureColdStart = true },
         new ThroughputScenario("register-alone", "registrations", SequentialLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1),
+
+        // A "written" heartbeat must be written to the log. A "steady" one reports nothing new and needs no log entry.
         new ThroughputScenario("heartbeat", "written heartbeats", ConcurrentLoad, BenchmarkFixture.HeartbeatPayload, minRatioToEtcd: 1.5),
         new ThroughputScenario("heartbeat-alone", "written heartbeats", SequentialLoad, BenchmarkFixture.HeartbeatPayload, minRatioToEtcd: 1.2),
         new ThroughputScenario("steady-heartbeat", "steady heartbeats", ConcurrentLoad, cluster => cluster.ReportLeadingAllShardsAsync(), minRatioToEtcd: 3),

@@ -10,7 +10,8 @@ internal sealed class SnapshotPauseScenario() : Scenario("snapshot-pause", "appl
 {
     private const int MaxRounds = 3;
 
-    // The largest cluster comes first, because an earlier scenario may have cached its state.
+    // Only the most recent synthetic state is cached. The largest cluster comes first, because its state may still be
+    // in the cache from an earlier scenario.
     private static readonly int[] WorkerCounts = [100_000, 10_000, 1_000];
 
     /// <inheritdoc/>

@@ -23,7 +23,8 @@ internal sealed class SteadyWorkersScenario() : Scenario("steady-workers", "30,0
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SendInterval = TimeSpan.FromMilliseconds(10);
 
-    // Long enough for the JIT compiler to finish, and for the workers' periodic heartbeat writes to spread out evenly.
+    // The leader periodically writes each worker's heartbeat to the log. This delay lets those writes spread out evenly
+    // over time, and lets the JIT compiler finish.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(40);
 
     /// <inheritdoc/>
@@ -32,7 +33,7 @@ internal sealed class SteadyWorkersScenario() : Scenario("steady-workers", "30,0
         var workerCount = Math.Min(run.MaxWorkers, MaxWorkers);
         await using var cluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", FormatNumber(Math.Max(1, workerCount / 3 / CollectionCount)));
 
-        // Turn off moves, because these fake workers never start a replica that is assigned to them later.
+        // Turn off moves. These fake workers run only their initial replicas and would never start a new one.
         foreach (var kind in (string[])["rebalance", "leader-balance"])
         {
             await cluster.Nodes[0].OperationsClient.PauseSchedulingAsync(

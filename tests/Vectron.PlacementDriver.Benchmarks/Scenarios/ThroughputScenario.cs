@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <param name="callDescription">A plural noun for the calls, such as "lookups".</param>
 /// <param name="shape">The load on both systems.</param>
 /// <param name="prepare">Prepares the cluster and returns the request to send.</param>
-/// <param name="minRatioToEtcd">The lowest ratio to etcd that meets the goal.</param>
+/// <param name="minRatioToEtcd">The goal: the driver's throughput must be at least this multiple of etcd's.</param>
 internal sealed class ThroughputScenario(string name, string callDescription, LoadShape shape, Func<BenchmarkFixture, Task<GrpcPayload>> prepare, double minRatioToEtcd)
     : Scenario(name, $"{callDescription} compared with etcd, {shape}")
 {
@@ -44,7 +44,7 @@ internal sealed class ThroughputScenario(string name, string callDescription, Lo
 
             await using (var etcd = await EtcdCluster.StartAsync())
             {
-                // Create the key that the Range call reads.
+                // Create the key first, in case the measured call is a read (etcd's Range).
                 _ = await ResponseSize.MeasureAsync(etcd.LeaderAddress, GrpcPayload.EtcdPut(), run.Cancellation);
                 await MeasureAsync(run, etcd.LeaderAddress, EtcdCall, etcdColdRates, etcdWarmRates);
             }

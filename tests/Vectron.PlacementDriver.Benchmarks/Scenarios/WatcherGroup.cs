@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <summary>Clients that watch one node's routes, each on its own connection.</summary>
 internal sealed class WatcherGroup : IAsyncDisposable
 {
-    /// <summary>The host of the worker whose address changes.</summary>
+    /// <summary>The IP address of the worker whose port the benchmark keeps changing.</summary>
     public const string ChangingWorkerHost = "127.0.0.9";
 
     private readonly CancellationTokenSource stopSource;

@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Benchmarks.Security;
 
 /// <summary>
-/// Replaces the certificates of three real processes, one at a time, while clients call all of them. Reports how long it took
-/// until every client saw the new certificate, and how many calls failed.
+/// Replaces the certificates of three real node processes, one at a time, while clients keep calling every node.
+/// Reports how long it took until every client saw the new certificate, and how many calls failed.
 /// </summary>
 internal static class RotationScenario
 {

@@ -19,7 +19,8 @@ internal sealed class PlanningStates
         this.workerCount = workerCount;
         Balanced = SyntheticState.GetOrCreate(workerCount, progress).StateMachine.Current;
 
-        // Without TrustReplicas, the planner cannot prove that a new replica is complete, so it would plan no moves.
+        // TrustReplicas declares that every new replica will get all of its shard's data. The planner cannot prove that
+        // by itself, so without this setting it would plan no moves.
         Balanced = Balanced with { Settings = Balanced.Settings with { TrustReplicas = 1 } };
         OneWorkerDead = MovePlan.CreateHypotheticalState(Balanced, [], GetScatteredWorkerIds(1));
         HundredWorkersDead = MovePlan.CreateHypotheticalState(Balanced, [], GetScatteredWorkerIds(100));
@@ -70,16 +71,22 @@ internal sealed class PlanningStates
     /// <summary>Every fifth disk is full, and the other disks have too little space to accept more replicas.</summary>
     public PlacementSnapshot DisksFull { get; }
 
-    /// <summary>A hundred workers joined and need 2,970 replicas.</summary>
+    /// <summary>A hundred workers have joined. To restore the balance, 2,970 replicas must move to them.</summary>
     public PlacementSnapshot HundredWorkersAdded { get; }
 
     /// <summary>A hundred workers joined in a third zone, so every shard has to move a replica.</summary>
     public PlacementSnapshot ZoneAdded { get; }
 
-    /// <summary>Like <see cref="ZoneAdded"/>, but no shard may move, because new replicas might be empty.</summary>
+    /// <summary>
+    /// Like <see cref="ZoneAdded"/>, but without TrustReplicas. No shard may move, because a new replica might not get
+    /// the shard's data.
+    /// </summary>
     public PlacementSnapshot ZoneAddedWithoutTrustedReplicas { get; }
 
-    /// <summary>The third zone has one worker, whose limit on concurrent moves makes most shards wait.</summary>
+    /// <summary>
+    /// The third zone has only one worker. Most shards must wait, because a worker accepts only a limited number of
+    /// moves at a time.
+    /// </summary>
     public PlacementSnapshot SingleWorkerZoneAdded { get; }
 
     /// <summary>Every worker reports its replicas' loads, which are balanced.</summary>

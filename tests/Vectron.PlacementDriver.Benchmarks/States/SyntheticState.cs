@@ -14,8 +14,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Benchmarks.States;
 
 /// <summary>
-/// A standalone state machine of any size. Every worker is ready and has the same number of replicas, and every shard has a
-/// leader. The state is built directly, because placing a million shards through commands takes minutes.
+/// A standalone state machine that holds a cluster of a chosen size. All workers are ready and have the same number of
+/// replicas. Every shard has a leader. The state is built directly, because placing a million shards through commands
+/// takes minutes.
 /// </summary>
 internal sealed class SyntheticState
 {

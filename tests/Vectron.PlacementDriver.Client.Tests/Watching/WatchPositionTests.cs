@@ -62,7 +62,7 @@ public sealed class WatchPositionTests
     }
 
     [Fact]
-    public void DiscardPartialSnapshot_BetweenMessages_KeepsTheRevision()
+    public void DiscardPartialSnapshot_AfterACompleteSnapshot_KeepsTheRevision()
     {
         var position = CreatePositionAtRevisionFive();
 
@@ -80,6 +80,7 @@ public sealed class WatchPositionTests
 
     private static WatchResponse CreateSnapshotMessage(long revision, bool isFirst, bool isLast) => new()
     {
+        // A message with this step carries part of a snapshot.
         Step = WatchStep.Picture,
         Revision = revision,
         First = isFirst,

@@ -67,8 +67,8 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
 
         victim.Disk!.FillUntilFreeBytesAtMost(28L << 20);
 
-        // Fill the disk gradually while writing through both nodes. The node must exit before the disk is completely
-        // full.
+        // Fill the victim's disk gradually, while sending writes to the victim and to one other node. The victim must
+        // exit before its disk is completely full.
         for (var number = 0; victim.Process.IsRunning && victim.Disk.FreeBytes > 1 << 20; number += 2)
         {
             victim.Disk.FillOneMebibyte();

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// <summary>A fault on the leader's disk. It needs a separate file system for each node.</summary>
 internal abstract class DiskFault : Fault
 {
-    /// <summary>The exit code of a node whose log has failed.</summary>
+    /// <summary>The exit code of a node that can no longer read or write its Raft log.</summary>
     public const int LogFailedExitCode = 70;
 
     private const int DirectoryRefusedExitCode = 3;

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>Lists all kinds of faults.</summary>
+/// <summary>Lists every kind of fault.</summary>
 internal static class FaultCatalog
 {
     /// <summary>Returns new instances each time, because a fault stores the node that it affects.</summary>

@@ -6,9 +6,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// A cluster for fault injection. When the tests run as root, each node gets its own network namespace and file system.
-/// Otherwise, proxies sit in front of the Raft ports and the nodes share the machine's disk. If the tests run as root
-/// but the namespace tools are missing, proxies can be combined with separate file systems.
+/// A cluster for fault injection. It can be set up in three ways:
+/// (1) Each node has its own network namespace and file system. This needs root and the namespace tools.
+/// (2) Proxies sit in front of the Raft ports, and each node has its own file system. This needs root.
+/// (3) Proxies sit in front of the Raft ports, and the nodes share the machine's disk. This works without root.
 /// </summary>
 internal sealed class FaultTestCluster : IAsyncDisposable
 {
@@ -44,7 +45,8 @@ internal sealed class FaultTestCluster : IAsyncDisposable
     public static Task<FaultTestCluster> CreateAsync(bool asRoot) => CreateAsync(asRoot, withDisks: asRoot);
 
     /// <summary>
-    /// Starts the nodes behind proxies, each on its own file system. Check <see cref="LoopDisk.GetSkipReasonAsync"/> first.
+    /// Starts the nodes behind proxies, and gives each node its own file system. First call
+    /// <see cref="LoopDisk.GetSkipReasonAsync"/> to check that this machine can create the file systems.
     /// </summary>
     public static Task<FaultTestCluster> CreateWithDisksAsync() => CreateAsync(withNamespaces: false, withDisks: true);
 

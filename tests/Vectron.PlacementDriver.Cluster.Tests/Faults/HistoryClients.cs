@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
 /// Runs clients against every node and records their requests and responses. The clients create, delete, look up and
-/// list collections, request routes, register workers and send heartbeats. To keep the linearizability check fast, they
-/// use only a few collection names with a common prefix (a family), and switch to a new family after a fixed number of
-/// calls. For the same reason, the extra clients that the VECTRON_CLIENTS environment variable adds are divided into
-/// groups, and each group has its own families.
+/// list collections. They also ask for routes, register workers and send heartbeats. To keep the linearizability check
+/// fast, they use only a few collection names with a common prefix (a family), and switch to a new family after a fixed
+/// number of calls. The VECTRON_CLIENTS environment variable adds more clients. These are divided into groups, and each
+/// group has its own families, again to keep the check fast.
 /// </summary>
 internal sealed class HistoryClients : IAsyncDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class HistoryClients : IAsyncDisposable
     private const int CallsPerFamily = 120;
     private const int CallsPerWorker = 100;
 
-    /// <summary>The prefix of history keys for settings.</summary>
+    /// <summary>In the history, the key of each setting starts with this prefix.</summary>
     public const string SettingPrefix = "setting ";
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
@@ -195,6 +195,7 @@ internal sealed class HistoryClients : IAsyncDisposable
                 : "absent";
         });
 
+    // Rerankers are checked with the same model as workers. They have only one address, so "-" stands for the second.
     private Task RegisterRerankerAsync(PlacementService.PlacementServiceClient node, int clientId, string grpcAddress) => RecordWriteAsync(
         History, clientId, $"reranker {grpcAddress}", "register", "-",
         async options => (await node.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = grpcAddress }, options)).RerankerId);
@@ -280,8 +281,8 @@ internal sealed class HistoryClients : IAsyncDisposable
 
     private void CountAnsweredCall() => Interlocked.Increment(ref answeredCount);
 
-    // docs/api.md promises that nothing was written if the node's error does not report an unknown outcome, or if the
-    // call was never sent. The history check verifies that promise.
+    // docs/api.md promises that an error from a node means that nothing was written, unless the error reports an
+    // unknown outcome. The history check verifies that promise. A call that was never sent also wrote nothing.
     private static bool IsKnownNotWritten(RpcException error) =>
         (error.StatusCode != StatusCode.DeadlineExceeded
             && error.Trailers.GetValue("vectron-role") is not null

@@ -60,7 +60,7 @@ internal sealed class LoopDisk : IAsyncDisposable
         return disk;
     }
 
-    /// <summary>Fills the disk until it has less free space than the node's log requires as a reserve.</summary>
+    /// <summary>Fills the disk until the free space is below the minimum that the node's log requires.</summary>
     public void Fill() => FillUntilFreeBytesAtMost(4L << 20);
 
     /// <summary>Fills the disk until at most this many bytes are free.</summary>
@@ -121,7 +121,7 @@ internal sealed class LoopDisk : IAsyncDisposable
         await MountImageAsync();
     }
 
-    /// <summary>Copies the device's current content, without the data that the kernel has not written yet.</summary>
+    /// <summary>Copies the disk image. The copy holds only the data that the kernel has already flushed.</summary>
     public Task SaveImageCopyAsync() => Shell.RunAsync($"cp --sparse=always {ImagePath} {ImageCopyPath}");
 
     /// <summary>

@@ -140,8 +140,8 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
             areStatesEqual);
     }
 
-    // Reads the log up to an index that all nodes applied after the last call. That part of the log covers everything
-    // that clients can have seen.
+    // The clients have already stopped. Waits until all nodes have applied the same entries, then kills the nodes and
+    // reads those entries from one node's log. The entries cover everything that a client could have seen.
     private async Task<(bool StatesAreEqual, CommittedLog Log)> StopNodesAndReadLogAsync()
     {
         var areStatesEqual = await AreStatesEqualAsync();

@@ -106,6 +106,7 @@ internal sealed class PacketLoss : NetworkFault
         network.DropPacketsAsync([leader, .. followers], [leader, .. followers], percent: 20);
 }
 
+/// <summary>Limits the leader's outgoing bandwidth.</summary>
 internal sealed class NarrowLeader : NetworkFault
 {
     public override string? GetSkipReason(FaultTestCluster cluster) => base.GetSkipReason(cluster) ?? Shell.GetSkipReason("tc");

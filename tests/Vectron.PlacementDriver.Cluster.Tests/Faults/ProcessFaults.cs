@@ -78,6 +78,7 @@ internal sealed class RestartLeader : Fault
     }
 }
 
+/// <summary>Restarts the nodes one at a time. Each node stops gracefully.</summary>
 internal sealed class RollingRestart : Fault
 {
     public override string Description => "each node in turn is asked to stop and started again";
@@ -158,7 +159,7 @@ internal sealed class PauseAll : PauseFault
         Task.FromResult<IEnumerable<FaultTestNode>>(cluster.Nodes);
 }
 
-/// <summary>Pauses the leader repeatedly, for up to about an election timeout.</summary>
+/// <summary>Pauses the leader repeatedly. The longest pauses last about one election timeout.</summary>
 internal sealed class Stutter : Fault
 {
     private bool isHealed;

@@ -16,6 +16,7 @@ internal abstract class ProxyFault : Fault
     }
 }
 
+/// <summary>Adds a short delay to the links between all nodes.</summary>
 internal sealed class SlowLinks : ProxyFault
 {
     public override string Description => "each message between nodes takes 50 ms longer";
@@ -31,6 +32,7 @@ internal sealed class SlowLinks : ProxyFault
     }
 }
 
+/// <summary>Adds a long delay to the link to one follower.</summary>
 internal sealed class SlowLink : ProxyFault
 {
     public override string Description => "each message to a follower, and its response, takes 400 ms longer";

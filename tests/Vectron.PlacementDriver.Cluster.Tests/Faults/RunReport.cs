@@ -4,7 +4,10 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>The result of one fault injection run.</summary>
 /// <param name="Seed">A seed that reproduces the choice of faults and calls, but not their exact timing.</param>
-/// <param name="Ground">The kind of cluster: "namespaces" or "proxies".</param>
+/// <param name="Ground">
+/// How network faults were injected: "namespaces" (the nodes ran in network namespaces) or "proxies" (each node ran
+/// behind a TCP proxy).
+/// </param>
 /// <param name="Rounds">The measurements for each injected fault.</param>
 /// <param name="Checked">The number of calls that were checked.</param>
 /// <param name="Unknown">The number of checked calls whose outcome the client did not learn.</param>

@@ -14,7 +14,7 @@ internal sealed class TestNetwork : IAsyncDisposable
     {
     }
 
-    /// <summary>Builds a trial network and returns why that failed, or null if namespaces work here.</summary>
+    /// <summary>Tries to build a network. Returns null if that works, or else the reason why it failed.</summary>
     public static async Task<string?> GetSkipReasonAsync()
     {
         if (Shell.GetSkipReason("ip", "nsenter", "nft") is { } skipReason)

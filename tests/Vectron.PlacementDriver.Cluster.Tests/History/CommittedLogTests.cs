@@ -14,7 +14,10 @@ public sealed class CommittedLogTests
 {
     private static readonly HistoryChecker<string> NameSetChecker = new(new NameSetModel());
 
-    /// <summary>Each row has a description, a history, and the log as "key outcome" lines.</summary>
+    /// <summary>
+    /// Each row has a description, a history and a log. Each log line is a write's idempotency key followed by its
+    /// outcome, such as "k1 created".
+    /// </summary>
     public static TheoryData<string, Operation[], string[]> ValidHistories => new()
     {
         { "an empty history", [], [] },
@@ -41,7 +44,7 @@ public sealed class CommittedLogTests
         { "a write reported as failed is in the log", [Failed(1, 2, "create", "a").WithKey("k1")], ["k1 created"], true },
         { "the response differs from the logged outcome", [Unknown(1, "create", "a", 2).WithKey("k1"), Ok(1, 5, "create", "a", "created").WithKey("k2")], ["k1 created", "k2 exists"], true },
         { "sequential writes are logged in reverse order", [Ok(1, 2, "create", "a", "created").WithKey("k1"), Ok(3, 4, "create", "b", "created").WithKey("k2")], ["k2 created", "k1 created"], true },
-        { "an unknown write is logged before one that had already finished", [Ok(1, 2, "create", "a", "created", 2).WithKey("k1"), Unknown(3, "create", "b").WithKey("k2")], ["k2 created", "k1 created"], true },
+        { "an unknown write starts after another write has finished, but is logged first", [Ok(1, 2, "create", "a", "created", 2).WithKey("k1"), Unknown(3, "create", "b").WithKey("k2")], ["k2 created", "k1 created"], true },
         { "a stale read is detected even without the log", [Ok(1, 2, "create", "a", "created").WithKey("k1"), Ok(3, 4, "get", "a", "absent", 2)], ["k1 created"], false },
     };
 
@@ -61,7 +64,7 @@ public sealed class CommittedLogTests
     [Fact]
     public void HistoryCheck_ManyWritesWithUnknownOutcomes_ReachesAVerdictOnlyWithTheLog()
     {
-        // Without the log, the checker has too many possible orders to try. The log positions leave only one order.
+        // Without the log, the checker has too many possible orders to try. With the log, only one order is possible.
         Operation[] history = [
             .. Enumerable.Range(0, 40).Select(i => Unknown(i, "create", $"n{i}", i).WithKey($"k{i}")),
             Ok(50, 51, "list", "", string.Join(',', Enumerable.Range(0, 20).Select(i => $"n{i}").Order(StringComparer.Ordinal)), 50)];

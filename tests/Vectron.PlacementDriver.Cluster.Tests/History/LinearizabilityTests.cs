@@ -65,7 +65,7 @@ public sealed class LinearizabilityTests
             (validCount, invalidCount) = expected ? (validCount + 1, invalidCount) : (validCount, invalidCount + 1);
         }
 
-        (validCount > 100 && invalidCount > 100).Should().BeTrue("the test needs enough histories of both kinds, and generated {0} valid and {1} invalid ones", validCount, invalidCount);
+        (validCount > 100 && invalidCount > 100).Should().BeTrue("the test needs more than 100 histories of each kind (valid: {0}, invalid: {1})", validCount, invalidCount);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class LinearizabilityTests
             (validCount, invalidCount) = expected ? (validCount + 1, invalidCount) : (validCount, invalidCount + 1);
         }
 
-        (validCount > 100 && invalidCount > 100).Should().BeTrue("the test needs enough histories of both kinds, and generated {0} valid and {1} invalid ones", validCount, invalidCount);
+        (validCount > 100 && invalidCount > 100).Should().BeTrue("the test needs more than 100 histories of each kind (valid: {0}, invalid: {1})", validCount, invalidCount);
     }
 
     [Fact]
@@ -148,8 +148,9 @@ public sealed class LinearizabilityTests
         };
     }
 
-    // A brute-force reference. A call may come next if no remaining call ended before it began or has an earlier log
-    // position. Calls with an unknown outcome may be left out, unless a call with a later position was used.
+    // A reference implementation that tries every allowed order of the calls. A call must come after every call that
+    // ended before it began, and after every call with an earlier log position. A call with an unknown outcome may be
+    // left out, but then every call with a later log position must be left out too.
     private static bool IsLinearizableByBruteForce(Operation[] history, string state, List<Operation> remaining) =>
         remaining.TrueForAll(operation => operation.Outcome == Outcome.Unknown) || remaining.Exists(next =>
             remaining.TrueForAll(other => other.EndTimestamp >= next.StartTimestamp && !(other.LogPosition < next.LogPosition))

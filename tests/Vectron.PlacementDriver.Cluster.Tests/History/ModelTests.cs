@@ -3,7 +3,10 @@ using static Vectron.PlacementDriver.Cluster.Tests.History.TestOperations;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.History;
 
-/// <summary>Tests the history models for registrations and settings, and the check for decreasing numbers.</summary>
+/// <summary>
+/// Tests the history models for registrations and settings. Also tests the check that a number, such as an epoch, never
+/// decreases.
+/// </summary>
 public sealed class ModelTests
 {
     private static readonly LinearizabilityChecker<string> RegistrationChecker = new(new RegistrationModel());

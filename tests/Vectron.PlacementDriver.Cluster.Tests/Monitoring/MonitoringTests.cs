@@ -70,7 +70,7 @@ public sealed class MonitoringTests
         }
     }
 
-    // Sends writes and reads through every node, so that every metric has been recorded.
+    // Sends both write and read requests to every node, so that every metric gets a value.
     private static async Task GenerateLoadAsync(ProcessCluster cluster)
     {
         await cluster.EnrollWorkerAsync();

@@ -14,8 +14,8 @@ public sealed class TraceTests
     public async Task Write_ThroughAFollower_ProducesOneTraceAcrossAllThreeNodes()
     {
         await using var collector = await FakeOtlpCollector.StartAsync();
-        // The nodes inherit these environment variables, which shorten the export intervals. They also raise the export
-        // timeout, because the default of 10 s is too short on a busy machine.
+        // The nodes inherit these environment variables. The first raises the export timeout, because the default of
+        // 10 s is too short on a busy machine. The other two shorten the export intervals.
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_TIMEOUT", "60000");
         Environment.SetEnvironmentVariable("OTEL_BSP_SCHEDULE_DELAY", "200");
         Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", "500");

@@ -19,7 +19,10 @@ internal sealed class ReadApiCaller(CallInvoker invoker, IReadOnlyDictionary<str
 
     private static readonly Marshaller<byte[]> BytesMarshaller = Marshallers.Create(bytes => bytes, bytes => bytes);
 
-    /// <summary>Calls each method with an empty request, and once per collection or worker if it takes one.</summary>
+    /// <summary>
+    /// Calls each method with an empty request. If the request has a field for a collection or a worker, the method is
+    /// also called once for each collection or worker.
+    /// </summary>
     /// <returns>The responses, keyed by method and request.</returns>
     public async Task<JsonObject> CallAllAsync()
     {

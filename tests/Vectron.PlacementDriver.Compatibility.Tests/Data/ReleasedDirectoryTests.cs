@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
 /// <summary>
-/// Starts a node of this build on a data directory from an earlier release, whose node had been killed.
+/// Starts a node of this build on an existing data directory. A node of an earlier release wrote that directory and was
+/// then killed.
 /// </summary>
 public sealed class ReleasedDirectoryTests
 {
@@ -14,7 +15,8 @@ public sealed class ReleasedDirectoryTests
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
     public async Task Node_OnDataDirectoryOfARelease_ServesTheStoredStateAndAcceptsWrites(string commit)
     {
-        // The released program took this backup right after it was started on the same data directory.
+        // The expected state comes from a backup. The earlier release was started on the same data directory and took
+        // this backup immediately.
         var storedState = await ReleasedData.ReadStateAsync(Release.Of(commit), fromBackup: true);
         await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit));
         var node = fixture.Process;

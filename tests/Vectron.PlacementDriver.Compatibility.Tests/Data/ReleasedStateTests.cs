@@ -16,7 +16,7 @@ public sealed class ReleasedStateTests
 {
     private static readonly JsonSerializerOptions IndentedJson = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The data directory and the backup of each release.</summary>
+    /// <summary>Two cases for each release: its data directory (false) and its backup (true).</summary>
     public static TheoryData<string, bool> DataSources
     {
         get
@@ -75,8 +75,8 @@ public sealed class ReleasedStateTests
         (await createWithoutKey.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
     }
 
-    // The releases routed gateways to replicas that had not been started yet. That was a bug, so remove those routes
-    // from the expected responses.
+    // The released versions routed gateways to replicas that were assigned to a worker but not running. That was a bug,
+    // so remove those routes from the expected responses.
     private static void RemoveRoutesToStoppedReplicas(JsonNode releasedResponses, PlacementSnapshot state)
     {
         foreach (var name in state.Collections.Keys)

@@ -19,7 +19,8 @@ internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, st
     };
 
     /// <summary>
-    /// Reads a file of histories. Each starts with a "# name" line, followed by one "index entry" line per entry.
+    /// Reads a file of histories. Each history starts with a "# name" line. Each line after that holds one log entry:
+    /// its index, a space and its JSON.
     /// </summary>
     public static IReadOnlyList<CommandHistory> ReadAll(string path)
     {

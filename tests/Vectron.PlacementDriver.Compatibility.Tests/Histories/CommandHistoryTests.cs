@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 public sealed class CommandHistoryTests
 {
     private const string FailureAdvice =
-        "Nodes of this build and of the release would reach different states, and the minority would be quarantined. " +
+        "Nodes of this build and of the release would reach different states, and the nodes in the minority would be quarantined. " +
         "Revert the change, or enable it only at a new feature level.";
 
     public static TheoryData<int> ReleasedLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Distinct()];
@@ -32,8 +32,9 @@ public sealed class CommandHistoryTests
 
     private static string GetEffectsPath(int level) => GoldenFiles.GetPath($"histories/level-{level}.effects.gz");
 
-    // Each feature level has its own file of histories, which already contain the entry that raises the level. The
-    // histories of earlier levels are also replayed at the given level, so they need such an entry added.
+    // Returns the histories of the given feature level and of all earlier levels. Each level has its own file. All the
+    // histories must run at the given level, so each history of an earlier level gets an extra first entry that raises
+    // the level. The histories of the given level already contain such an entry.
     private static IEnumerable<CommandHistory> ReadHistories(int level) => Enumerable.Range(1, level).SelectMany(historyLevel =>
         CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{historyLevel}.entries.gz"))
             .Select(history => historyLevel == level ? history : history.WithFeatureLevel(level)));

@@ -13,7 +13,7 @@ internal sealed class HistoryReplay
     /// <summary>The state after the entries applied so far.</summary>
     public PlacementSnapshot State => stateMachine.Current;
 
-    /// <summary>The state's snapshot lines at the last sample.</summary>
+    /// <summary>The last result of <see cref="TakeSample"/>. Initially, it holds the lines of the empty state.</summary>
     public string[] LastSample { get; private set; } = StateLines.Of(PlacementSnapshot.Empty);
 
     /// <summary>The state hash that nodes compare.</summary>
@@ -28,6 +28,6 @@ internal sealed class HistoryReplay
         return Encoding.UTF8.GetString(outcomes.WrittenSpan);
     }
 
-    /// <summary>Samples the state and returns its snapshot lines.</summary>
+    /// <summary>Serializes the current state as a snapshot. Stores the snapshot's lines and returns them.</summary>
     public string[] TakeSample() => LastSample = StateLines.Of(stateMachine.Current);
 }

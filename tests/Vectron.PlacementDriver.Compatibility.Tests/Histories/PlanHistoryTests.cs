@@ -9,14 +9,17 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Until the feature level is raised, this build plans the same moves as the release. Otherwise a node that still runs
-/// the release might not be able to read a move's reason, and an operator could not postpone the new behaviour.
+/// Until the feature level is raised, this build must plan the same moves as the released version. There are two
+/// reasons. Nodes that still run the released version must be able to read the reason for each move. And an operator
+/// must be able to postpone new behaviour.
 /// </summary>
 public sealed class PlanHistoryTests
 {
     private const int EntriesBetweenPlans = 5;
 
-    /// <summary>Level 1 is covered by <see cref="PlannedReasonTests"/>.</summary>
+    /// <summary>
+    /// The feature levels of the released versions, except level 1. <see cref="PlannedReasonTests"/> covers that level.
+    /// </summary>
     public static TheoryData<int> ReleasedLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct()];
 
     [Theory]

@@ -6,13 +6,13 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Until the feature level is raised, released nodes must be able to read the moves that this build proposes. So the
-/// planners must give exactly the same reasons as the release.
+/// Until the feature level is raised, nodes that run the released version must be able to read the moves that this
+/// build proposes. The planners must therefore word the reason for each move exactly as the released version does.
 /// </summary>
 public sealed class PlannedReasonTests
 {
     [Fact]
-    public void Plan_ForARecordedState_GivesTheSameReasonsAsTheRelease()
+    public void Plan_ForARecordedState_GivesTheSameReasonsAsTheReleasedVersion()
     {
         var checkedReasonCount = 0;
         foreach (var history in CommandHistory.ReadAll(GoldenFiles.GetPath("histories/level-1.entries.gz")))

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Records and compares the effects of histories: one line per entry, and the final state hash of each history.
+/// Records the effect of each log entry in a file, and compares later replays with that recording. For each history,
+/// the file has one line per entry, followed by a line with the hash of the final state.
 /// </summary>
 internal static class RecordedEffects
 {
@@ -50,7 +51,7 @@ internal static class RecordedEffects
             _ = recordedLines.MoveNext();
             if (difference is null && recordedLines.Current != HashPrefix + replay.Hash)
             {
-                difference = $"the final state is the same, but its hash is {replay.Hash}, not {recordedLines.Current[HashPrefix.Length..]}";
+                difference = $"the final state matches the recording, but it is hashed differently: the hash is now {replay.Hash}, and the recorded hash is {recordedLines.Current[HashPrefix.Length..]}";
             }
 
             if (difference is not null)

@@ -9,7 +9,7 @@ internal static class StateLines
 {
     private const int MaxLinesShown = 12;
 
-    // Characters shown on either side of the first difference of two lines.
+    // The number of characters shown on either side of the first difference between two lines.
     private const int ContextChars = 100;
 
     /// <summary>Returns the snapshot's lines, except for the trailer line with the line count and the hash.</summary>

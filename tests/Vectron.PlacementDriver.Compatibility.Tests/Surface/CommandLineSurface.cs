@@ -10,7 +10,8 @@ internal static class CommandLineSurface
 
     private static IEnumerable<(string, string)> Describe(Command command, string path)
     {
-        // A command with both an action and subcommands gets both lines, so adding subcommands later is compatible.
+        // A command that has both an action and subcommands is listed twice: as "command" and as "command with
+        // commands". Giving it subcommands later therefore only adds lines, which is a compatible change.
         if (command.Action is not null || command.Subcommands.Count == 0)
         {
             yield return (path, "command");

@@ -21,6 +21,7 @@ internal static partial class CommandOutputSurface
         var lines = File.ReadAllLines(file);
         if (lines is [var firstLine, ..] && firstLine.StartsWith(ExitCodePrefix, StringComparison.Ordinal))
         {
+            // For example, "backup ends with: 0" means that the run named "backup" has exit code 0.
             yield return ($"{runName} ends with", firstLine[ExitCodePrefix.Length..]);
         }
 

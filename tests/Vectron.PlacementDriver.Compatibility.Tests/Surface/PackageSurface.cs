@@ -9,8 +9,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
-/// Describes the public API of the packaged libraries. Each line states something that callers can do, so adding
-/// lines is always compatible. For example, unsealing a type adds a line, and sealing it removes one.
+/// Describes the public API of the packaged libraries as lines of text. Each line states something that callers can do,
+/// so a change that only adds lines is always compatible. For example, unsealing a type adds a line, and sealing it
+/// removes one.
 /// </summary>
 internal static class PackageSurface
 {

@@ -17,8 +17,8 @@ internal static class ServerSurface
         server.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .SelectMany(endpoint => GetHttpMethods(endpoint).Select(method => (endpoint.RoutePattern.RawText ?? "", method)))
 
-            // Skip the web page's private API, and the fallback routes for unknown gRPC calls, which have no leading
-            // slash.
+            // Skip the web page's private API. Also skip the routes without a leading slash: they are the fallbacks for
+            // unknown gRPC calls.
             .Where(path => path.Item1.StartsWith('/') && !path.Item1.StartsWith("/ui/api/", StringComparison.Ordinal));
 
     /// <summary>Describes the JSON structure of /debug/state.</summary>

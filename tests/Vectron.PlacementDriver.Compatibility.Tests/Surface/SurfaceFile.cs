@@ -18,7 +18,8 @@ internal static class SurfaceFile
     }
 
     /// <summary>
-    /// Checks that this build still offers everything that one release offered, or records that release's golden file.
+    /// Checks that this build still offers everything that one release offered. When golden files are being recorded,
+    /// it writes that release's file instead.
     /// </summary>
     /// <param name="release">The release to compare with.</param>
     /// <param name="name">The golden file's name without its extension.</param>

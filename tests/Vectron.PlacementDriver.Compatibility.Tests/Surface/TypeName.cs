@@ -11,7 +11,7 @@ internal static class TypeName
         : type.IsGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(Of))}>"
         : type.Name;
 
-    /// <summary>Formats a type with a question mark after each nullable reference.</summary>
+    /// <summary>Formats a type, and adds a question mark after each nullable reference type.</summary>
     public static string Of(NullabilityInfo info) => (info.Type switch
     {
         { IsValueType: true } => Of(info.Type),

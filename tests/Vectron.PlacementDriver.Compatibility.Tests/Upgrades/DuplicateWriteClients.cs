@@ -16,8 +16,8 @@ internal sealed class DuplicateWriteClients : IAsyncDisposable
     // Limits the rate to 40 writes per second per node.
     private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(50);
 
-    // Each client writes its own range of values to the history_kept setting. Writing the value that the setting
-    // already has would not change the state.
+    // Every update of the history_kept setting must change the state, so it must differ from the current value.
+    // That is why each client has its own range of values.
     private const int FirstSettingValue = 10_000;
     private const int SettingValuesPerClient = 10_000;
 

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Cluster.Tests;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
-/// Finds errors in the nodes' logs. Warnings are expected, because nodes cannot reach the node that is being replaced.
+/// Finds errors in the nodes' logs. Warnings are expected: while one node is being replaced, the others cannot reach
+/// it.
 /// </summary>
 internal static class NodeLog
 {
@@ -40,8 +41,8 @@ internal static class NodeLog
             : $"{level.GetString()}: {entry.RootElement.GetProperty("@m").GetString()} {exception}".TrimEnd();
     }
 
-    // Released nodes log an error if a call's deadline expires while the response is being written. This happens on
-    // busy machines, so the error is ignored.
+    // The released version logs an error if a call's deadline expires while the response is being written. This happens
+    // on busy machines, so the error is ignored.
     private static bool IsLateResponseError(JsonElement entry, string exception) =>
         entry.TryGetProperty("SourceContext", out var source) && source.ValueEquals("Grpc.AspNetCore.Server.ServerCallHandler")
         && exception.Split('\n') is [var message, var topFrame, ..]

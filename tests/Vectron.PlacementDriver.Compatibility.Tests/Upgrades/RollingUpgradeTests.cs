@@ -16,12 +16,12 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     private const string MaxFeatureLevelVariable = "VECTRON_PD_MAX_FEATURE_LEVEL";
 
-    // Write enough entries for a snapshot while a node is down, so that it must install a snapshot from the other
-    // build.
+    // While a node is down, the test writes enough entries to trigger a snapshot. When the node returns, it must
+    // install that snapshot, which the other build wrote.
     private const int SnapshotInterval = 100;
     private const int WritesWhileDown = 60;
 
-    // Replicas move because one worker is drained, a second dies and a third restarts repeatedly.
+    // This scenario makes replicas move: worker 1 is drained, worker 2 dies, and worker 3 restarts repeatedly.
     private const string Scenario = """
         {
           "about": "The driver's nodes are replaced one after the other.",
@@ -131,7 +131,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task<long> GetFeatureLevelAsync() =>
         (await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel;
 
-    // Replace the leader last, so that it sends its snapshots to nodes of the other build.
+    // Replace the leader last, so that it sends its snapshots to nodes that already run the other build.
     private async Task ReplaceNodesOneByOneAsync(string program, string phaseName)
     {
         var leader = await cluster.GetLeaderAsync();

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Answers;
 
 /// <summary>
 /// Tests the messages that operators see when moves are blocked because a new replica might not receive the existing
-/// vectors. The cluster has four workers and one shard on workers 1, 2 and 3. Worker 2 is the shard's leader.
+/// vectors. The cluster has four workers. Its only shard is on workers 1, 2 and 3, and worker 2 is the shard's leader.
 /// </summary>
 public sealed class EmptyReplicaWarningTests
 {

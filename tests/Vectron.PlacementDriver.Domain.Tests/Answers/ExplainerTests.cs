@@ -41,9 +41,10 @@ public sealed class ExplainerTests
     {
         ReportLeader();
         cluster.MarkUnhealthy(3);
-        ReportLeader(1, 2);
+        ReportLeaderFromWorkers(1, 2);
 
         Explain().Should().Contain("Worker 3 (follower) is silent: its last heartbeat came 30 s ago.");
+        // In "3 already hold it", 3 is a count: all three workers already hold the shard.
         Explain()[^1].Should().Be(
             "Worker 3 is silent. If it does not return, its replica cannot be replaced. No eligible worker: 3 already hold it.");
     }
@@ -53,6 +54,7 @@ public sealed class ExplainerTests
     {
         KillWorker3();
 
+        // Here, 3 is a count: all three workers already hold the shard.
         Explain()[^1].Should().Be("No eligible worker: 3 already hold it.");
     }
 
@@ -186,10 +188,10 @@ public sealed class ExplainerTests
     {
         ReportLeader();
         cluster.MarkDown(3);
-        ReportLeader(1, 2);
+        ReportLeaderFromWorkers(1, 2);
     }
 
-    private void ReportLeader(params ulong[] workerIds)
+    private void ReportLeaderFromWorkers(params ulong[] workerIds)
     {
         foreach (var id in workerIds)
         {

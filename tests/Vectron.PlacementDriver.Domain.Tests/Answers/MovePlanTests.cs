@@ -29,6 +29,7 @@ public sealed class MovePlanTests
 
         plan.Moves.Select(move => move.ShardId).Order().Should().Equal(replicasOnWorker1);
         plan.Moves.Should().OnlyContain(move => move.Kind == MoveKind.Drain && move.SourceId == 1);
+        // The text gives the total number of moves, and then the number of each kind.
         plan.Describe(cluster.Current).Should().Equal($"{replicasOnWorker1.Count} moves: {replicasOnWorker1.Count} drain.");
         cluster.Worker(1).IsDraining.Should().BeFalse();
     }
@@ -74,7 +75,7 @@ public sealed class MovePlanTests
 
         progress.MovingShards.Should().ContainSingle();
         progress.PlannedCount.Should().Be(replicasOnWorker1 - 1);
-        progress.RemainingMs.Should().Be(-1);
+        progress.RemainingMs.Should().Be(-1, "the remaining time cannot be estimated yet");
         progress.Describe(cluster.Current)[0].Should().Be(
             $"1 move in progress, {replicasOnWorker1 - 1} more planned, 0 completed in the last 10 min.");
         MoveProgress.DescribeWait(cluster.Current, progress.MovingShards[0]).Should().EndWith("has yet to report the shard as running");
@@ -94,6 +95,7 @@ public sealed class MovePlanTests
 
         var progress = MoveProgress.Of(cluster.Current).Describe(cluster.Current);
 
+        // "3 already hold it" means that three workers already hold the shard.
         progress.Should().StartWith("No move can start now.").And.ContainMatch("4 shards * Shard 1 is waiting. No eligible worker: 3 already hold it*");
         MovePlan.CreateForNextMoves(cluster.Current).Describe(cluster.Current)[0].Should().Be(progress[0]);
     }

@@ -20,6 +20,7 @@ public sealed class StopForecasterTests
         forecast.CanStop.Should().BeTrue();
         forecast.ShardsLosingRedundancy.Should().HaveCount(replicaCount);
         forecast.UnrepairableShards.Should().BeEmpty();
+        // In these sentences, "these workers" means worker 1, and "(3)" is the number of other eligible workers.
         forecast.Sentences.Should().Equal(
             $"If worker 1 stopped now, {replicaCount} of 4 shards would lose at least one replica.",
             "No shard would lose its quorum.",
@@ -30,7 +31,7 @@ public sealed class StopForecasterTests
     }
 
     [Fact]
-    public void Forecast_TwoWorkersStop_SharedShardsLoseTheirQuorum()
+    public void Forecast_TwoWorkersStop_ShardsOnBothWorkersLoseTheirQuorum()
     {
         var sharedShards = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
 
@@ -38,7 +39,7 @@ public sealed class StopForecasterTests
 
         forecast.CanStop.Should().BeFalse();
         forecast.ShardsLosingQuorum.Should().Equal(sharedShards);
-        forecast.UnrepairableShards.Should().HaveCount(4, "every shard already has a replica on one of the two remaining workers");
+        forecast.UnrepairableShards.Should().HaveCount(4, "each shard needs three workers, and only two would remain");
         forecast.Sentences[^1].Should().StartWith("Do not stop them together");
     }
 

@@ -37,6 +37,7 @@ public sealed class AssignmentListSizeTests
     {
         var cluster = FillAssignmentLists(TestCluster.WithWorkers(2, LargeCollectionSettings with { ReplicationFactor = 1, TrustReplicas = 1 }));
 
+        // The "1" in the message is a count: one worker (worker 2) has a full assignment list.
         cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain(": 1 with a full assignment list");
 
         cluster.Register(3);

@@ -52,7 +52,7 @@ public sealed class AssignmentListTests
     }
 
     [Fact]
-    public void Write_SearchOnlyWorker_GetsEveryShardAndNoMembers()
+    public void Write_SearchOnlyWorker_ListsEveryShardWithoutInitialMembers()
     {
         var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 2 });
         cluster.Register(4, "", "search_only");
@@ -68,8 +68,9 @@ public sealed class AssignmentListTests
         list[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(2);
     }
 
+    // A search-only worker copies a shard's data from the worker that its list names as the leader.
     [Fact]
-    public void Write_SearchOnlyWorkerWhileTheLeaderMayBeEmpty_ListsAnotherReplicaAsLeader()
+    public void Write_SearchOnlyWorkerWhenTheLeaderMayHaveNoData_ListsAnotherReplicaAsLeader()
     {
         var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 1 });
         cluster.Register(4, "", "search_only");

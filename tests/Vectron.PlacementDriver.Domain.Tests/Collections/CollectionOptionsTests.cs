@@ -40,10 +40,12 @@ public sealed class CollectionOptionsTests
     }
 
     [Fact]
-    public void Create_WithFewerSuitableWorkersThanReplicas_NeedsForceAndAtLeastOneWorker()
+    public void Create_WithFewerSuitableWorkersThanReplicas_SucceedsOnlyIfForcedAndSomeWorkerIsSuitable()
     {
         Create(NoOptions with { Placement = InZones("west") }).Message.ToString().Should()
             .Be("collection 'docs' needs 3 replica(s) of each shard, but its rules allow only 2 of the 6 eligible worker(s)");
+
+        // The zone is misspelled on purpose, so no worker is suitable. Even a forced request needs at least one.
         Create(NoOptions with { Placement = InZones("wset"), Forced = true }).Reason.Should().Be(RejectionReason.FailedPrecondition);
 
         Create(NoOptions with { Placement = InZones("west"), Forced = true }).IsAccepted.Should().BeTrue();
@@ -72,6 +74,7 @@ public sealed class CollectionOptionsTests
 
         cluster.Apply(new ReplaceUnledShards([1]));
 
+        // Shard 2 has replaced shard 1. Worker 6 is the only worker in zone "west" that is still up.
         cluster.Shard(2).Replicas.Should().Equal(6);
     }
 

@@ -18,13 +18,15 @@ public sealed class ConfirmCopiesTests
     }
 
     [Fact]
-    public void Confirm_MakesExistingCopiesCountAsCompleteButNotFutureCopies()
+    public void Confirm_AppliesToExistingCopiesButNotToFutureCopies()
     {
         fixture.Cluster.Apply(fixture.CreateConfirmation(3)).Should().Be(CommandOutcome.Accepted(1));
 
         fixture.RouteTargets.Should().Equal(1, 2, 3);
         fixture.Shard.MarkedCopies.Should().BeNull();
         fixture.Shard.MissingVectors.Should().BeNull();
+
+        // The drain is refused because it needs a new replica, which the confirmation does not cover.
         fixture.Cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
     }
 

@@ -11,7 +11,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 
-/// <summary>Tests the marking of shard copies in which a scrub found vectors to be missing.</summary>
+/// <summary>Tests marked copies. A shard's copy is marked when a scrub finds that it lacks vectors.</summary>
 public sealed class MarkCopiesTests
 {
     [Theory]
@@ -47,7 +47,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Mark_SkipsShardsThatTheWorkerDoesNotHoldAndCopiesAlreadyMarked()
+    public void Mark_SkipsCopiesThatAreAlreadyMarkedOrDoNotExist()
     {
         var fixture = new SingleShardFixture();
 
@@ -63,7 +63,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Mark_NeverMakesAnIrreplaceableReplicaReplaceable()
+    public void Mark_NeverLoosensTheRulesForReplacingAReplica()
     {
         var allowedCount = 0;
         foreach (var (trustsReplicas, fullSnapshots, hasMissedWrites, downWorkerId) in
@@ -93,7 +93,7 @@ public sealed class MarkCopiesTests
                     {
                         allowedCount++;
                         CopyRule.MayReplace(fixture.State, fixture.Shard, kind, source, target: null).Should().BeTrue();
-                        markedWorkerIds.Should().Contain(source, "the other replicas hold the vectors that a marked replica lacks").And.HaveCountLessThan(3, "if all copies are marked, each copy may hold vectors that the others lack");
+                        markedWorkerIds.Should().Contain(source, "only a marked replica may be replaced, since the unmarked ones hold the vectors that it lacks").And.HaveCountLessThan(3, "if all three copies are marked, all must stay, since each may hold vectors that the others lack");
                     }
                 }
             }

@@ -23,11 +23,11 @@ public sealed class FreezeConfirmationTests
         cluster.Current.Freeze.Should().BeNull();
         cluster.GetAssignmentsJson(1).Should().Be(assignmentsBefore);
         cluster.CreateCollection("other").IsAccepted.Should().BeTrue();
-        cluster.Register(9).Id.Should().Be(5, "an unknown caller already uses id 4");
+        cluster.Register(9).Id.Should().Be(5, "id 4 was reserved when the unknown worker sent its heartbeat");
     }
 
     [Fact]
-    public void Heartbeats_FromManyUnassignedIds_AreRememberedUpToALimit()
+    public void Heartbeats_FromManyUnassignedIds_ReserveOnlyALimitedNumberOfIds()
     {
         for (var id = 1_000ul; id < 3_000; id++)
         {
@@ -92,6 +92,7 @@ public sealed class FreezeConfirmationTests
         var refusal = fourWorkerCluster.Apply(new LeaveFreeze(Force: false));
         fourWorkerCluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
+        // The refusal says that some shards have an unconfirmed leader that is not a replica. It names the first case.
         refusal.Message.ToString().Should().Contain("not one of their replicas, starting with shard 1 and worker 4");
         fourWorkerCluster.Shard(1).Replicas.Should().Equal(1, 2, 3);
         fourWorkerCluster.Shard(1).ClaimedById.Should().BeNull();

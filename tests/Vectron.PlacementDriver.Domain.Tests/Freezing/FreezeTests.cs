@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Tests.Freezing;
 
 /// <summary>
 /// The cluster freezes when its state is older than what the workers know, so that the stale state cannot make workers
-/// delete data. Most tests run at the first feature level, so they expect the original wording of the messages.
+/// delete data. Most tests run at the first feature level, so they expect the first release's wording of the messages.
+/// Comments explain the messages that are hard to read.
 /// </summary>
 public sealed class FreezeTests
 {
@@ -29,6 +30,8 @@ public sealed class FreezeTests
         { "shard epoch 2", TestCluster.Heartbeat(1) with { Progress = [new ShardProgressReport(1, 1, 2)] } },
     };
 
+    // Implausibly large ids and epochs count as errors, not as evidence of a newer state. The leader id that a replica
+    // reports does not count as evidence either.
     public static TheoryData<RecordHeartbeat> HeartbeatsWithoutNewerState =>
     [
         TestCluster.Heartbeat(3),
@@ -49,6 +52,8 @@ public sealed class FreezeTests
 
         cluster.Apply(heartbeat);
 
+        // The message means: the heartbeat contains an id or epoch that the driver has not issued yet, so the driver's
+        // state is outdated.
         cluster.Current.Freeze!.Reason.Should().Be(
             $"a heartbeat of worker {heartbeat.WorkerId} shows {evidenceText}, which this state has not come to yet: it is older than the world");
         cluster.GetAssignmentsJson(1).Should().Be("[]");
@@ -129,11 +134,13 @@ public sealed class FreezeTests
     }
 
     [Fact]
-    public void LeaveFreeze_LeadersReportDifferentMembers_AdoptsTheReportedMembers()
+    public void LeaveFreeze_WhenReportedMembersDifferFromTheState_AdoptsTheReportedMembers()
     {
         cluster.ReportLeaders();
         cluster.Register(4);
         cluster.Apply(new DeclareRestore(""));
+
+        // The message means: the leader of shard 1 has not reported the shard's members since the freeze began.
         cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().StartWith(
             "leaders of 1 shards have not said since the freeze who their members are, first that of shard 1, which was on workers ");
         cluster.Apply(TestCluster.Heartbeat(2) with { Memberships = [new ShardMembershipReport(1, ulong.MaxValue, [1, 2, 3])] });
@@ -141,7 +148,7 @@ public sealed class FreezeTests
         cluster.Apply(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 8, [1, 2, 3])] });
         cluster.Apply(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 10, [1, 2, 4])] });
 
-        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("reports that are outdated, impossible or from non-members are ignored");
+        cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("a report is ignored if it is outdated or implausible, or if its sender is not among the members that it lists");
 
         var shard = cluster.Shard(1);
         shard.Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2, 4 });
@@ -183,6 +190,8 @@ public sealed class FreezeTests
         cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
         cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 1, [1, 2, 3])], RunningShards = [1, 17] });
 
+        // The message means: workers run shards that the driver does not know, and the highest such id is 17. Ending
+        // the freeze would make the workers delete those shards.
         cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().StartWith(
             "workers run shards that this state never had, up to shard 17: they would delete them. Wait for them");
         cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
@@ -220,13 +229,18 @@ public sealed class FreezeTests
         var outcome = cluster.Apply(new LeaveFreeze(Force: false));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
+
+        // The message means: the leader of shard 1 reports workers 1, 2 and 9 as members. The driver cannot adopt these
+        // members, because it does not know worker 9.
         outcome.Message.Should().StartWith(
             "leaders of 1 shards report members that this state cannot take over, first that of shard 1: 1, 2, 9, of which worker 9 is not known here");
         cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1])] });
+
+        // The message means: the leader reports worker 1 as the only member, but the driver knows of three replicas.
         cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().Contain("shard 1: only 1, where this state has ");
         cluster.Apply(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1, 2, 9])] });
         cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
-        cluster.Shard(1).Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2 }, "the known members of the group are adopted");
+        cluster.Shard(1).Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2 }, "the driver adopts only those reported members that it knows");
     }
 
     [Fact]

@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
 /// <summary>
 /// Tests the warnings for draining or undraining a worker, changing placement rules and creating a collection.
+/// The string passed to <see cref="Fleet"/> lists each worker's zone: "a b a" means three workers in two zones.
 /// </summary>
 public sealed class ChangeWarningsTests
 {
@@ -19,6 +20,7 @@ public sealed class ChangeWarningsTests
         var fleet = new Fleet("a b c a b c").CreateCollection();
         fleet.Cluster.Apply(new PauseScheduling(SchedulingKind.Drain, ""));
 
+        // The warning means that all drain moves are on hold until the operator resumes them.
         fleet.ApplyAndGetWarnings(new DrainWorker(1)).Should().Equal("No move starts because an operator has paused drain.");
     }
 
@@ -105,7 +107,7 @@ public sealed class ChangeWarningsTests
     [InlineData("a a a", "8 shards * will have no spare worker*")]
     [InlineData("a a", "8 shards * will have only 2 replicas.")]
     [InlineData("a a b b", "8 shards * will have so many replicas in one zone*")]
-    public void CreateCollection_WithTooFewWorkersOrZones_Warns(string locations, string? expected)
+    public void CreateCollection_WarnsOnlyIfThereAreTooFewWorkersOrZones(string locations, string? expected)
     {
         var warnings = new Fleet(locations).ApplyAndGetWarnings(new CreateCollection("docs", 4, Distance.Cosine));
 

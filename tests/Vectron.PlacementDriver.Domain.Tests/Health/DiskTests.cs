@@ -15,8 +15,8 @@ public sealed class DiskTests
         var fleet = new Fleet("a a a a a a").CreateCollection().CreateCollection("more");
         fleet.Cluster.Worker(1).Shards.Should().HaveCount(8);
 
-        // Each replica uses 12 % of the disk. Six replicas stay below the low-water mark, and seven reach the
-        // high-water mark.
+        // Each replica uses 12 % of the disk. With six replicas, disk usage is below the low-water mark. With seven, it
+        // reaches the high-water mark.
         fleet.Workers.DiskUsageProvider = (id, replicas) => id == 1 ? 1_000 + (replicas * 12_000) : 10_000;
         fleet.RunMinutes(60);
 
@@ -37,6 +37,8 @@ public sealed class DiskTests
         var finding = fleet.State.GetFinding("worker-disk-full")!;
         finding.WorkerIds.Should().Equal(1);
         finding.DegradesCluster.Should().BeTrue();
+
+        // The numbers are counts of workers: three already hold the shard, and the fourth has too little disk space.
         finding.Outlook.Should().EndWith("No eligible worker: 3 already hold it, 1 has too little disk space.");
     }
 
@@ -49,6 +51,7 @@ public sealed class DiskTests
 
         fleet.Cluster.Apply(new DrainWorker(2));
 
+        // The outlook of a finding whose move has to wait starts with "Shard N is waiting."
         HealthReport.Of(fleet.State).Findings.Where(finding => finding.CheckName == "worker-disk-full")
             .Should().HaveCount(2).And.OnlyContain(finding => finding.Outlook.StartsWith("Shard ", StringComparison.Ordinal));
     }

@@ -3,13 +3,15 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>Tests where a repair goes after a shard has failed to start on worker 4.</summary>
+/// <summary>
+/// A shard recently failed to start on worker 4. These tests check which worker is then chosen as a repair's target.
+/// </summary>
 public sealed class FailedStartTests
 {
     [Theory]
     [InlineData("c c", 5)]
     [InlineData("c a", 4)]
-    public void Repair_AvoidsTheWorkerOnlyIfAnotherKeepsTheZoneSpread(string zonesOfWorkers4And5, ulong expectedTarget)
+    public void Repair_AvoidsWorker4UnlessThatWouldWorsenTheZoneSpread(string zonesOfWorkers4And5, ulong expectedTarget)
     {
         var state = CreateState(zonesOfWorkers4And5);
 

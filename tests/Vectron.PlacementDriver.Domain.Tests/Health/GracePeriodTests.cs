@@ -6,7 +6,10 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>Tests how long the driver waits for workers that return after an outage or keep restarting.</summary>
+/// <summary>
+/// Tests how long the driver waits for workers that return after an outage or keep restarting. A string such as
+/// "a a a" gives the zone of each worker: here, three workers in zone "a".
+/// </summary>
 public sealed class GracePeriodTests
 {
     [Theory]
@@ -71,7 +74,7 @@ public sealed class GracePeriodTests
     }
 
     [Fact]
-    public void LostDisk_IsReplacedWithoutAGracePeriod()
+    public void WorkerWithALostDisk_IsReplacedWithoutAGracePeriod()
     {
         var fleet = new Fleet("a a a a").CreateCollection();
         fleet.StopWorkers(1, 2, 3, 4);
@@ -106,10 +109,10 @@ public sealed class GracePeriodTests
         var fleet = new Fleet("a a a a").CreateCollection();
         fleet.Cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
         fleet.AddWorkers("a");
-        RestartRepeatedly(fleet, 5);
+        RestartWorkerThreeTimes(fleet, 5);
         fleet.Cluster.Apply(new ResumeScheduling(SchedulingKind.Rebalance));
 
-        RestartRepeatedly(fleet, 5);
+        RestartWorkerThreeTimes(fleet, 5);
         fleet.Cluster.CreateCollection("more");
 
         fleet.Cluster.Worker(5).Shards.Should().BeEmpty();
@@ -126,7 +129,7 @@ public sealed class GracePeriodTests
     public void UnstableWorker_StillGetsNewShardsThatWouldOtherwiseLackAReplica()
     {
         var fleet = new Fleet("a a a");
-        RestartRepeatedly(fleet, 3);
+        RestartWorkerThreeTimes(fleet, 3);
 
         fleet.Cluster.CreateCollection("docs");
 
@@ -139,7 +142,9 @@ public sealed class GracePeriodTests
         var fleet = new Fleet("a a a");
         fleet.Cluster.Apply(new SetWorkerMaintenance(1, fleet.Cluster.UnixMs + (30 * Fleet.MinuteMs)));
 
-        RestartRepeatedly(fleet, 1);
+        RestartWorkerThreeTimes(fleet, 1);
+
+        // Worker 2 sends no heartbeat between these five registrations, so they look like retries.
         Enumerable.Range(0, 5).ToList().ForEach(_ => fleet.Workers.Restart(2));
 
         fleet.State.GetFinding("worker-unsteady").Should().BeNull();
@@ -154,7 +159,7 @@ public sealed class GracePeriodTests
         RunUntilReplicaCountDropsTo(fleet, 6, remainingReplicas: 0);
         fleet.RunMinutes(2);
 
-        // The earlier drain and the pause after it must not affect the estimate.
+        // The earlier drain and the two minutes after it must not affect the estimate.
         fleet.Cluster.Apply(new DrainWorker(1));
         RunUntilReplicaCountDropsTo(fleet, 1, fleet.Cluster.Worker(1).Shards.Count - 2);
         var (estimateMs, startUnixMs) = (MoveProgress.Of(fleet.State).RemainingMs, fleet.Cluster.UnixMs);
@@ -173,9 +178,9 @@ public sealed class GracePeriodTests
         }
     }
 
-    // Between restarts, the worker stays up for longer than the down timeout. If the driver waited only for that fixed
-    // timeout, it would consider the worker stable before each restart.
-    private static void RestartRepeatedly(Fleet fleet, ulong id)
+    // The worker runs for 70 s before each restart, which is longer than the down timeout. This checks that running for
+    // the length of that timeout is not enough for a worker to count as stable.
+    private static void RestartWorkerThreeTimes(Fleet fleet, ulong id)
     {
         for (var i = 0; i < 3; i++)
         {

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 public sealed class HealthReportTests
 {
     [Fact]
-    public void ClusterOfThreeWorkers_IsHealthyWithAWarning()
+    public void ClusterOfThreeWorkers_HasWarningsButIsNotDegraded()
     {
         var report = HealthReport.Of(new Fleet("a b c").CreateCollection().State);
 
@@ -66,7 +66,7 @@ public sealed class HealthReportTests
     }
 
     [Fact]
-    public void ManyFailedWorkers_AreGroupedIntoAFewFindings()
+    public void ManyFailedWorkers_ProduceALimitedNumberOfFindings()
     {
         var fleet = new Fleet(string.Join(' ', Enumerable.Repeat("a", 50)));
         fleet.StopWorkers([.. fleet.State.Workers.Keys]);
@@ -74,6 +74,7 @@ public sealed class HealthReportTests
 
         var report = HealthReport.Of(fleet.State);
 
+        // The first 20 workers get one finding each. One more finding covers the other 30.
         report.CountViolations("worker-down").Should().Be(50);
         report.Findings.Count(finding => finding.CheckName == "worker-down").Should().Be(21);
     }

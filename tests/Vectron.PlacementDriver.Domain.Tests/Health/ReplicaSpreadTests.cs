@@ -6,7 +6,10 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>Tests shards that have too many replicas in one zone or rack.</summary>
+/// <summary>
+/// Tests what happens when a shard has too many replicas in one zone or rack. A string such as "a a b" lists the zone
+/// of each worker; "a/1" means rack 1 in zone a.
+/// </summary>
 public sealed class ReplicaSpreadTests
 {
     [Fact]
@@ -15,6 +18,8 @@ public sealed class ReplicaSpreadTests
         var fleet = new Fleet("a b c a b").CreateCollection();
         fleet.StopWorkers(3);
         fleet.RunMinutes(10);
+
+        // The outlook counts workers: "1 is down" means that one worker is down.
         fleet.State.GetFinding("zone-spread")!.Outlook.Should().Contain("1 is down");
 
         fleet.StartWorkers(3);
@@ -57,7 +62,7 @@ public sealed class ReplicaSpreadTests
     }
 
     [Fact]
-    public void NewRacks_ReceiveReplicasThatSharedARack()
+    public void ReplicasInOneRack_WhenRacksAreAdded_AreSpreadAcrossTheRacks()
     {
         var fleet = new Fleet("a/1 a/1 a/1 a/1 a/1 a/1").CreateCollection();
 

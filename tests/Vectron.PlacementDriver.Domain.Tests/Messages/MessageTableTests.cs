@@ -24,6 +24,7 @@ public sealed class MessageTableTests
     [Fact]
     public void Render_ArgumentsOfEachKind_FillTheNumberedPlaceholders()
     {
+        // The arguments are a number, a list and a nested message. They are arbitrary, so the sentence makes no sense.
         ImmutableArray<ulong> workers = [1, 2];
         var message = MessageCode.GroupAdopted.With(7, workers, MessageCode.LacksCapability.With("gpu"));
 
@@ -43,6 +44,7 @@ public sealed class MessageTableTests
     {
         var level1Message = MessageCode.WorkerUndrained.With(4, 3).ToFeatureLevel(1);
 
+        // The first release wrote "is draining no more" where the current text has "is no longer draining".
         level1Message.Code.Should().BeNull();
         level1Message.Text.Should().Be("worker 4 is draining no more: it keeps 3 replicas");
     }

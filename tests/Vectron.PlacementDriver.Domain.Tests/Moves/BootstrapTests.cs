@@ -45,7 +45,7 @@ public sealed class BootstrapTests
         var workers = new SimulatedWorkers(cluster);
         workers.FailingToStart.UnionWith(cluster.Shard(1).Replicas.Take(2));
         workers.RunFor(300_000);
-        cluster.Current.Shards.Keys.Should().Equal([1], "the initial members may be busy with other shards");
+        cluster.Current.Shards.Keys.Should().Equal([1], "it is too early to replace the shard: its members may still be starting other shards");
 
         workers.RunFor(900_000);
 
@@ -73,6 +73,7 @@ public sealed class BootstrapTests
             cluster.SendHeartbeat(5);
         }
 
+        // Shard 3 has never had a leader. Replace it with a new shard, which gets id 4.
         cluster.Apply(new ReplaceUnledShards([3])).IsAccepted.Should().BeTrue();
 
         cluster.Shard(4).Replicas.Should().NotContain([4ul, 5ul]);

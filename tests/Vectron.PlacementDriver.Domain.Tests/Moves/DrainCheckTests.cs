@@ -18,6 +18,7 @@ public sealed class DrainCheckTests
         cluster.Shard(1).Replicas.Should().BeEquivalentTo([2UL, 3UL, 4UL]);
         cluster.Apply(new UndrainWorker(1)).IsAccepted.Should().BeTrue();
 
+        // The message counts the workers that are ruled out as targets. Here that is one former member, worker 1.
         AssertDrainIsRefused(cluster, 2).Should().Contain("1 former members");
     }
 
@@ -68,6 +69,7 @@ public sealed class DrainCheckTests
         var outcome = cluster.Apply(new DrainWorker(worker));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
+        // "1 of 1" means that the worker has one replica, and that this replica has no target.
         outcome.Message.Should().Contain("replicas have nowhere to go (1 of 1)").And.Contain("add a worker");
         cluster.Worker(worker).IsDraining.Should().BeFalse();
         return outcome.Message;

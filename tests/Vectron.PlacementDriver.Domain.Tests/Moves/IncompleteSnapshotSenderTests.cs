@@ -8,7 +8,10 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>A new replica counts as complete only if the leader that sent its snapshot was complete.</summary>
+/// <summary>
+/// A replica is complete if it holds all vectors. A new replica gets a snapshot from the shard's leader, and counts as
+/// complete only if that leader's replica was complete.
+/// </summary>
 public sealed class IncompleteSnapshotSenderTests
 {
     [Fact]
@@ -46,7 +49,7 @@ public sealed class IncompleteSnapshotSenderTests
             ReportLeaderAndVectorCount(cluster, id, leader: 3, vectorCount: 150);
         }
 
-        cluster.Shard(1).LeaderId.Should().Be(3, "worker 3 may be empty and now sends its data to worker 4");
+        cluster.Shard(1).LeaderId.Should().Be(3, "worker 3 now sends the data to worker 4, although its own replica may be empty");
         cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeFalse();
     }
 

@@ -24,7 +24,7 @@ public sealed class ManualMoveTests
     [InlineData(1, 1, 9, "worker '9' not found")]
     [InlineData(1, 5, 4, "worker 5 has no replica of shard 1")]
     [InlineData(1, 1, 2, "worker 2 already holds shard 1")]
-    [InlineData(1, 1, 4, "a new replica of shard 1 might be empty")]
+    [InlineData(1, 1, 4, "a new replica of shard 1 might be empty")] // The workers do not announce full_snapshots.
     public void Move_ThatBreaksARule_IsRefusedWithTheReason(ulong shard, ulong source, ulong target, string expectedReason) =>
         new SingleShardFixture().Cluster.Apply(new MoveReplica(shard, source, target)).Message.ToString().Should().StartWith(expectedReason);
 
@@ -101,6 +101,7 @@ public sealed class ManualMoveTests
         var cluster = MoveScenario.CreateInRemovalDuePhase();
         cluster.MarkUnhealthy(1);
 
+        // In the message, "the one on worker 1" is the replica that is being moved away.
         cluster.Apply(new CancelMove(1)).Message.ToString().Should().Contain("the one on worker 1 is silent or may lack vectors");
     }
 

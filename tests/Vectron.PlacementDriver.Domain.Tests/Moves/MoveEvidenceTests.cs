@@ -6,7 +6,7 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
-/// Tests which heartbeats advance a move. The shard is on workers 1 to 3, and worker 2 leads it. Its replica moves from
+/// Tests which heartbeats advance a move. The shard is on workers 1 to 3, and worker 2 leads it. One replica moves from
 /// worker 1 (the source) to worker 4 (the target).
 /// </summary>
 public sealed class MoveEvidenceTests
@@ -53,7 +53,7 @@ public sealed class MoveEvidenceTests
     }
 
     [Fact]
-    public void Target_WhileAMembersHeartbeatIsOverdue_IsNotAdded()
+    public void Target_WhileAHeartbeatFromAMemberIsOverdue_IsNotAdded()
     {
         var cluster = CreateInStartingPhase();
         cluster.UnixMs += cluster.Current.Settings.UnhealthyAfterMs + 1;
@@ -61,7 +61,7 @@ public sealed class MoveEvidenceTests
         SendHeartbeat(cluster, 4, epoch: 1);
 
         SendHeartbeat(cluster, 2, epoch: 1);
-        cluster.Worker(3).Healthy.Should().BeTrue("a new driver leader waits a while before it marks workers unhealthy");
+        cluster.Worker(3).Healthy.Should().BeTrue("worker 3 has not been marked unhealthy yet, as can happen just after the driver elects a new leader");
         cluster.Shard(1).Epoch.Should().Be(1);
         MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Contain("the replica on worker 3 is silent");
         SendHeartbeat(cluster, 3, epoch: 1);
@@ -88,7 +88,7 @@ public sealed class MoveEvidenceTests
     }
 
     [Fact]
-    public void Removal_WhileAMembersHeartbeatIsOverdue_DoesNotStart()
+    public void Removal_WhileAHeartbeatFromAMemberIsOverdue_DoesNotStart()
     {
         var cluster = CreateInRemovalDuePhase();
         cluster.UnixMs += cluster.Current.Settings.UnhealthyAfterMs + 1;
@@ -218,7 +218,7 @@ public sealed class MoveEvidenceTests
     }
 
     [Fact]
-    public void Removal_IsConfirmedOnlyByALeaderReportAtTheNewEpochWithoutTheSource()
+    public void Removal_IsConfirmedOnlyWhenTheLeaderHasTheNewEpochAndNoLongerListsTheSource()
     {
         var cluster = CreateInRemovingPhase();
         cluster.Shard(1).Replicas.Should().Equal(2, 3, 4);
@@ -266,7 +266,7 @@ public sealed class MoveEvidenceTests
         cluster.Shard(1).RouteEpoch.Should().Be(1);
         cluster.Shard(1).RouteReplicas.Should().Equal(InitialMembers);
         SendHeartbeat(cluster, 2, epoch: 1);
-        cluster.Shard(1).RouteEpoch.Should().Be(1, "the published epoch does not flap");
+        cluster.Shard(1).RouteEpoch.Should().Be(1, "once reverted, the published epoch stays at 1 until the leader reports epoch 2");
         SendHeartbeat(cluster, 2, epoch: 2);
 
         cluster.Shard(1).RouteEpoch.Should().Be(2);

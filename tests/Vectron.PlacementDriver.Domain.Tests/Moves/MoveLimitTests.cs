@@ -28,7 +28,7 @@ public sealed class MoveLimitTests
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
         outcome.Message.Should().Be(expectedError);
-        StartFirstAndSecondMove(defaultCluster, secondMove).Should().Be(CommandOutcome.Accepted(1), "only this limit blocks the move");
+        StartFirstAndSecondMove(defaultCluster, secondMove).Should().Be(CommandOutcome.Accepted(1), "the same move is allowed under the default limits");
     }
 
     [Fact]
@@ -49,6 +49,8 @@ public sealed class MoveLimitTests
         var cluster = CreateCluster(otherShardsLeader: 3);
         cluster.Apply(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("why")))]))
             .Should().Be(CommandOutcome.Accepted(3), "two shards are led by worker 3 and one by worker 2");
+
+        // In each call, the first number is the reporting worker. The other three are the leaders of shards 1 to 3.
         ReportLeaders(cluster, 1, 2, 2, 2);
         ReportLeaders(cluster, 2, 2, 2, 2);
         ReportLeaders(cluster, 3, 2, 2, 2);

@@ -32,7 +32,8 @@ internal static class MoveTestCluster
             shard.Replicas.Should().OnlyContain(id => cluster.Worker(id).IsServing);
             shard.Published.Should().BeNull();
             workers[shard.Id].Members.Should().BeEquivalentTo(shard.Replicas);
-            // Workers ignore an empty assignment list, so a worker keeps running its last shard.
+            // Workers without assigned shards are skipped. They ignore their empty assignment list, so they keep
+            // running the last shard that they had.
             workers[shard.Id].RunningWorkers.Where(id => !workers.DeadWorkers.Contains(id) && !cluster.Worker(id).Shards.IsEmpty)
                 .Should().BeSubsetOf(shard.Replicas);
         }

@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
 /// Tests the timeouts of a move that takes shard 1 from worker 1 to worker 4. Each retry doubles the timeout. What
-/// happens after the last retry depends on the phase.
+/// happens after the last retry depends on the phase. The numbers passed to <see cref="ExpectRetries"/> are the waits
+/// before each retry, as multiples of the initial timeout.
 /// </summary>
 public sealed class MoveTimeoutsTests
 {

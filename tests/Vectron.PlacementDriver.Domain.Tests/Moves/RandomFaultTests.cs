@@ -67,7 +67,8 @@ public sealed class RandomFaultTests
             new PlacementRequest(context, worker, cluster.Shard(shardId), MoveKind.FillUp)) != Verdict.Yes);
     }
 
-    // At most one worker is dead or cut off and at most one fails to start shards, so every shard keeps its majority.
+    // Faults are limited so that every shard keeps its majority. At any time, at most one worker is dead or cut off,
+    // and at most one worker fails to start shards.
     private static void InjectEvent(TestCluster cluster, SimulatedWorkers workers, int eventKind, ulong worker)
     {
         switch (eventKind)

@@ -31,8 +31,8 @@ public sealed class RepairTests
     [Fact]
     public void Worker_ThatDies_NeverCausesAFourthReplica()
     {
-        // Balancing adds a replica before it removes one. Reserving a spare worker prevents balancing among the
-        // remaining four workers.
+        // A balancing move would add a fourth replica before it removes one, so this test must prevent balancing.
+        // With only four workers left, a shard has at most one spare worker. The setting reserves it for repairs.
         var (cluster, workers) = MoveTestCluster.Create(5, MoveTestCluster.Settings with { ReserveSpareWorker = 1 });
         workers.DeadWorkers.Add(1);
 
@@ -65,7 +65,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void Worker_ThatRegistersBeforeItsRemoval_GetsTimeToStartItsReplica()
+    public void Worker_ThatRegistersAgainBeforeItsReplicaIsRemoved_GetsTimeToStartTheReplica()
     {
         var cluster = MoveScenario.CreateWithLeader();
         cluster.MarkDown(1);
@@ -128,7 +128,7 @@ public sealed class RepairTests
             cluster.Register(1);
         }
 
-        IsDeadAfter(0).Should().BeFalse("the worker sends its first heartbeat before it has an assignment list");
+        IsDeadAfter(0).Should().BeFalse("at its first heartbeat, the worker has not yet been told which replicas to start");
         IsDeadAfter(downAfterMs / 2).Should().BeFalse();
         IsDeadAfter(downAfterMs / 2).Should().BeTrue();
 
@@ -219,7 +219,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void Target_ThatDiesWhileItIsAdded_IsRemovedAndReplaced()
+    public void Target_ThatDiesWhileBeingAdded_IsRemovedAndReplaced()
     {
         var (cluster, workers) = MoveTestCluster.Create(6, MoveTestCluster.Settings with { ShardsPerCollection = 1 });
         var source = cluster.Shard(1).Replicas[1];

@@ -12,8 +12,8 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
-/// A complete copy is never replaced by one that may be empty. The cluster has five workers and one shard on workers 1,
-/// 2 and 3. Worker 2 leads the shard.
+/// A complete copy is never replaced by one that may be empty because of log compaction. The cluster has five workers.
+/// Its only shard is on workers 1, 2 (the leader) and 3. Registering a worker again simulates a restart.
 /// </summary>
 public sealed class CopyRuleTests
 {
@@ -76,7 +76,7 @@ public sealed class CopyRuleTests
     [Fact]
     public void DrainWorker_WhenWorkersSupportFullSnapshots_IsAccepted()
     {
-        AnnounceFullSnapshots();
+        RegisterWorkersWithFullSnapshotSupport();
 
         cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
     }
@@ -84,7 +84,7 @@ public sealed class CopyRuleTests
     [Fact]
     public void NewMember_ThatBecomesLeaderDuringCatchUp_CountsAsComplete()
     {
-        AnnounceFullSnapshots();
+        RegisterWorkersWithFullSnapshotSupport();
         cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.FromText("why"))])).Should().Be(CommandOutcome.Accepted(1));
         foreach (var id in (ulong[])[1, 3, 4, 2])
         {
@@ -206,7 +206,7 @@ public sealed class CopyRuleTests
     [Fact]
     public void Member_ThatGotItsSnapshotFromAnEmptyLeader_CountsAsIncompleteDespiteFullSnapshots()
     {
-        AnnounceFullSnapshots();
+        RegisterWorkersWithFullSnapshotSupport();
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 150);
         cluster.SetShard(Shard with { CompleteCopies = [1, 3] });
@@ -286,7 +286,7 @@ public sealed class CopyRuleTests
         ShardLoads = [new ShardLoad(1, vectorCount, 0)],
     });
 
-    private void AnnounceFullSnapshots()
+    private void RegisterWorkersWithFullSnapshotSupport()
     {
         for (var number = 1; number <= 5; number++)
         {

@@ -98,6 +98,7 @@ public sealed class DeciderTests
         cluster.Register(2).Id.Should().Be(6);
         cluster.SendHeartbeat(6);
 
+        // Worker 6 has taken over the address of worker 2, so worker 2 must leave the shard before worker 6 can join.
         AssertRefused(6, "former-member", "worker 6 has the address worker-2:9191 of another member of shard 1, which must be removed first");
     }
 
@@ -109,6 +110,8 @@ public sealed class DeciderTests
         GetDecisions(5, shard).Single(decision => decision.Decider == "failed-start").Verdict.Should().Be(Verdict.No);
     }
 
+    // Worker 5 is in zone c. "Lacks one of the zones a, b" means that it is in neither of the allowed zones.
+    // "Lacks a zone other than 'c'" means that it is in a zone that the collection avoids.
     [Theory]
     [InlineData("gpu", "", "", "worker 5 lacks capability 'gpu', which collection 'docs' requires")]
     [InlineData("", "a,b", "", "worker 5 lacks one of the zones a, b, which collection 'docs' requires")]
@@ -136,8 +139,11 @@ public sealed class DeciderTests
         cluster.Register(5, "b");
         cluster.SendHeartbeat(5);
 
+        // Worker 1 shares its zone with another replica too, so a move from worker 1 to worker 5 makes nothing worse.
         GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
             .Should().Be(new Decision("spread", Verdict.Yes, "other replicas of the shard near worker 5: 1 in its zone, 1 in its rack"));
+
+        // Once worker 1 has a zone to itself, the same move would bring the replicas closer together.
         cluster.Register(1, "a");
         cluster.SendHeartbeat(1);
         GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
@@ -146,7 +152,7 @@ public sealed class DeciderTests
     }
 
     [Fact]
-    public void SpareWorkerDecider_LastSpareWorker_RefusesOnlyBalancingAndOnlyIfASpareIsReserved()
+    public void SpareWorkerDecider_LastSpareWorker_CanBeReservedForRepairs()
     {
         cluster.MarkUnhealthy(4);
         GetDecisions(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);

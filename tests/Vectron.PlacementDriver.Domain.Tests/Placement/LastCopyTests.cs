@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
 /// Tests that lowering the replication factor to 1 never removes the last complete copy. The shard is on workers 1, 2
-/// and 3, and worker 2 leads it. All workers now send full snapshots, but some replicas received an empty snapshot
-/// earlier.
+/// and 3, and worker 2 leads it. All workers send snapshots that contain all vectors. A replica can still be
+/// incomplete, because it may have received an empty snapshot before the workers gained that capability.
 /// </summary>
 public sealed class LastCopyTests
 {

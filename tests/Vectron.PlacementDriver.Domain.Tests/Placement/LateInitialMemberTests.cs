@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
 /// Tests initial members of a shard that start their replica after the other members have begun to serve.
+/// A member counts as complete if its replica is proven to hold all vectors.
 /// </summary>
 public sealed class LateInitialMemberTests
 {
@@ -81,7 +82,7 @@ public sealed class LateInitialMemberTests
         MoveScenario.SendHeartbeat(testCluster, replicas[1], epoch: 1, index: 151);
         MoveScenario.SendHeartbeat(testCluster, replicas[2], epoch: 1, index: 151);
 
-        MovePlanner.Plan(testCluster.Current).Should().BeEmpty("the member may have received the whole log before its first heartbeat");
+        MovePlanner.Plan(testCluster.Current).Should().BeEmpty("the replica may hold all vectors, because it may have received the whole log before its worker first reported it");
     }
 
     private static void ReportFromWorkers2And3(TestCluster testCluster, ulong index)

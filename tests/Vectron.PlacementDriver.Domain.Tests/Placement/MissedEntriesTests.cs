@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
-/// A replica that missed more entries than the log keeps gets a snapshot, which may contain no vectors. The cluster has
-/// one shard on workers 1, 2 and 3, and worker 2 leads it.
+/// Tests when a replica counts as complete, that is, as holding all vectors. If a replica has missed entries that are
+/// no longer in the log, it receives a snapshot instead. That snapshot may lack the vectors. The cluster has one shard
+/// on workers 1, 2 and 3, and worker 2 leads it.
 /// </summary>
 public sealed class MissedEntriesTests
 {

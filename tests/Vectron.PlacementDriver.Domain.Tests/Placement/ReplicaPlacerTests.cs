@@ -131,7 +131,7 @@ public sealed class ReplicaPlacerTests
         var pairs = cluster.Current.Shards.Values.SelectMany(shard =>
             shard.Replicas.SelectMany(one => shard.Replicas.Where(other => one < other).Select(other => (one, other))));
         pairs.CountBy(pair => pair).Max(pair => pair.Value).Should()
-            .BeLessThanOrEqualTo(6, "an even spread of 960 replica pairs over 435 worker pairs gives two or three each");
+            .BeLessThanOrEqualTo(6, "each worker pair should share only a few shards (ideally two or three: 960 replica pairs over 435 worker pairs)");
     }
 
     [Fact]

@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 internal static class History
 {
     /// <summary>
-    /// Generates entries of up to four steps each. The leader's clock usually advances, but sometimes goes back.
+    /// Generates a history, which is a list of log entries. Each entry has up to four steps, and each step builds one
+    /// command. Between entries, the leader's clock usually advances, but sometimes goes back.
     /// </summary>
     public static Gen<(long ElapsedMs, Step[] Steps)[]> Any { get; } =
         Gen.Select(Gen.Long[-2_000, 20_000], Steps.AnyWithMoves.Array[1, 4]).Array[1, 60];

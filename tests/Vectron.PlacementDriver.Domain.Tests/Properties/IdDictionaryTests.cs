@@ -4,8 +4,8 @@ using CsCheck;
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
 /// <summary>
-/// <c>IdDictionary</c> behaves like a sorted dictionary, however the ids are distributed and however many immutable
-/// maps are created from one builder.
+/// <c>IdDictionary</c> behaves like a sorted dictionary. This holds for any distribution of ids, and for any number of
+/// immutable maps created from one builder.
 /// </summary>
 public sealed class IdDictionaryTests
 {

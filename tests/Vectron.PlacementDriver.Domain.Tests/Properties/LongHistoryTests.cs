@@ -8,9 +8,10 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
 /// <summary>
-/// Applies a long random log from a fixed seed. The hash covers every outcome, and the state after every 1,000th entry.
-/// <c>determinism.sh</c> compares the hash across processes with different time zones, languages and garbage
-/// collectors. VECTRON_COMMANDS sets the number of commands, and VECTRON_HASH_FILE names the hash's output file.
+/// Applies a long random log, generated from a fixed seed, and computes one hash of the results. The hash covers every
+/// outcome. It also covers the state after every 1,000th entry. <c>determinism.sh</c> compares the hash across
+/// processes with different time zones, languages and garbage collectors. VECTRON_COMMANDS sets the number of commands.
+/// If VECTRON_HASH_FILE is set, the hash is written to that file.
 /// </summary>
 public sealed class LongHistoryTests(ITestOutputHelper output)
 {

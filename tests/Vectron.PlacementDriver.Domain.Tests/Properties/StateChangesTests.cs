@@ -33,7 +33,7 @@ public sealed class StateChangesTests
     });
 
     [Fact]
-    public void LastChanges_HeartbeatChangesOnlyTheLoad_AreEmpty()
+    public void LastChanges_AfterAHeartbeatThatChangesOnlyTheLoad_AreEmpty()
     {
         var cluster = new TestCluster();
         var id = cluster.Apply(new RegisterWorker("a:1", "a:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "")).Id;

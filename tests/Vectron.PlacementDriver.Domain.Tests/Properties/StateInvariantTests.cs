@@ -42,7 +42,7 @@ public sealed class StateInvariantTests
                 "the index of misreplicated shards is correct");
             RequireInvariant(shard.Replicas.All(id => !shard.FormerHosts.Any(former => former.WasMember && former.WorkerId == id)), "no replica is on a former member");
             RequireInvariant(shard.Bootstrapped == (shard.LeaderId != 0), "a shard is bootstrapped if and only if it has a leader");
-            RequireInvariant(shard.Retiring || after.Collections[shard.Collection].Routes.ShardIds.Contains(shard.Id), "every live shard is in its collection's routes");
+            RequireInvariant(shard.Retiring || after.Collections[shard.Collection].Routes.ShardIds.Contains(shard.Id), "every shard is in its collection's routes unless it is retiring");
         }
 
         foreach (var absent in after.AbsentWorkers.Values)
@@ -55,7 +55,7 @@ public sealed class StateInvariantTests
         var allWorkers = after.Workers.Values.Concat(after.AbsentWorkers.Values.Select(entry => entry.Worker));
         RequireInvariant(after.WorkerIdsByRaftAddress.Count == allWorkers.Count(item => !item.IsRetired), "each address belongs to one worker");
         RequireInvariant(after.RerankerIdsByGrpcAddress.Count == after.Rerankers.Count, "each address belongs to one reranker");
-        RequireInvariant(after.History.Count == after.History.Entries.Count() && after.History.Count <= after.Settings.HistoryKept + 60, "the history's count is correct and within its limit");
+        RequireInvariant(after.History.Count == after.History.Entries.Count() && after.History.Count <= after.Settings.HistoryKept + 60, "the count of stored events is correct and within its limit");
         RequireInvariant(after.Collections.Values.All(item => item.Routes.ShardIds.All(id => !after.Shards[id].Retiring)), "no route contains a retiring shard");
         RequireInvariant(after.Idempotency.ByKey.Keys.SequenceEqual(after.Idempotency.KeysOldestFirst.Order(StringComparer.Ordinal)), "both indexes of idempotency keys agree");
     });
@@ -86,7 +86,7 @@ public sealed class StateInvariantTests
                     "a membership change raises the epoch");
                 RequireInvariant(
                     earlier.FormerHosts.All(former => former.WasMember ? shard.FormerHosts.Contains(former) : shard.IsFormerHost(former.WorkerId)),
-                    "former hosts are kept");
+                    "a shard never forgets a former host");
             }
             else
             {
@@ -96,7 +96,7 @@ public sealed class StateInvariantTests
     });
 
     [Fact]
-    public void Apply_AnyHistory_AssignmentChangesRaiseTheRevisionAndEpoch() => CheckAfterEachEntry((before, after) =>
+    public void Apply_AnyHistory_RaisesTheRevisionAndEpochWhenAssignmentsChange() => CheckAfterEachEntry((before, after) =>
     {
         foreach (var worker in after.Workers.Values)
         {

@@ -13,7 +13,7 @@ internal static class RestoreSteps
     /// <summary>The identity of the new cluster.</summary>
     public static ClusterIdentity NewIdentity { get; } = new(8, new string('8', 32));
 
-    /// <summary>A newly initialized cluster.</summary>
+    /// <summary>Creates and initializes a new cluster.</summary>
     public static TestCluster CreateCluster()
     {
         var cluster = new TestCluster();

@@ -37,6 +37,8 @@ public sealed class RestoreTests
         restored.AssignmentsEpoch.Should().Be(backup.AssignmentsEpoch + CounterIncrease + 1, "the freeze empties every assignment list, which raises the epoch once more");
         restored.Revision.Should().BeGreaterThan(backup.Revision + (long)CounterIncrease);
         restored.ClockUnixMs.Should().BeGreaterThanOrEqualTo(backup.ClockUnixMs);
+
+        // "tape 7" is the reason that RestoreSteps gives when it begins a restore.
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
         restored.IncomingBackup.Should().BeNull();
         DescribeContent(restored, CounterIncrease).Should().Equal(DescribeContent(backup, 0));
@@ -66,6 +68,7 @@ public sealed class RestoreTests
     [Fact]
     public void Begin_InAClusterThatWasEverUsed_IsRefused()
     {
+        // The refusal lists the cluster's next worker, shard and reranker ids. In a new cluster, all three are 1.
         var usedClusters = new (string ExpectedMessage, Command[] Commands)[]
         {
             ("next worker id is 2", [TestCluster.Registration(1), new RemoveWorker(1)]),
@@ -103,7 +106,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public void AddPart_AcceptsARetryAndRefusesInvalidOutOfOrderOrStaleParts()
+    public void AddPart_AcceptsARetryButRefusesAPartThatIsInvalidOrStaleOrOutOfOrder()
     {
         var firstRestoreId = cluster.Apply(new BeginRestore("")).Id;
         cluster.Apply(new AddRestorePart(firstRestoreId, 0, [1, 2])).IsAccepted.Should().BeTrue();
@@ -202,6 +205,8 @@ public sealed class RestoreTests
     public void Finish_InconsistentState_NamesTheProblem()
     {
         var state = SampleBackup();
+
+        // In the expected messages, "it" is the backup.
         var cases = new (PlacementSnapshot Backup, string Expected)[]
         {
             (state with { NextWorkerId = 2 }, "it contains worker 2, but its next worker id is only 2"),

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
-/// <summary>Load-based balancing moves replicas until the load is even, and then stops.</summary>
+/// <summary>Tests that the planner moves replicas until the load is even, and then stops.</summary>
 public sealed class LoadPlannerTests
 {
     private const long HourMs = 3_600_000;
@@ -75,7 +75,7 @@ public sealed class LoadPlannerTests
 
         workers.RunFor(HourMs);
 
-        workers.AddedReplicaCount.Should().Be(0, "the plausible reports of each shard's other two replicas outweigh worker 3's report");
+        workers.AddedReplicaCount.Should().Be(0, "a shard's size is the median of three reports, so worker 3's report has no effect");
         cluster.Worker(3).ShardLoads.Should().OnlyContain(load => load.Vectors == ShardLoad.MaxVectors);
     }
 
@@ -93,7 +93,7 @@ public sealed class LoadPlannerTests
 
         hotShardIds.Select(id => cluster.Shard(id).LeaderId).Should().OnlyHaveUniqueItems("each worker leads one hot shard");
         LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("no leader moves back");
-        workers.AddedReplicaCount.Should().Be(0, "only leadership moves, and the replicas stay in place");
+        workers.AddedReplicaCount.Should().Be(0, "only the leadership is transferred; the replicas stay in place");
     }
 
     [Fact]

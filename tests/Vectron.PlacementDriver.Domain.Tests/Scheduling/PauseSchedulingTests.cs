@@ -8,7 +8,7 @@ public sealed class PauseSchedulingTests
     private readonly TestCluster cluster = new();
 
     [Fact]
-    public void Pause_OneKind_DoesNotPauseOtherKinds()
+    public void Pause_TwoKinds_DoesNotPauseOtherKinds()
     {
         cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, "night shift"));
         cluster.Apply(new PauseScheduling(SchedulingKind.Repair, ""));

@@ -13,6 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 /// </summary>
 public sealed class PlanReasonTests
 {
+    // This text means that a replica moves from worker 1 to worker 4, because worker 1 is draining. Three workers are
+    // eligible. Worker 4 has no replicas, so it is the least loaded one that the deciders allow.
     private const string FirstReleaseText =
         "worker 1 is draining; worker 4 with 0 replicas is the least loaded of 3 eligible that the deciders allow";
 

@@ -21,7 +21,8 @@ public sealed class RebalanceOptimumTests
 
             var moves = PlanUntilBalanced(cluster.Current);
 
-            // With fewer than four workers, the planner may keep each shard's last spare worker unused.
+            // Clusters with fewer than four workers are not checked. There, the planner may skip a move in order to
+            // keep a shard's last spare worker free for a repair.
             if (cluster.Current.Workers.Count >= 4)
             {
                 moves.Count.Should().Be(FindMinMovesByBruteForce(before, cluster.Current.Workers.Count));

@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 public sealed class SpareWorkerTests
 {
     [Fact]
-    public void FourthWorker_GetsReplicasAndTheMissingSpareWorkerIsReported()
+    public void FourthWorker_GetsReplicas_AndShardsWithoutASpareWorkerAreReported()
     {
         var (cluster, workers) = CreateClusterAndAddFourthWorker();
         MovePlan.CreateForAllMoves(cluster.Current).Describe(cluster.Current).Should().ContainMatch("6 shards (*) will have no spare worker*");
@@ -47,7 +47,7 @@ public sealed class SpareWorkerTests
     }
 
     [Fact]
-    public void ReservedSpareWorker_IsNotUsedWhenTheRulesExcludeAllOtherWorkers()
+    public void ReservedSpareWorker_StaysFreeIfTheRulesExcludeTheOnlyOtherCandidate()
     {
         var (cluster, workers) = CreateClusterAndAddFourthWorker();
         cluster.Apply(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
@@ -61,7 +61,7 @@ public sealed class SpareWorkerTests
     }
 
     [Fact]
-    public void FourthWorker_BelowTheRequiredFeatureLevel_GetsNoReplicas()
+    public void FourthWorker_InAClusterBelowTheRequiredFeatureLevel_GetsNoReplicas()
     {
         var cluster = TestCluster.WithWorkers(3, MoveTestCluster.Settings, FeatureLevels.LastSpareWorker - 1);
         cluster.CreateCollection("docs");
@@ -72,6 +72,7 @@ public sealed class SpareWorkerTests
         MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
     }
 
+    // In the first message, "spare workers: 1" is the number of spare workers.
     [Theory]
     [InlineData("spare worker reserved", "but no replica can move: balancing must keep one spare worker free for a repair of shard 1 (spare workers: 1)")]
     [InlineData("replicas not trusted", "but no replica can move: a new replica of shard 1 might be empty")]

@@ -89,7 +89,7 @@ public sealed class GoldenFileTests
     }
 
     [Fact]
-    public void Write_SnapshotAtLevel2ForALevel1Reader_UsesFormat1AndTheSameText()
+    public void Write_SnapshotAtLevel2ForALevel1Reader_UsesFormat1AndStoresMessagesAsText()
     {
         using var bytes = new MemoryStream();
         SnapshotCodec.Write(SampleSnapshot.WithCodedMessages, bytes, maxFeatureLevel: 1);
@@ -143,8 +143,9 @@ public sealed class GoldenFileTests
             .And.ContainAll("a scrub found that worker 3 lacks vectors", "workerRegistered");
     }
 
-    // A backup may be restored by the first release, which rejects unknown JSON members. Newer members therefore need
-    // [SinceLevel], which omits them from such a backup. The v1 golden snapshot has every member of the first release.
+    // The first release rejects unknown JSON members, but it may have to restore a backup from a later release. Newer
+    // members therefore need [SinceLevel], so that they are left out of a backup written at feature level 1.
+    // The v1 golden snapshot contains every member that the first release knows.
     [Fact]
     public void SnapshotMembers_AddedAfterTheFirstRelease_DeclareTheirFeatureLevel()
     {

@@ -28,7 +28,7 @@ internal static class SampleSnapshot
 {
     public static PlacementSnapshot FullyPopulated { get; } = BuildFullyPopulated();
 
-    /// <summary>A state at feature level 2 whose messages include rejections, moves and lists.</summary>
+    /// <summary>A state at feature level 2. Its messages describe rejections and moves, and some hold lists.</summary>
     public static PlacementSnapshot WithCodedMessages { get; } = RunSampleCommands(2);
 
     /// <summary>A state with everything that feature level 3 adds.</summary>

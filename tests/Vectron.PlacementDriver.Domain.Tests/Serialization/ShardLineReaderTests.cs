@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Tests.Fuzz;
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
 /// <summary>
-/// The fast reader for a snapshot's shard lines returns either the same result as the JSON serializer, or null so that
-/// the caller falls back to the serializer.
+/// Tests the fast reader for the shard lines in a snapshot. It must return the same result as the JSON serializer. If
+/// it cannot read a line, it returns null, and the caller falls back to the serializer.
 /// </summary>
 public sealed class ShardLineReaderTests
 {

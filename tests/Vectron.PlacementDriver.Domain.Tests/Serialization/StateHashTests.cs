@@ -36,7 +36,7 @@ public sealed class StateHashTests
     }
 
     [Fact]
-    public void StateHash_DataOtherThanMessagesDiffers_IsDifferent()
+    public void StateHash_WhenNonMessageDataChanges_IsDifferent()
     {
         var shard = State.Shards[1];
         PlacementSnapshot[] changedStates =

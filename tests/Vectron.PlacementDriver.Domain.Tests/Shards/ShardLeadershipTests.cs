@@ -2,6 +2,10 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 
+/// <summary>
+/// Tests how the driver learns a shard's leader. The only shard has id 1 and five replicas. Each pair in a heartbeat is
+/// (shard, leader), so <c>SendHeartbeat(3, (1, 2))</c> means that worker 3 reports worker 2 as the leader of shard 1.
+/// </summary>
 public sealed class ShardLeadershipTests
 {
     private readonly TestCluster cluster = TestCluster.WithOneShard(5);

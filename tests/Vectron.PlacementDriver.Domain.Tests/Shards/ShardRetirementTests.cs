@@ -120,7 +120,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void Heartbeat_WithoutTheShardLongAfterTheDeletion_ReleasesTheShard()
+    public void Heartbeat_LongAfterTheDeletion_ReleasesAShardThatItDoesNotList()
     {
         cluster.DeleteCollection("docs");
         cluster.UnixMs += 29_999;
@@ -136,7 +136,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void Heartbeat_WithoutTheShardRightAfterARestart_ReleasesNothing()
+    public void Heartbeat_RightAfterARestart_ReleasesNothingEvenIfItListsNoShards()
     {
         cluster.DeleteCollection("docs");
         cluster.UnixMs += 60_000;

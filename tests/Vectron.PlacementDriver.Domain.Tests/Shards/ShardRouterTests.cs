@@ -71,7 +71,7 @@ public sealed class ShardRouterTests
     }
 
     [Fact]
-    public void Route_NoFullyAvailableReplica_PrefersMaintenanceThenSilentThenIncompleteReplicas()
+    public void Route_NoFullyAvailableReplica_PrefersReplicasInMaintenanceThenSilentOnesThenIncompleteOnes()
     {
         fixture.LetWorker3MissWrites();
         fixture.SetMaintenance(1);
@@ -133,7 +133,7 @@ public sealed class ShardRouterTests
         var cluster = MoveScenario.CreateWithoutLeader();
         cluster.SendHeartbeat(1);
 
-        GetRouteTargets(cluster).Should().Equal([1, 2, 3], "worker 1 has only just received the shard, so it does not count as stopped");
+        GetRouteTargets(cluster).Should().Equal([1, 2, 3], "worker 1 does not run the new shard yet, but is about to start it");
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class RestoredSplitTests
     }
 
     [Fact]
-    public void LeaveFreeze_AfterTheWorkersRestarted_IsRefused()
+    public void LeaveFreeze_WhenRestartedWorkersRunNoShards_IsRefused()
     {
         ReportRunningShards(running: []);
 

@@ -42,7 +42,7 @@ public sealed class SplitTests
         scenario.SendAllHeartbeats();
         scenario.SendAllHeartbeats();
         scenario.Reshape!.Phase.Should().Be(ReshapePhase.Sealing, "a seal at an older epoch does not count");
-        cluster.Shard(1).Published.Should().BeNull("the leader has reported the new epoch");
+        cluster.Shard(1).Published.Should().BeNull("the leader has reported the new epoch, so gateways no longer get the older membership");
 
         scenario.GetSealedEpoch = origin => origin.Epoch;
         scenario.SendAllHeartbeats();
@@ -124,7 +124,7 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Split_IsOffByDefaultAndWhilePaused()
+    public void Split_WithDefaultSettingsOrWhilePaused_IsNotPlanned()
     {
         var disabled = new SplittingCluster(settings: new ClusterSettings { ShardsPerCollection = 1 });
         disabled.SendAllHeartbeats();
@@ -220,6 +220,8 @@ public sealed class SplitTests
         scenario.SendAllHeartbeats();
 
         MovePlanner.PlanAll(scenario.Cluster.Current).Should().BeEmpty();
+
+        // A new shard "follows" the old shard once it has caught up with the old shard's data.
         ShardExplainer.Explain(scenario.Cluster.Current, scenario.Cluster.Shard(1)).Sentences.Should()
             .Contain("The copying phase started 5 s ago and is waiting: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
             .And.Contain("The shard keeps serving in the meantime.");

@@ -34,7 +34,10 @@ internal sealed class SplittingCluster
     /// <summary>Whether new shards report that they have caught up with their origins.</summary>
     public bool AreNewShardsCaughtUp { get; set; }
 
-    /// <summary>The epoch at which new shards report their origin as sealed.</summary>
+    /// <summary>
+    /// Given an origin, returns the epoch at which it was sealed, as reported by the new shards. 0 means that they
+    /// report no seal yet.
+    /// </summary>
     public Func<Shard, ulong> GetSealedEpoch { get; set; } = _ => 0;
 
     /// <summary>Workers that send no heartbeats.</summary>

@@ -14,13 +14,18 @@ public sealed class ImportClusterTests
 {
     private readonly TestCluster cluster = new();
 
+    // Each row has a fragment of the expected error message, and the import that causes the error.
     public static TheoryData<string, ImportCluster> InvalidImports => new()
     {
         { "import_id '' must be 32 lower-case hex digits", ValidImport with { ImportId = "" } },
         { "source is required", ValidImport with { Source = "" } },
+
+        // An import has 1 to 1,000 parts. They are numbered from 0, so Part must be less than Parts.
         { "part 1 of 1 must be from 0", ValidImport with { Part = 1 } },
         { "part -1 of 1 must be from 0", ValidImport with { Part = -1 } },
         { "part 0 of 1001 must be from 0", ValidImport with { Parts = 1001 } },
+
+        // Ids must be in range, addresses must be well-formed, and both must be unique.
         { "worker id 0 must be from 1 to 4292870143", ValidImport with { Workers = [Worker(0)] } },
         { "worker id 4292870144 must be from 1 to 4292870143", ValidImport with { Workers = [Worker(ImportRule.MaxId + 1)] } },
         { "worker id 1 is there twice", ValidImport with { Workers = [Worker(1), Worker(1) with { RaftAddress = "x:1", GrpcAddress = "x:2" }] } },
@@ -28,17 +33,26 @@ public sealed class ImportClusterTests
         { "worker raft_address 'x' must be host:port", ValidImport with { Workers = [Worker(1) with { RaftAddress = "x" }] } },
         { "reranker id 4 is there twice", ValidImport with { Rerankers = [new(4, "a:1"), new(4, "b:1")] } },
         { "shard id 5 is there twice", ImportWithShards(Shard(5, 0, 99, 1, 1), Shard(5, 100, ulong.MaxValue, 1, 1)) },
+
+        // The first shard ends at 99, so a second one must start at 100. Here it starts too late, starts too early, or
+        // is missing.
         { "shard 6 covers 101 to 18446744073709551615 where 100 must start", ImportWithShards(Shard(5, 0, 99, 1, 1), Shard(6, 101, ulong.MaxValue, 1, 1)) },
         { "shard 6 covers 99 to 18446744073709551615 where 100 must start", ImportWithShards(Shard(5, 0, 99, 1, 1), Shard(6, 99, ulong.MaxValue, 1, 1)) },
         { "the ranges end before the key space does, at 100", ImportWithShards(Shard(5, 0, 99, 1, 1)) },
+
+        // A shard has invalid replicas, a leader that is not one of its replicas, or an epoch that is too high.
         { "shard 5 has 0 replicas, must have from 1 to 3", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1)) },
         { "shard 5 has 4 replicas, must have from 1 to 3", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 1, 2, 7, 8)) },
         { "shard 5's replica 2 is there twice", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 2, 2)) },
         { "shard 5 is led by worker 8, which is none of its replicas", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 1) with { LeaderId = 8 }) },
         { "shard 5 has epoch 9223372036854775808, at most", ImportWithShards(Shard(5, 0, ulong.MaxValue, 1UL << 63, 1)) },
+
+        // A collection is invalid or is listed twice.
         { "collection 'docs' has no shards", ImportWithShards() },
         { "replication_factor 8 must be from 1 to 7", ValidImport with { Collections = [Collection("docs", []) with { ReplicationFactor = 8 }] } },
         { "collection docs is there twice", ValidImport with { Collections = [.. ImportWithShards(Shard(5, 0, ulong.MaxValue, 1, 1)).Collections, .. ImportWithShards(Shard(6, 0, ulong.MaxValue, 1, 1)).Collections] } },
+
+        // The limit is 10,000 items per part. This part has 9,998 workers, 1 reranker and 2 shards.
         { "a part holds 10001 workers", ValidImport with { Workers = [.. Enumerable.Range(1, 9_998).Select(id => Worker((ulong)id))] } },
     };
 
@@ -47,7 +61,7 @@ public sealed class ImportClusterTests
     /// a later command must not depend on the wording.
     /// </summary>
     [Fact]
-    public void PauseScheduling_WithSameTextAsTheImportsPauseReason_StillReplacesThatReason()
+    public void PauseScheduling_AfterAnImport_ReplacesThePauseReasonEvenIfTheTextIsTheSame()
     {
         cluster.Apply(ValidImport);
         var pause = cluster.Current.Pauses[0];
@@ -109,7 +123,8 @@ public sealed class ImportClusterTests
 
         cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [3, 5, 6] }).IsAccepted.Should().BeTrue();
 
-        cluster.Worker(2).StrangeShardId.Should().Be(6, "the shard's collection may have been created after the import");
+        // StrangeShardId identifies a shard that the worker runs, but that this driver never assigned to it.
+        cluster.Worker(2).StrangeShardId.Should().Be(6, "shard 6 has a higher id than every imported shard, so it may have been created after the import");
         cluster.GetAssignmentsJson(2).Should().Be("[]");
         cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [3, 5] });
         cluster.GetAssignments(2).GetArrayLength().Should().Be(2);
@@ -150,7 +165,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_IntoAClusterFrozenByAnUnknownWorkersHeartbeat_EndsTheFreeze()
+    public void Import_AfterAnUnknownWorkerFrozeTheCluster_EndsTheFreeze()
     {
         var cluster = new TestCluster(FeatureLevels.First);
         cluster.Apply(TestCluster.Heartbeat(1));
@@ -206,6 +221,8 @@ public sealed class ImportClusterTests
         cluster.Apply(secondPart).IsAccepted.Should().BeTrue();
         cluster.GetAssignmentsJson(1).Should().Be("[]");
         cluster.Register(40).IsAccepted.Should().BeFalse();
+
+        // This message counts the parts from 1, whereas the Part property counts from 0.
         cluster.Apply(new LeaveFreeze(Force: true)).Message.Should().StartWith("an import from old:6001 is in progress: part 2 of 3 has arrived");
         cluster.Apply(secondPart).IsAccepted.Should().BeFalse();
         cluster.Apply(thirdPart with { ImportId = new string('c', 32) }).IsAccepted.Should().BeFalse();

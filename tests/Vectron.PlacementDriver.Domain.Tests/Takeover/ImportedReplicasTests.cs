@@ -16,6 +16,8 @@ public sealed class ImportedReplicasTests
 {
     private readonly TestCluster cluster = new();
 
+    // The shard's replicas are on workers 1, 2 and 7, from oldest to newest. Each epoch after the first stands for one
+    // membership change, and each change may have added an empty replica.
     [Theory]
     [InlineData(1, new ulong[] { 1, 2, 7 }, 7)]
     [InlineData(2, new ulong[] { 1, 2 }, 1)]
@@ -38,7 +40,7 @@ public sealed class ImportedReplicasTests
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 3, 7)));
 
-        cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("the single replica holds all remaining data");
+        cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("there is no other replica that could hold more data");
     }
 
     [Fact]

@@ -59,6 +59,7 @@ public sealed class BasicWorkersTests
         cluster.Worker(1).IsBasic.Should().BeTrue();
     }
 
+    // An extended field is one that is not in the original specification, so a basic worker never sends it.
     [Theory]
     [InlineData("running")]
     [InlineData("load")]
@@ -152,7 +153,7 @@ public sealed class BasicWorkersTests
     }
 
     [Fact]
-    public void LeaveFreeze_WithoutMembershipReports_IsAcceptedOnceTheShardsWorkersHaveSentHeartbeats()
+    public void LeaveFreeze_WithoutMembershipReports_IsAcceptedOnceEveryHostHasSentHeartbeats()
     {
         cluster.Apply(new DeclareRestore(""));
         cluster.Apply(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();

@@ -72,6 +72,8 @@ public sealed class RecordHeartbeatTests
 
         cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1, unassignedShardId] }).IsAccepted.Should().BeTrue();
 
+        // StrangeShardId is a shard that the worker runs but that was never assigned to it. The value 0 means "none",
+        // so a reported shard id of 0 is stored as 1.
         cluster.Worker(1).StrangeShardId.Should().Be(Math.Max(unassignedShardId, 1));
         cluster.GetAssignmentsJson(1).Should().Be("[]", "a worker deletes nothing when it gets an empty assignment list");
         cluster.CreateCollection("more");
@@ -84,7 +86,7 @@ public sealed class RecordHeartbeatTests
     }
 
     [Fact]
-    public void Apply_WorkerRunsAShardOfADeletedCollection_IsNotFlagged()
+    public void Apply_WorkerRunsAShardOfADeletedCollection_ShardDoesNotCountAsUnassigned()
     {
         var cluster = TestCluster.WithOneShard();
         cluster.DeleteCollection("docs");

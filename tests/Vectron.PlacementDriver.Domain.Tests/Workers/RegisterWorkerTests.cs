@@ -46,7 +46,7 @@ public sealed class RegisterWorkerTests
     }
 
     [Fact]
-    public void Apply_WorkerWithReplicasRestarts_KeepsItsReplicasAndHealth()
+    public void Apply_AfterAWorkerRestarts_KeepsItsReplicasAndHealth()
     {
         var clusterWithShard = TestCluster.WithOneShard();
         var assignmentsJson = clusterWithShard.GetAssignmentsJson(1);

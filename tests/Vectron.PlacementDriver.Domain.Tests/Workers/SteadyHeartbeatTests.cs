@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
-/// <summary>A heartbeat is steady if it changes nothing important, so that it needs no log entry of its own.</summary>
+/// <summary>A heartbeat is steady if it changes nothing important. It then needs no log entry of its own.</summary>
 public sealed class SteadyHeartbeatTests
 {
     private const ulong SenderId = 2;

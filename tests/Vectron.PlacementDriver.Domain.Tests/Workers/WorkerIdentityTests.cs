@@ -65,7 +65,7 @@ public sealed class WorkerIdentityTests
     }
 
     [Fact]
-    public void Register_WithAnotherDiskBeyondMaxWorkers_IsRefusedAndRetiresNoWorker()
+    public void Register_WithADifferentDiskWhenMaxWorkersIsReached_IsRefusedAndRetiresNoWorker()
     {
         AddWorkerWithReplicas("old");
         cluster.Apply(UpdateSettings.ForAll(cluster.Current.Settings with { MaxWorkers = 1 }));
@@ -84,7 +84,7 @@ public sealed class WorkerIdentityTests
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = true, IsDown = true, Healthy = false });
         cluster.SendHeartbeat(1).Reason.Should().Be(RejectionReason.NotFound);
-        RegisterWithDisk("disk").Id.Should().Be(2, "a disk that was declared lost never gets its id back");
+        RegisterWithDisk("disk").Id.Should().Be(2, "once a disk is declared lost, its old worker id is never used again");
         cluster.Apply(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue("the command is idempotent");
         cluster.Apply(new SetWorkerMaintenance(1, cluster.UnixMs + 1)).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }
@@ -109,7 +109,7 @@ public sealed class WorkerIdentityTests
         RegisterWithDisk("new");
         cluster.SendHeartbeat(2);
         cluster.DeleteCollection("docs");
-        cluster.Worker(1).Shards.Should().BeEmpty("a retired worker does not have to release its shards");
+        cluster.Worker(1).Shards.Should().BeEmpty("the driver removes deleted shards without waiting for a retired worker");
 
         cluster.Apply(new ForgetWorkers(LivenessCheck.FindForgettable(cluster.Current, cluster.UnixMs + 30_000, 0)));
 

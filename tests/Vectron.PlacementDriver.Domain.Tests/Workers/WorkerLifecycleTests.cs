@@ -49,7 +49,7 @@ public sealed class WorkerLifecycleTests
     }
 
     [Fact]
-    public void FindDown_LeaderWasElectedLessThanTheTimeoutAgo_FindsNoWorker()
+    public void FindDown_AfterALeaderElection_FindsNoWorkerUntilTheTimeoutHasPassed()
     {
         var nowUnixMs = cluster.UnixMs + 10_000_000;
 
@@ -199,7 +199,7 @@ public sealed class WorkerLifecycleTests
         heartbeatOutcome.Reason.Should().Be(RejectionReason.NotFound);
         heartbeatOutcome.Message.Should().Be("worker '4' was removed by an operator: it must register again");
         cluster.Apply(new RemoveWorker(4)).Reason.Should().Be(RejectionReason.NotFound);
-        cluster.Register(4).Id.Should().Be(4, "a worker cannot start on its old disk under a new id");
+        cluster.Register(4).Id.Should().Be(4, "the worker needs its old id to start with its existing data");
         cluster.SendHeartbeat(4).IsAccepted.Should().BeTrue();
         cluster.Current.AbsentWorkers.Should().BeEmpty();
     }
@@ -271,6 +271,7 @@ public sealed class WorkerLifecycleTests
         cluster.SendHeartbeat(2);
         cluster.Apply(new DrainWorker(2));
 
+        // A replacement replica "might end up empty" if it is filled from a snapshot that contains no vectors.
         cluster.Current.History.Entries.Where(entry => entry.WorkerId == 2).Select(entry => entry.Text.ToString()).Should().Equal(
             "worker 2 registered: gRPC worker-2:9190, raft worker-2:9191",
             "worker 2 is unhealthy: silent for 30 s",

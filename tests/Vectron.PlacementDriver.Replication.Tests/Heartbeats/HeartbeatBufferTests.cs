@@ -87,6 +87,7 @@ public sealed class HeartbeatBufferTests
         buffer.FilterStillSilent(machine.Current, silentWorkers).Should().Equal(new SilentWorker(2, silentWorkers[1].LastHeartbeatUnixMs));
     }
 
+    // A buffered heartbeat can no longer be written once the worker has registered again or been marked as unhealthy.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -118,7 +119,7 @@ public sealed class HeartbeatBufferTests
             Apply(buffer.BuildDueCommand(machine.Current, unixMs)!);
         }
 
-        machine.Current.Workers[WorkerId].Indexes!.Value.Single().Applied.Should().BeGreaterThanOrEqualTo(3, "index 3 was reported 30 s ago");
+        machine.Current.Workers[WorkerId].Indexes!.Value.Single().Applied.Should().BeGreaterThanOrEqualTo(3, "progress must be written within 30 s, and index 3 was reported 30 s ago");
     }
 
     [Fact]
@@ -134,7 +135,7 @@ public sealed class HeartbeatBufferTests
         while (buffer.BuildDueCommand(machine.Current, unixMs) is { } dueCommand)
         {
             HeartbeatBuffer.IsFull(dueCommand).Should().Be(writtenWorkerIds.Count + dueCommand.WorkerIds.Length < 8);
-            dueCommand.EstimateBytes().Should().BeLessThan(5 << 20, "a larger log entry could take long enough to trigger an election");
+            dueCommand.EstimateBytes().Should().BeLessThan(5 << 20, "a larger log entry could take so long to replicate that an election starts");
             writtenWorkerIds.AddRange(dueCommand.Loads.Select(load => load.WorkerId));
             Apply(dueCommand);
         }

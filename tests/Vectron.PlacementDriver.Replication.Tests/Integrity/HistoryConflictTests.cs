@@ -28,6 +28,8 @@ public sealed class HistoryConflictTests
 
         var refusal = (await append.Should().ThrowAsync<RpcException>()).Which.Status;
         refusal.StatusCode.Should().Be(StatusCode.FailedPrecondition);
+
+        // The message must not advise emptying the data directory, which may hold the only copy of the entries.
         refusal.Detail.Should().Contain("up to entry 3 of term 2").And.Contain("salvage").And.NotContain("empty");
         follower.Node.Log.HasLineContaining("Critical", "salvage").Should().BeTrue();
         await follower.Node.RestartAsync();

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
 public sealed class StateComparisonCancellationTests
 {
     [Fact]
-    public async Task RunAsync_CancelledWhileWaitingForAMembersResponse_CompletesWithoutAnError()
+    public async Task RunAsync_CancelledWhileWaitingForAMemberToRespond_CompletesWithoutAnError()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var requestReceived = new TaskCompletionSource();

@@ -47,6 +47,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     {
         var index = Leader.Host.Current.AppliedIndex;
 
+        // Log event 2403 says "States after log entry N are equal on 3 nodes".
         await TestWait.UntilAsync(() => Leader.Log.HasLineContaining("Debug 2403 ", $"entry {index} ", "equal on 3"));
 
         nodes.Should().OnlyContain(node => node.Host.Status.WaitingFor.Length == 0);
@@ -106,7 +107,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task TwoDifferentStates_WithoutAMajority_AreReportedButNotQuarantined()
+    public async Task TwoDifferentStates_WithoutAMajority_AreReportedButNoNodeStopsServing()
     {
         var leader = Leader;
         var stoppedNode = nodes.First(node => node != leader);
@@ -117,6 +118,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
 
         await TestWait.UntilAsync(() => nodes.Any(node => node.Log.HasLineContaining("Critical 2402 ", "no state is shared by a majority")));
 
+        // Log event 2400 says that a node has stopped serving.
         nodes.Should().OnlyContain(node => !node.Log.HasLineContaining("Critical 2400 "));
     }
 

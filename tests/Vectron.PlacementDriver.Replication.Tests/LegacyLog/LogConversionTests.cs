@@ -58,7 +58,7 @@ public sealed class LogConversionTests : IDisposable
         await AssertConvertsAsync(expectedEntryCount: 1);
     }
 
-    // The cleanup must happen before the node checks whether the disk is full.
+    // The partial copy takes up space, so it must be deleted before the node checks whether the disk is full.
     [Fact]
     public async Task OpenDirectory_AfterAnInterruptedConversion_DeletesThePartialCopy()
     {
@@ -72,8 +72,8 @@ public sealed class LogConversionTests : IDisposable
         await AssertConvertsAsync(expectedEntryCount: 1);
     }
 
-    // Without the new marker, the first release would report the legacy log's files as lost and advise the operator to
-    // empty the directory.
+    // After the conversion, marker.json has a newer version, which the first release refuses to read. Otherwise that
+    // release would report the legacy log's files as lost and advise the operator to empty the directory.
     [Fact]
     public async Task Open_WithAConvertedLog_WritesAMarkerThatTheFirstReleaseRefuses()
     {
@@ -89,8 +89,9 @@ public sealed class LogConversionTests : IDisposable
         await AssertConvertsAsync(expectedEntryCount: 1);
     }
 
-    // Without entries, the converted log is a single frame that holds the node's vote. Only the presence of a snapshot
-    // tells the node that this frame must exist.
+    // The only entry is already in the snapshot, so it is not copied. The converted log is a single frame that holds
+    // the node's vote. The test damages that frame and empties the file that records where the log ends. The node must
+    // not mistake the result for a new log: the snapshot proves that the frame was written.
     [Fact]
     public async Task Open_ConvertedLogHasNoEntriesAndIsDamaged_IsRefused()
     {

@@ -5,7 +5,8 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 
 /// <summary>
-/// A modified seal record fails its checksum. The fuzzing project covers records with a valid checksum.
+/// A modified seal record is rejected, because its checksum no longer matches. Modified records with a recomputed
+/// checksum are tested separately, in the Fuzzing project.
 /// </summary>
 public sealed class LogSealFuzzTests(ITestOutputHelper output)
 {

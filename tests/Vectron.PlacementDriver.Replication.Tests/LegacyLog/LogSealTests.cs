@@ -7,9 +7,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 
 /// <summary>
-/// The seal file holds two checksummed records of the legacy log's last index, commit index, term and vote, so it
-/// survives a torn write. Log files that contradict the seal are repaired or refused. In these tests, "replacement"
-/// means that a new leader overwrites uncommitted entries.
+/// The seal is a file that stores the legacy log's last index, commit index, term and vote. It holds two checksummed
+/// records, so that one survives a torn write. Log files that contradict the seal are repaired or refused. In these
+/// tests, "replacement" means that a new leader overwrites uncommitted entries.
 /// </summary>
 public sealed class LogSealTests : IDisposable
 {
@@ -151,10 +151,10 @@ public sealed class LogSealTests : IDisposable
         ReadCheckpoint().Should().Be((3, 5));
     }
 
-    // After a power failure, both seal records may still have the IsReplacing flag, because the first release does not
-    // flush the seal.
+    // The node was downgraded to the driver's first release while IsReplacing was set, and then committed more entries.
+    // That release does not flush the seal. So after a power failure, both seal records may still have the flag set.
     [Fact]
-    public void LogCheck_FirstReleaseAppendedAfterAReplacement_KeepsTheAppendedEntries()
+    public void LogCheck_EntriesCommittedAfterADowngradeDuringAReplacement_KeepsThoseEntries()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 8, lastIndex: 9);
 

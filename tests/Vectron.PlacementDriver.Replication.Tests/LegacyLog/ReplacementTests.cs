@@ -19,7 +19,7 @@ public sealed class ReplacementTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    // Copy the log's files right after the acknowledgement, because closing the log would change them.
+    // The test copies the log's files as soon as the second append returns, because closing the log would change them.
     [Fact]
     public async Task Append_OverExistingEntries_TruncatesTheLogBeforeReturning()
     {
@@ -91,8 +91,8 @@ public sealed class ReplacementTests : IDisposable
         await using var reopened = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First);
         (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 3);
 
-        // Cancels the second flush after flushCount is set to 1. The first of these flushes happens before the
-        // replacement, and the second would complete the replacement.
+        // Starts counting flushes once the test sets flushCount to 1. The next flush happens before the replacement and
+        // succeeds. The one after that would complete the replacement, and is cancelled.
         Task CancelOnceAsync(CancellationToken cancellationToken) =>
             flushCount > 0 && ++flushCount == 3 ? Task.FromCanceled(new CancellationToken(canceled: true)) : Task.CompletedTask;
     }

@@ -66,23 +66,23 @@ internal sealed class MemoryCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Writes a key through whichever candidate is the leader, and retries until the write is acknowledged. Returns
-    /// that leader.
+    /// Writes a key through whichever of the given nodes is the leader, and retries until the write is acknowledged.
+    /// Returns that leader.
     /// </summary>
     /// <exception cref="TimeoutException">Nothing was acknowledged within <see cref="TestWait.Timeout"/>.</exception>
-    public async Task<TestNode> CommitAsync(IReadOnlyCollection<TestNode> candidates, string key)
+    public async Task<TestNode> CommitAsync(IReadOnlyCollection<TestNode> possibleLeaders, string key)
     {
         using var timeout = new CancellationTokenSource(TestWait.Timeout);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         while (!timeout.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            if (candidates.FirstOrDefault(node => node.Raft.IsLeader) is { } leader && await leader.PutAsync(key, "1") is not null)
+            if (possibleLeaders.FirstOrDefault(node => node.Raft.IsLeader) is { } leader && await leader.PutAsync(key, "1") is not null)
             {
                 return leader;
             }
         }
 
-        throw new TimeoutException($"nodes {string.Join(", ", candidates.Select(node => node.Options.NodeId))} did not commit {key}\n{RecentLogs}");
+        throw new TimeoutException($"the nodes with ids {string.Join(", ", possibleLeaders.Select(node => node.Options.NodeId))} did not commit the key '{key}'\n{RecentLogs}");
     }
 
     public async ValueTask DisposeAsync()

@@ -8,8 +8,9 @@ using Microsoft.AspNetCore.Connections;
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
 /// <summary>
-/// Connects a test's nodes through pipes instead of sockets, below HTTP/2 and gRPC. Nodes are identified by their
-/// ports. As with TCP, bytes arrive in order, a partition delays them, and a lost write closes the connection.
+/// Connects a test's nodes through pipes instead of sockets. HTTP/2 and gRPC run on top of these pipes. Nodes are
+/// identified by their ports. As with TCP, bytes arrive in order, and a partition delays them. If any bytes are lost,
+/// the connection closes.
 /// </summary>
 internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
 {

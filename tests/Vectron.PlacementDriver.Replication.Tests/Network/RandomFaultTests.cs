@@ -8,9 +8,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
 /// <summary>
-/// Runs real nodes, including the DotNext Raft library, under random delays, lost writes, partitions, slow disks and
-/// restarts. The seed determines the faults, but not thread scheduling or DotNext's timers. VECTRON_SEED sets the first
-/// seed. VECTRON_NETWORK_RUNS sets the number of seeds in the long test.
+/// Runs real nodes, including the DotNext Raft library, under random delays, lost network messages, partitions, slow
+/// disks and restarts. The seed determines the faults, but not thread scheduling or DotNext's timers. VECTRON_SEED sets
+/// the first seed. VECTRON_NETWORK_RUNS sets the number of seeds in the long test.
 /// </summary>
 public sealed class RandomFaultTests(ITestOutputHelper output)
 {
@@ -116,7 +116,7 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
         }
 
         await cluster.StartAsync();
-        var acknowledgedKeys = new ConcurrentQueue<string>(["first"]);
+        var acknowledgedKeys = new ConcurrentQueue<string>(["first"]); // StartAsync wrote this key.
         using var stopWriting = new CancellationTokenSource();
         var writerTask = WriteContinuouslyAsync(cluster, acknowledgedKeys, stopWriting.Token);
         for (var step = 0; step < StepCount; step++)

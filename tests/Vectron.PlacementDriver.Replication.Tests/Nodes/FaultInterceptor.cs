@@ -17,7 +17,7 @@ internal sealed class FaultInterceptor : Interceptor
     /// <summary>Whether to drop all calls.</summary>
     public bool ShouldDropAllCalls { get; set; }
 
-    /// <summary>The id of a node whose calls are dropped; 0 for none.</summary>
+    /// <summary>Calls from the node with this id are dropped; 0 for none.</summary>
     public ulong BlockedCallerId { get; set; }
 
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(

@@ -9,7 +9,8 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 /// <summary>
-/// A complete in-process node with placement state, proposals, reads and a real listener on loopback.
+/// A complete node that runs in the test's process. It holds the placement state, handles proposals and reads, and
+/// listens on a real loopback port.
 /// </summary>
 internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
 {

@@ -9,7 +9,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>A caller that waits for a leader gets the reason for the failure before its own deadline expires.</summary>
+/// <summary>
+/// If no leader appears, a waiting call fails before its deadline expires. That way, the caller learns the reason.
+/// </summary>
 public sealed class LeaderWaitTests : IDisposable
 {
     private static readonly TimeSpan WaitTime = TimeSpan.FromSeconds(1);

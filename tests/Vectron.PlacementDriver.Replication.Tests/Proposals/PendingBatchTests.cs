@@ -63,8 +63,8 @@ public sealed class PendingBatchTests
 
         cluster.SetIsolated(oldLeader, isIsolated: true);
         using var timeout = new CancellationTokenSource(TestWait.Timeout);
-        // The next leader's first entry is empty and never reaches the state machine. Add a filler entry, so that the
-        // next leader's second entry replaces the pending batch.
+        // The next leader's first entry is empty and never reaches the state machine, so its second entry must be the
+        // one that replaces the pending batch. To arrange that, put a filler entry before the batch.
         var fillerTask = oldLeader.Raft.ReplicateAsync("before=1"u8.ToArray(), oldLeader.Raft.LeadershipTerm, context: null, timeout.Token);
         await TestWait.UntilAsync(() => oldLeader.Raft.LastIndex == lastIndex + 1);
         var proposalTask = oldLeader.Raft.ReplicateAsync("lost=1"u8.ToArray(), oldLeader.Raft.LeadershipTerm, pendingBatch, timeout.Token);

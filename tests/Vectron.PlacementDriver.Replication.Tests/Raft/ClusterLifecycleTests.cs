@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class ClusterLifecycleTests
 {
     [Fact]
-    public async Task Leader_WhoseOnlyFollowerIsSlowOnce_RemainsLeader()
+    public async Task Leader_WhoseOnlyRunningFollowerIsSlowOnce_RemainsLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (leader, follower) = (cluster.Leader, cluster.Followers.First());

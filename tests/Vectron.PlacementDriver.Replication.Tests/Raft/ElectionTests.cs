@@ -19,6 +19,8 @@ public sealed class ElectionTests
         longerLogNode.Faults.BlockedCallerId = laterTermNode.Options.NodeId;
         laterTermNode.Faults.BlockedCallerId = longerLogNode.Options.NodeId;
         await oldLeader.StopAsync();
+
+        // Pose as the old leader. The large sequence number keeps the first request from being rejected as stale.
         _ = await longerLogNode.CreatePeerClient().AppendEntriesAsync(
             new AppendEntriesRequest { Term = term, PrevIndex = lastIndex, PrevTerm = term, Sequence = 1L << 40, Entries = { CreateEntry(term, "only=here") } }, longerLogHeaders);
         _ = await laterTermNode.CreatePeerClient().AppendEntriesAsync(new AppendEntriesRequest { Term = term + 5, PrevIndex = lastIndex, PrevTerm = term, Sequence = 1 }, laterTermHeaders);
@@ -141,6 +143,8 @@ public sealed class ElectionTests
         return cluster;
     }
 
+    // AskedToStand means that the leader asked the candidate to start this election. The voter may then vote at once,
+    // even if it has recently heard from a leader.
     private static Task<VoteResponse> RequestVoteAsync(TestNode voter, TestNode candidate, long term, long lastIndex = 0) => voter.CreatePeerClient().VoteAsync(
         new VoteRequest { Term = term, LastIndex = lastIndex, LastTerm = lastIndex, AskedToStand = true }, voter.CreateHeadersFrom(candidate)).ResponseAsync;
 }

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>A cluster of five works with any three of its nodes and commits nothing with fewer.</summary>
+/// <summary>A five-node cluster works while any three nodes are running. With fewer, it commits nothing.</summary>
 public sealed class FiveNodesTests
 {
     [Fact]
@@ -44,7 +44,8 @@ public sealed class FiveNodesTests
         var result = await leader.Engine.AuditTrail.ReadAsync(round, prevIndex + 1, leader.LastIndex, CancellationToken.None);
 
         // DotNext commits the median index of the first three responses. If it counted the response to this partial
-        // append, it could commit entries that only two of five nodes have.
+        // append, it could commit entries that only two of five nodes have. So the result must be Replicated, which
+        // does not count toward a commit.
         round.EntryCount.Should().BeLessThan(5_000);
         result.Should().Be(HeartbeatResult.Replicated);
     }

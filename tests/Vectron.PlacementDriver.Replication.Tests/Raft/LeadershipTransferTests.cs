@@ -9,7 +9,8 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
 /// <summary>
-/// Leadership moves to the successor without an election timeout, and every write gets a definite outcome.
+/// The leader hands its leadership to a follower, called the successor. The successor does not have to wait for an
+/// election timeout, and every write gets a definite outcome.
 /// </summary>
 public sealed class LeadershipTransferTests
 {
@@ -59,7 +60,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task Transfer_RequestedTwiceConcurrently_HappensOnce()
+    public async Task Transfer_RequestedSeveralTimesConcurrently_HappensOnce()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (oldLeader, term) = (cluster.Leader, cluster.Leader.Raft.LeadershipTerm);
@@ -168,7 +169,9 @@ public sealed class LeadershipTransferTests
         var transferred = await oldLeader.Raft.LeadershipTransfer.TransferAsync(oldLeader.Raft.Lifetime).WaitAsync(TestWait.Timeout);
 
         transferred.Should().BeFalse();
-        lagging.Faults.BeforeCall = null; // If cleared earlier, an in-flight append could have let this node catch up.
+
+        // Stop dropping appends only now. Otherwise the lagging node could have caught up during the transfer.
+        lagging.Faults.BeforeCall = null;
         await TestWait.UntilAsync(() => oldLeader.Raft.IsLeader);
         await cluster.PutKeysAsync(1, "after");
     }
@@ -218,6 +221,7 @@ public sealed class LeadershipTransferTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader;
+        // The node saves its quarantine in the file verdict.json. A directory with that name makes the write fail.
         _ = Directory.CreateDirectory(Path.Combine(leader.Folder, "verdict.json", "blocks-the-file"));
 
         var quarantine = () => leader.Raft.QuarantineAsync(new StateMismatch(1, "00", "11"), CancellationToken.None);

@@ -32,7 +32,7 @@ public sealed class LibraryLogTests
     }
 
     [Fact]
-    public async Task Logging_OfSnapshotAttemptsToAStoppedFollower_StaysAtDebugLevel()
+    public async Task Logging_OfAttemptsToSendASnapshotToAStoppedFollower_StaysAtDebugLevel()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
         await cluster.Followers.First().StopAsync();

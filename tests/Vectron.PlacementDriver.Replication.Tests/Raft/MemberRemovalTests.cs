@@ -64,6 +64,7 @@ public sealed class MemberRemovalTests
         using var timeout = new CancellationTokenSource(TestWait.Timeout);
         (await cluster.Leader.Raft.Membership.RemoveAsync(first.Options.NodeId, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
 
+        // The cluster now has two members. Remove the remaining follower.
         (await cluster.Leader.Raft.Membership.RemoveAsync(removed.Options.NodeId, timeout.Token)).Should().Be(MemberChangeOutcome.Done);
 
         await TestWait.UntilAsync(() => removed.Raft.Engine.WasRemoved);
@@ -83,6 +84,7 @@ public sealed class MemberRemovalTests
         var response = await member.AppendEntriesAsync<BinaryLogEntry, BinaryLogEntry[]>(
             term, [new() { Content = default, Term = term }], lastIndex, term, lastIndex, timeout.Token);
 
+        // The response reports success, but its last index excludes the new entry, so it cannot help to commit it.
         response.Term.Should().Be(term);
         response.Value.Should().Be(new ReplicationStatus { Result = HeartbeatResult.Replicated, LastIndex = lastIndex });
     }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Tests members that restart at a different address.</summary>
+/// <summary>Tests what happens when a member restarts at a different address.</summary>
 public sealed class MovedNodeTests
 {
     [Fact]
@@ -48,7 +48,7 @@ public sealed class MovedNodeTests
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.WaitUntilInSyncAsync();
 
-        // Stop the leader last, so that no other leader is elected and its log stays complete.
+        // Stop the leader last. Then no other node is elected, so the leader's log stays complete.
         var (moved, other, third) = (cluster.Leader, cluster.Followers.First(), cluster.Followers.Last());
         await Task.WhenAll(other.StopAsync(), third.StopAsync());
         await moved.StopAsync();

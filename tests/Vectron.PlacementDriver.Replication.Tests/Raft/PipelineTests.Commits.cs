@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <content>Tests when entries are committed and how members learn the commit index.</content>
+/// <content>Tests the conditions for committing an entry, and how members learn the commit index.</content>
 public sealed partial class PipelineTests
 {
     [Fact]
@@ -39,6 +39,8 @@ public sealed partial class PipelineTests
         time.Advance(FollowerReplicator.MaxBatchDelay);
 
         await TestWait.UntilAsync(() => firstFollower.Sender.SentCommitIndex == 2 && secondFollower.Sender.SentCommitIndex == 2);
+
+        // "2/5:" is a request without entries. Its previous log entry has index 2 and term 5.
         firstFollower.Requests.Skip(requestCountBefore).Should().Equal("2/5:");
         firstFollower.Respond();
         time.Advance(FollowerReplicator.MaxBatchDelay);
@@ -63,7 +65,10 @@ public sealed partial class PipelineTests
     {
         await ReplicateFirstEntryAsync(firstFollower);
         Append("b");
-        log.Term = 6; // This node has voted in a later term, possibly before entry "b" was in its log.
+
+        // This node has voted in a later term. It may have voted before entry "b" was in its log, so the next leader
+        // may lack that entry.
+        log.Term = 6;
 
         firstFollower.Respond();
 

@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 /// <summary>
 /// Tests which entries the leader sends without waiting for DotNext's replication rounds, and when it sends them.
 /// Requests are written as "prevIndex/prevTerm: text/term", so "1/5: b/5" appends "b" of term 5 after entry 1.
+/// A request with nothing after the colon, such as "1/5:", has no entries.
 /// </summary>
 public sealed partial class PipelineTests
 {
@@ -178,7 +179,7 @@ public sealed partial class PipelineTests
 
         Append("b");
 
-        firstFollower.Requests.Should().Equal(["0/0: a/5"], "the member would wrongly treat \"b\" as committed");
+        firstFollower.Requests.Should().Equal(["0/0: a/5"], "the member would otherwise wrongly treat \"b\" as committed");
     }
 
     [Fact]
@@ -238,7 +239,7 @@ public sealed partial class PipelineTests
         firstFollower.Requests.Should().Equal("0/0: a/5");
     }
 
-    // Simulates the start of a leader's term: a DotNext round replicates its first entry.
+    // Simulates the start of a leader's term: a DotNext round sends the leader's first entry to the member.
     private async Task ReplicateFirstEntryAsync(FakeRemoteMember member)
     {
         if (log.LastIndex == 0)

@@ -30,7 +30,8 @@ public sealed class UnappliedMemberListTests
         })]);
         await follower.Node.RestartAsync();
 
-        // With an older list, this node and one other original member could elect a second leader.
+        // The node must use the second-newest list. If it used an older one, this node and one other original member
+        // could elect a second leader.
         follower.Node.Raft.Local.Members.Count.Should().Be(expectedMemberCount);
         follower.Node.Raft.Engine.Members.Should().HaveCount(expectedMemberCount);
     }
@@ -45,7 +46,7 @@ public sealed class UnappliedMemberListTests
         var applyStall = new Stall();
         follower.Node.State.OnApplied = _ => applyStall.WaitAsync().GetAwaiter().GetResult();
 
-        // An entry of this size is applied in the background.
+        // An entry this large is applied in the background, so the stall does not block the append calls.
         var largeEntry = StandaloneFollower.CreateEntry(1, $"key={new string('x', 100_000)}");
         _ = await follower.AppendAsync(1, 1, 1, 1, largeEntry, MemberListEntry([.. initialMembers, CreateNewMember(4)]));
         _ = await follower.AppendAsync(1, 3, 1, 3, MemberListEntry([.. initialMembers, CreateNewMember(4), CreateNewMember(5)]));

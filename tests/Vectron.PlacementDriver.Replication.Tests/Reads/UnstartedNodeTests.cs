@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 
 /// <summary>
-/// A starting worker has only 5 s to try all nodes, so a node that has not joined its cluster must fail fast.
+/// A node that has not yet joined its cluster must refuse calls at once. This matters because a worker has only 5 s
+/// at startup to try all of the driver's nodes.
 /// </summary>
 public sealed class UnstartedNodeTests
 {

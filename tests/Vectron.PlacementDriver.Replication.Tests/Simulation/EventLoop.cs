@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// Runs a simulation's events one at a time, in virtual time. The thread pool drains after each event, before the next
 /// event starts. The pool must have a single thread, so that a seed always gives the same run.
 /// </summary>
-#pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
+#pragma warning disable CA1001 // An instance holds no system resources and lives as long as the simulation.
 internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
 {
     private const ulong FnvBasis = 14695981039346656037;
@@ -74,8 +74,8 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     public void Fail(Exception failure) => Failure ??= failure;
 
     /// <summary>
-    /// Simulates a thread switch: with a small probability, runs the next event immediately. That event must belong to
-    /// the given process and be due within a millisecond.
+    /// Simulates a thread switch: with a small probability, runs the next event immediately. This happens only if that
+    /// event belongs to the given process and is due within a millisecond.
     /// </summary>
     public void MaybePreempt(SimulatedProcess process)
     {

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
 /// <c>simulate NODES FIRST LAST</c> runs a range of seeds, and <c>trace NODES SEED</c> prints every event of one seed.
-/// The program restarts itself with a processor count of 1, because the thread pool cannot be smaller than that count.
+/// A simulation needs a thread pool with a single thread. .NET does not allow a thread limit below the processor count,
+/// so the program restarts itself with a processor count of 1.
 /// </summary>
 internal static class Program
 {

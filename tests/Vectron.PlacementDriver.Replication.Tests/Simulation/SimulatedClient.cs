@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
 /// Sends writes and reads to random nodes, sometimes in bursts and sometimes with a short timeout. The client removes
-/// some of the workers that it registered, and retries each removal with the same idempotency key. A retry must return
-/// the first attempt's outcome.
+/// some of the workers that it registered. If a removal is not acknowledged, the client retries it with the same
+/// idempotency key. If an earlier attempt was applied, the retry must return that attempt's outcome.
 /// </summary>
 internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, SimulationAudit audit, int clientId)
 {

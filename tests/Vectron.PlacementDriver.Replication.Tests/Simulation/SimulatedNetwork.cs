@@ -4,9 +4,10 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Simulates gRPC calls between nodes. Each direction has a latency and may be slow or cut. Cancelling a call does not
-/// undo its effects. A call to a dead process is refused, a call whose process dies is reset, and a lost call ends at
-/// its deadline.
+/// Simulates gRPC calls between nodes. Every message has a random latency, and a few are very slow. Each direction of a
+/// link can be cut separately. Cancelling a call does not undo its effects. A call to a dead process is refused. If the
+/// called process dies during a call, the call is reset. If a request or response is lost, the call ends at its
+/// deadline.
 /// </summary>
 internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode?> findNode)
 {

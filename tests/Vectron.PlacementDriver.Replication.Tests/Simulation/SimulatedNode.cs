@@ -8,10 +8,11 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// One run of a node, until it is killed. Every layer above Raft is production code, assembled as in
-/// <see cref="ReplicationHost"/>. Other events may run between two reads of the Raft state, to simulate other threads.
+/// A simulated node, from its start until it is killed. Every layer above Raft is production code, assembled as in
+/// <see cref="ReplicationHost"/>. To simulate thread switches, the node sometimes lets another event run just before it
+/// reads the Raft state.
 /// </summary>
-#pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
+#pragma warning disable CA1001 // An instance holds no system resources and lives as long as the simulation.
 internal sealed class SimulatedNode : IConsensus
 {
     private const int QueueCapacity = 64;
@@ -67,13 +68,13 @@ internal sealed class SimulatedNode : IConsensus
 
     public ReadIndexHandler ReadIndex { get; }
 
-    public bool IsLeader => !GetRaftAfterPreemption().LeadershipToken.IsCancellationRequested;
+    public bool IsLeader => !MaybePreemptAndGetRaft().LeadershipToken.IsCancellationRequested;
 
-    public long LeadershipTerm => GetRaftAfterPreemption().LeadershipTerm;
+    public long LeadershipTerm => MaybePreemptAndGetRaft().LeadershipTerm;
 
-    public long Term => GetRaftAfterPreemption().Term;
+    public long Term => MaybePreemptAndGetRaft().Term;
 
-    public IPeerCalls? LeaderClient => GetRaftAfterPreemption().LeaderId is var node && node == Process.NodeId ? null : peers.Clients.GetValueOrDefault(node);
+    public IPeerCalls? LeaderClient => MaybePreemptAndGetRaft().LeaderId is var node && node == Process.NodeId ? null : peers.Clients.GetValueOrDefault(node);
 
     public CancellationToken Lifetime => lifetime.Token;
 
@@ -103,20 +104,20 @@ internal sealed class SimulatedNode : IConsensus
 
     public Task<ReplicationOutcome> ReplicateAsync(ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken)
     {
-        _ = GetRaftAfterPreemption();
+        _ = MaybePreemptAndGetRaft();
         return writer.ReplicateAsync(payload, term, context, cancellationToken);
     }
 
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken)
     {
-        _ = GetRaftAfterPreemption();
+        _ = MaybePreemptAndGetRaft();
         return proof.GetReadIndexAsync(witness, cancellationToken);
     }
 
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) =>
         new(Raft.WaitForApplyAsync((int)index, cancellationToken, asLeader: false));
 
-    private SimulatedRaft GetRaftAfterPreemption()
+    private SimulatedRaft MaybePreemptAndGetRaft()
     {
         loop.MaybePreempt(Process);
         return Raft;

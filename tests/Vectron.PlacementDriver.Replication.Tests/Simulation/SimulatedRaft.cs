@@ -8,11 +8,13 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// A model of DotNext's Raft on top of <see cref="INodeLog"/>, in virtual time. It reproduces the behaviour that our
-/// guards protect against. (1) An append removes all later entries. (2) The log's term can advance before
-/// leadership ends, and entries are still accepted until leadership has ended. (3) An entry's context object stays at
-/// its index, even if another entry overwrites that index. (4) A wait for an index ends when that index is applied, or
-/// some time after leadership is lost. The model flushes before it acknowledges, and refuses a decreasing term.
+/// Models DotNext's Raft in virtual time, including four pitfalls that our code must guard against.
+/// (1) Writing entries at an index removes all existing entries after that index.
+/// (2) The log's term can advance before leadership ends. The leader keeps accepting entries in the meantime.
+/// (3) An entry's context object stays at its index, even if another entry overwrites that index.
+/// (4) A wait for an index ends when that index is applied, or some time after leadership is lost.
+/// The model also includes two guarantees of <see cref="INodeLog"/>: entries are flushed before they are acknowledged,
+/// and an entry is refused if its term is lower than the previous entry's term.
 /// </summary>
 #pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, SimulatedDisk disk, SimulatedPeers peers) : IRaftEngine
@@ -48,7 +50,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public CancellationToken Lifetime => CancellationToken.None;
 
-    // Simulate another thread running between two reads.
+    // Another thread may run right after either of these two properties is read, so the value may already be stale.
     long IRaftEngine.LastIndex => ReturnAfterPreemption(LastIndex);
 
     long IRaftEngine.Term => ReturnAfterPreemption(Term);
@@ -125,9 +127,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         Commit((int)index);
     }
 
-    /// <summary>
-    /// Completes when the index is applied. A leader's wait fails some time after it loses leadership.
-    /// </summary>
+    /// <summary>Completes when the index is applied. On a leader, fails some time after leadership is lost.</summary>
     public Task WaitForApplyAsync(int index, CancellationToken cancellationToken, bool asLeader = true)
     {
         if (AppliedIndex >= index)

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication.Reads;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// A simulated voting member. As in <see cref="Replication.Transport.PeerMember"/>, concurrent callers share one
-/// request for its term.
+/// A simulated voting member. As in <see cref="Replication.Transport.PeerMember"/>, callers that ask for the member's
+/// term at the same time share one request.
 /// </summary>
 internal sealed class SimulatedVotingMember : IVotingMember
 {

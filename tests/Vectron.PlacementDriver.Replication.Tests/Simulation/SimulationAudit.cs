@@ -8,9 +8,9 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Checks the responses that clients receive against the committed log. Every state corresponds to a log index. A
-/// response is therefore linearizable if its index is at least as high as the index of every response that was
-/// returned before its request started.
+/// Compares the responses that clients receive with the committed log. Each response reflects the state at one log
+/// index. A response is linearizable if that index is at least the highest index that any client had seen when the
+/// request started.
 /// </summary>
 internal sealed class SimulationAudit(EventLoop loop)
 {

@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Simulates one seed: it starts an empty cluster, injects faults under load, and checks the result after recovery.
+/// Runs the simulation for one seed. The run starts an empty cluster, injects faults under load, and checks the result
+/// after recovery.
 /// </summary>
 internal static class SimulationRun
 {

@@ -121,7 +121,7 @@ public sealed class DataDirectoryTests : IDisposable
     [InlineData("/sys/vectron")]
     public void Open_OnAReadOnlyFileSystem_ThrowsNamingTheDirectory(string root)
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "needs a read-only file system that is always there");
+        Skip.IfNot(OperatingSystem.IsLinux(), "needs /proc and /sys, where no directory can be created");
 
         var act = () => DataDirectory.Open(root, 7, 1);
 

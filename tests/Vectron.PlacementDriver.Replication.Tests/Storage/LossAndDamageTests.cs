@@ -22,6 +22,7 @@ public sealed class LossAndDamageTests
         await node.StopAsync();
         File.Delete(Path.Combine(node.Folder, file));
 
+        // The error either advises the operator to empty the directory, or warns that the log would start empty.
         (await GetStartErrorAsync(node)).Should().ContainAll(Path.Combine(node.Folder, file), "empty");
     }
 
@@ -142,7 +143,7 @@ public sealed class LossAndDamageTests
         node.State.Values.Should().HaveCount(3);
     }
 
-    // The first release's log format has more files that can go missing than the current format.
+    // Selects the first release's log format. It has more files than the current format, so more files can go missing.
     private static ReplicationOptions WithLegacyLog(ReplicationOptions options) => options with { MaxFeatureLevel = FeatureLevels.First };
 
     private static async Task<string> GetStartErrorAsync(TestNode node)

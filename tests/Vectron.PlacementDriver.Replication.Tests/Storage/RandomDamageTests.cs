@@ -63,10 +63,11 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"{runCount} runs from seed {seed}: {refused} refused to start, {started} started with the acknowledged state");
-        (refused > 0 && started > 0).Should().BeTrue("the damage must cause both outcomes for the test to be meaningful");
+        (refused > 0 && started > 0).Should().BeTrue("the test is meaningful only if the node starts in some runs and refuses to start in others");
     }
 
-    // A damaged entry is detected by its hash, so the error names the log's folder instead of a page file.
+    // The legacy log stores its entries in page files, in the folders "metadata" and "data". A wrong hash reveals that
+    // an entry is damaged, but not which file is. So the error names the log's folder.
     private static string GetExpectedPathInError(FileDamage damage) =>
         Path.GetFileName(Path.GetDirectoryName(damage.Path)) is "metadata" or "data"
             ? Path.GetDirectoryName(Path.GetDirectoryName(damage.Path))!

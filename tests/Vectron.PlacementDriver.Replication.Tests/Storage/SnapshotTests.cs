@@ -105,7 +105,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task Put_WithALargeStateAfterALongIdleTime_TriggersASnapshotSooner()
+    public async Task Put_WhenTheLastSnapshotIsLargeAndOld_TriggersASnapshotEvenIfReplayWouldBeShort()
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 10_000 });
         var node = cluster.Nodes[0];
@@ -118,7 +118,7 @@ public sealed class SnapshotTests
         var firstSnapshotIndex = node.Raft.SnapshotIndex;
         node.State.OnApplied = _ => time.Skip(TimeSpan.FromMilliseconds(200));
         await cluster.PutKeysAsync(5);
-        node.Raft.SnapshotIndex.Should().Be(firstSnapshotIndex, "one second of replay time does not justify a snapshot yet");
+        node.Raft.SnapshotIndex.Should().Be(firstSnapshotIndex, "the new entries would take only one second to replay, and the last snapshot is still recent");
 
         time.Skip(TimeSpan.FromMinutes(10));
         await cluster.PutKeysAsync(1, "later");

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class AppendStreamTests
 {
     [Fact]
-    public async Task Appends_SentWhileTheFirstIsFlushed_AreAnsweredInOrder()
+    public async Task Appends_SentWhileTheFirstIsBeingFlushed_AreAnsweredInOrder()
     {
         var stall = new Stall();
         await using var follower = await StandaloneFollower.StartAsync(node => node.BeforeFlush = _ => stall.WaitAsync());
@@ -49,6 +49,7 @@ public sealed class AppendStreamTests
             return Task.FromResult(new AppendEntriesResponse { LastIndex = request.Sequence });
         }, CancellationToken.None);
 
+        // Each string describes one merged request: "<previous index>: <entries>, <sequence number>".
         received.Should().Equal("0: a b c, 3", "9: after a gap d, 5");
         responses.WrittenLastIndexes.Should().Equal(3, 3, 3, 5, 5);
     }

@@ -5,7 +5,10 @@ using static Vectron.PlacementDriver.Replication.Tests.Nodes.StandaloneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>Tests which entries a follower accepts, in which order, and when it acknowledges them.</summary>
+/// <summary>
+/// Tests which entries a follower accepts, in which order, and when it acknowledges them. The four numbers passed to
+/// <c>AppendAsync</c> are the term, the previous entry's index, the previous entry's term, and the commit index.
+/// </summary>
 public sealed class AppendTests
 {
     [Fact]
@@ -58,7 +61,7 @@ public sealed class AppendTests
         await using var follower = await StandaloneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 0, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"), CreateEntry(1, "c=never acknowledged"));
 
-        // This is the first of several requests. The leader's third committed entry comes with the next one.
+        // The new leader has committed three entries. Its first request carries only two; its next carries the third.
         _ = await follower.AppendAsync(2, 0, 0, 3, CreateEntry(1, "a=1"), CreateEntry(1, "b=2"));
         follower.Node.Raft.CommitIndex.Should().Be(2);
         _ = await follower.AppendAsync(2, 2, 1, 3, CreateEntry(2, "c=3"));

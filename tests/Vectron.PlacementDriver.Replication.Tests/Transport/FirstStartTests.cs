@@ -72,7 +72,7 @@ public sealed class FirstStartTests
     }
 
     [Fact]
-    public async Task FindProblem_AcceptsOnlyMembersThatAreEmptyOrKnowThisNode()
+    public async Task FindProblem_AcceptsOnlyMembersThatKnowThisNodeOrHaveNoDataYet()
     {
         await using var follower = await StandaloneFollower.StartAsync();
         var local = follower.Node.Raft.Local;

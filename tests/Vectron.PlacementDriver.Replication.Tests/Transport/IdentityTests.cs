@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class IdentityTests
 {
     [Fact]
-    public async Task Append_FromAnotherClusterOrToAnotherNodeOrIncarnation_IsRefusedWithTheReason()
+    public async Task Append_WithTheWrongClusterOrNodeIdentity_IsRefusedWithTheReason()
     {
         await using var follower = await StandaloneFollower.StartAsync();
         var caller = follower.LeaderCaller;
@@ -47,7 +47,7 @@ public sealed class IdentityTests
     }
 
     [Fact]
-    public async Task Vote_RequestedFromANodeThatIsNotAdmitted_IsRefused()
+    public async Task VoteRequest_SentToANodeThatIsNotAdmitted_IsRefused()
     {
         await using var follower = await StandaloneFollower.StartAsync();
         var metadata = PeerMetadata.Write(follower.LeaderCaller);

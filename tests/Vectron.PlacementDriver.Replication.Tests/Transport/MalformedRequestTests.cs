@@ -26,6 +26,7 @@ public sealed class MalformedRequestTests
         { "entries[0].data", request => request.Entries[0].IsConfiguration = true },
     };
 
+    // Each row has a fragment of the expected error (usually a field name), and the change that breaks the header.
     public static TheoryData<string, Action<SnapshotHeader>> MalformedSnapshotHeaders => new()
     {
         { "term", header => header.Term = 0 },

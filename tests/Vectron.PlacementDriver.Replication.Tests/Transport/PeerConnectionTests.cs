@@ -11,7 +11,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>Tests the connections between nodes when the peer hangs or a buffer changes during a call.</summary>
+/// <summary>
+/// Tests calls between nodes when the peer hangs, or when the caller's buffer is overwritten during the call.
+/// </summary>
 public sealed class PeerConnectionTests
 {
     [Fact]

@@ -21,8 +21,8 @@ public sealed class InstalledSnapshotTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    // The state is restored before the snapshot file is renamed. To simulate a disk failure, the test creates a
-    // directory with the target name, which makes the rename fail.
+    // An installation first restores the state, and then gives the snapshot file its final name. To simulate a disk
+    // failure, the test creates a directory with that name, so that renaming the file fails.
     [Fact]
     public async Task Install_ThatCannotSaveTheFile_AppliesNoEntryToTheNewState()
     {

@@ -8,7 +8,8 @@ using Vectron.PlacementDriver.Replication.Tests.Storage;
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
 /// <summary>
-/// Entries that are found at startup count as durable, so the log must make sure that they are on disk.
+/// The log treats every entry that it finds at startup as durable, so it must make sure that those entries are on disk.
+/// The end marker is a small file that records the last known end position of the log.
 /// </summary>
 public sealed class LogRestartTests : IDisposable
 {
@@ -46,7 +47,8 @@ public sealed class LogRestartTests : IDisposable
             await AppendAsync(reopened, 3);
         }
 
-        (originalSegment.Length > originalLength).Should().Be(isLastWriteInEndMarker);
+        (originalSegment.Length > originalLength).Should().Be(
+            isLastWriteInEndMarker, "the original file grows only if it was not replaced with a copy");
         await using var reopenedAgain = await LogFixture.OpenAsync(folder.Path);
         (await reopenedAgain.ReadTermsAsync()).Should().Equal(1, 1, 1);
     }

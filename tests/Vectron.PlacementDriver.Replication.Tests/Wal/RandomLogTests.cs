@@ -111,7 +111,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         await openedLog.StateMachine.PendingSnapshot;
     }
 
-    // The snapshot either continues this log or comes from a leader with different entries.
+    // The snapshot either matches this log's entries, or comes from a new leader whose entries are different.
     private async Task InstallSnapshotAsync()
     {
         var index = commitIndex + random.Next(1, 8);

@@ -6,8 +6,9 @@ namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
 public sealed class SegmentLogBaseClassTests
 {
-    // DotNext requires SegmentLog to derive from WriteAheadLog, whose own log stays empty. If a new DotNext version
-    // added an interface member, SegmentLog would inherit an implementation that silently uses that empty log.
+    // DotNext requires SegmentLog to derive from WriteAheadLog. That base class has a log of its own, which stays
+    // empty. If a new DotNext version added an interface member, SegmentLog would inherit an implementation that
+    // silently uses the empty log.
     [Fact]
     public void SegmentLog_InheritsOnlyInterfaceMembersThatDoNotAccessTheBaseLog()
     {

@@ -48,7 +48,7 @@ public sealed partial class SegmentLogTests
 
         await FluentActions.Awaiting(() => opened.Log.ReadAsync(new PayloadReader(), 1, 1).AsTask()).Should().ThrowAsync<IOException>();
 
-        opened.Log.Failed.IsCompleted.Should().BeTrue("a leader that cannot read its log must stop, or a lagging follower never catches up");
+        opened.Log.Failed.IsCompleted.Should().BeTrue("a leader that cannot read its log must stop; otherwise a lagging follower would never catch up");
         (await opened.Log.Failed).Message.Should().Be($"{LastSegmentPath} was damaged while this node was running");
     }
 

@@ -52,7 +52,7 @@ public sealed partial class SegmentLogTests : IDisposable
         (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 2);
     }
 
-    // After a power failure, any part of the last write may be on disk. Earlier, acknowledged writes must survive.
+    // After a power failure, any part of the last write may be on disk. The acknowledged writes before it must survive.
     [Fact]
     public async Task Open_AfterAPowerFailureDuringAWrite_KeepsAcknowledgedEntries()
     {

@@ -120,7 +120,7 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_ThatCannotWrite_DeletesNothingAndTriesAgain()
+    public async Task Run_WhenTheBackupCannotBeWritten_DeletesNothingAndTriesAgain()
     {
         await TakeBackupsAsync(replication, count: 3);
         var filesBefore = BackupFiles;

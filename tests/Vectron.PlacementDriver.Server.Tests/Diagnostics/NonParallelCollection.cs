@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 
 /// <summary>
-/// Tests that must not run in parallel with others. Metrics exporters see the meters of every server in the process,
-/// and tests that use all CPU cores would make other tests time out.
+/// Groups the tests that must run alone. Some check metrics, and a metrics exporter sees the meters of every server in
+/// the process. Others use all CPU cores, which would make concurrent tests time out.
 /// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class NonParallelCollection

@@ -14,7 +14,6 @@ namespace Vectron.PlacementDriver.Server.Tests.Fuzz;
 /// </summary>
 public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
 {
-    // The gRPC library answers unparsable bytes with INTERNAL before our code runs, so the test skips such inputs.
     private static readonly StatusCode[] ServerErrorCodes = [StatusCode.Unknown, StatusCode.Internal, StatusCode.DataLoss];
 
     private static readonly IMessage[] Corpus =
@@ -46,6 +45,8 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
         var (inputCount, nonRejectedCount) = new Mutator([.. Corpus.Select(message => message.ToByteArray())], seed: 1).Run<RpcException>(bytes =>
         {
             var method = methods[methodIndex++ % methods.Length];
+
+            // Skip unparsable bytes, because the gRPC library answers them with INTERNAL before our code runs.
             if (!CanParse(method.InputType.Parser, bytes))
             {
                 return;

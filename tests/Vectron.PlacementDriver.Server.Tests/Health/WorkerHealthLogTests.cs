@@ -85,7 +85,8 @@ public sealed class WorkerHealthLogTests
         var isHealthy = true;
         await Eventually.TrueAsync(() =>
         {
-            // The monitor may read its initial state at any of these steps, so keep changing worker 1's health.
+            // The monitor logs only changes that happen after its first read of the state. The test cannot tell when
+            // that read completes, so it keeps changing worker 1's health.
             isHealthy = !isHealthy;
             replication.Restore(CreateSnapshot(CreateHealthyWorker(1) with { Healthy = isHealthy }, alreadySilent));
             time.Advance(TimeSpan.FromSeconds(1));

@@ -4,6 +4,10 @@ using Vectron.PlacementDriver.Server.Tests.Settings;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
+/// <summary>
+/// A node refuses to start in a data directory of the older placement driver, which was written in Go. A
+/// <c>nodehost-N</c> directory belongs to that driver, and an <c>identity.json</c> file belongs to this one.
+/// </summary>
 public sealed class GoDriverDataTests : IDisposable
 {
     private readonly DirectoryInfo root = Directory.CreateTempSubdirectory("vectron-pd-go-");

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
 public sealed class ShutdownTests : ServiceFixture
 {
-    // The tests count calls at the gate instead of commands at the replication host, because background tasks also send
-    // commands.
+    // The tests use the gate to count the calls in flight. Counting the commands that reach the replication host would
+    // not work, because background tasks also send commands.
     private CallGate Gate => Server.Services.GetRequiredService<CallGate>();
 
     [Fact]

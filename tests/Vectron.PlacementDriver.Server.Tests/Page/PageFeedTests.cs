@@ -135,8 +135,9 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
 
     private async Task<StreamReader> OpenFeedAsync(bool useCompression)
     {
-        // After each poll, the feed sleeps twenty times as long as the poll took. The test advances the fake clock
-        // during polls, so an hour of fake time can pass on a busy machine. A long timeout keeps the workers healthy.
+        // Use a long heartbeat timeout, so that the workers stay healthy. On a busy machine, an hour of fake time can
+        // pass in one test. That is because the test advances the fake clock even while the feed is polling, and the
+        // feed then sleeps twenty times as long as the poll took.
         var lenientSettings = Replication.Current.Settings with { UnhealthyAfterMs = (long)TimeSpan.FromDays(30).TotalMilliseconds };
         Replication.Restore(Replication.Current with { Settings = lenientSettings });
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, "/ui/api/feed"));

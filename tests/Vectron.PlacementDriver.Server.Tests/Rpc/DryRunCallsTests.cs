@@ -23,7 +23,7 @@ public sealed class DryRunCallsTests : ServiceFixture
 
         dryRun.Revision.Should().Be(before.Revision);
         dryRun.Sentences.Should().ContainSingle().Which.Should().StartWith("worker 1 is draining: its ");
-        (dryRun.Workers, dryRun.Collections, dryRun.Shards).Should().Be((1, 0, 0));
+        (dryRun.Workers, dryRun.Collections, dryRun.Shards).Should().Be((1, 0, 0), "only one worker would change");
         dryRun.Plan[0].Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
         dryRun.Warnings.Should().ContainMatch("*will have no spare worker*");
         Replication.Current.Should().BeSameAs(before);
@@ -79,7 +79,8 @@ public sealed class DryRunCallsTests : ServiceFixture
         Replication.Current.Collections.Should().ContainKey("new");
     }
 
-    // Membership changes need a real cluster, so other tests cover them.
+    // This test sends an empty request for each kind of change. Valid membership changes need a real cluster, so other
+    // tests cover them.
     [Theory]
     [MemberData(nameof(ChangeKinds))]
     public async Task DryRun_OfEachChange_IsSupportedAndWritesNothing(string changeKind)

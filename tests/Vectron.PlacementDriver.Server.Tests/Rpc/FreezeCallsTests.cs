@@ -4,11 +4,14 @@ using Vectron.PlacementDriver.Server.Watching;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>Tests heartbeat responses when the driver's state is older than the state that workers report.</summary>
+/// <summary>
+/// Tests heartbeat responses when a worker reports a newer state than the driver has. In these tests, a worker reports
+/// a shard id that the driver has not issued yet.
+/// </summary>
 public sealed class FreezeCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task Heartbeat_WithAnUnissuedShardIdFromTheOnlyWorker_FreezesTheClusterAndReturnsNoAssignments()
+    public async Task Heartbeat_WhenTheOnlyWorkerReportsAnUnissuedShardId_FreezesTheClusterAndReturnsNoAssignments()
     {
         await AddWorkersAsync(1);
 
@@ -18,7 +21,7 @@ public sealed class FreezeCallsTests : ServiceFixture
         (response.Ok, response.Message).Should().Be((true, "[]"), "workers ignore an empty assignment list, so they delete nothing");
     }
     [Fact]
-    public async Task Heartbeat_WithAnUnissuedShardIdFromOneOfSeveralWorkers_ReturnsNoAssignmentsWithoutFreezing()
+    public async Task Heartbeat_WhenOneOfSeveralWorkersReportsAnUnissuedShardId_ReturnsNoAssignmentsWithoutFreezing()
     {
         await AddWorkersAsync(2);
 

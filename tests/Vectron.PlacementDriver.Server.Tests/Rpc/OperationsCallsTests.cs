@@ -25,6 +25,8 @@ public sealed class OperationsCallsTests : ServiceFixture
         withoutWorker.Decisions.Should().BeEmpty();
         forNonMember.Decisions.Should().NotBeEmpty();
         forJoiningWorker.Decisions.Should().Contain(decision => decision.Verdict == "no");
+
+        // The last sentence says why a replica cannot be placed on worker 5.
         forJoiningWorker.Sentences[^1].Should().StartWith("Not on worker 5: ");
     }
 
@@ -97,7 +99,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         secondApplyFailure.StatusCode.Should().Be(StatusCode.Aborted);
         secondApplyFailure.Detail.Should().StartWith("the state has changed").And.EndWith("has no moves");
         var progress = await CreateOperationsClient().GetProgressAsync(new GetProgressRequest());
-        progress.OnTheirWay.Should().Be(plan.Total);
+        progress.OnTheirWay.Should().Be(plan.Total, "all planned moves are in progress");
         progress.Moves[0].WaitsFor.Should().NotBeEmpty();
         progress.Sentences.Should().Contain(sentence => sentence.StartsWith("drain has been paused"));
     }
@@ -148,7 +150,8 @@ public sealed class OperationsCallsTests : ServiceFixture
         var stopTwo = await CreateOperationsClient().CanStopAsync(new CanStopRequest { WorkerIds = { "1", "2" } });
 
         stopOne.CanStop.Should().BeTrue();
-        (stopOne.Shards, stopOne.ShardsLosingRedundancy, stopOne.ShardsWithoutRefill).Should().Be((16, 16, 16));
+        (stopOne.Shards, stopOne.ShardsLosingRedundancy, stopOne.ShardsWithoutRefill).Should().Be(
+            (16, 16, 16), "every shard would lose a replica, and no other worker could take it over");
         stopTwo.CanStop.Should().BeFalse();
         (stopTwo.ShardsLosingQuorum, stopTwo.LosingQuorum.Count).Should().Be((16, 16));
         (await GetFailureStatusAsync(CreateOperationsClient().CanStopAsync(new CanStopRequest { Zone = "z" }))).Detail.Should().Be("no worker is in zone 'z'");
@@ -211,11 +214,11 @@ public sealed class OperationsCallsTests : ServiceFixture
         unknownWorkerResponse.Ok.Should().BeFalse();
         afterFirstReport.Freeze.Should().BeNull("a report from a single worker does not freeze the cluster");
         afterSecondReport.Freeze.Reason.Should().Contain("worker 2").And.Contain("epoch 99");
-        afterSecondReport.Freeze.UnheardShards.Should().Be(16);
+        afterSecondReport.Freeze.UnheardShards.Should().Be(16, "no shard leader has reported its shard's members since the freeze");
         afterSecondReport.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("the leaders of some shards (16 in total) have not reported their members since the freeze");
         earlyLeaveFailure.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         (afterMemberReports.Freeze.UnheardShards, afterMemberReports.Freeze.Obstacles.Count).Should().Be((0, 0));
-        (responseWhileFrozen.Ok, responseWhileFrozen.Message).Should().Be((true, "[]"));
+        (responseWhileFrozen.Ok, responseWhileFrozen.Message).Should().Be((true, "[]"), "a frozen cluster sends empty assignment lists");
         createFailure.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         responseAfterFreeze.Message.Should().NotBe("[]");
         responseAfterFreeze.AssignmentsEpoch.Should().BeGreaterThan(responseWhileFrozen.AssignmentsEpoch);

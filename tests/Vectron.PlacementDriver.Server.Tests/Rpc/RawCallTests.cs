@@ -69,6 +69,7 @@ public sealed class RawCallTests : ServiceFixture
         await CreateDocsCollectionAsync();
         Replication.Pause();
 
+        // In this header, "200m" means 200 milliseconds.
         (await SendAsync(CreateFrame(ValidRequest), ("grpc-timeout", "200m"))).StatusCode.Should().Be(StatusCode.DeadlineExceeded);
         await Eventually.TrueAsync(() => InFlightCount == 0 && Replication.PendingReadCount == 0);
     }

@@ -36,6 +36,8 @@ public sealed class RestoreCallsTests : ServiceFixture
         var heartbeat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
         (heartbeat.Ok, heartbeat.Message).Should().Be((true, "[]"));
         (await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" })).Shards.Should().HaveCount(16);
+
+        // A second restore is refused, because a backup can only be restored into a new, unused cluster.
         (await GetFailureStatusAsync(CreateBackupClient().BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }))).Detail.Should().Contain("is not new");
     }
 
@@ -99,6 +101,7 @@ public sealed class RestoreCallsTests : ServiceFixture
         newCluster.Current.Collections.Should().ContainKey("docs");
     }
 
+    // The first message says that the request's data is empty, but must be 1 to 262144 bytes long.
     [Theory]
     [InlineData(0, StatusCode.InvalidArgument, "data of 0 bytes must be 1 to 262144 bytes")]
     [InlineData(5, StatusCode.FailedPrecondition, "restore 77 is not in progress")]

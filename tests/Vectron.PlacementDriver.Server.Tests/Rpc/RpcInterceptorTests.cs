@@ -189,6 +189,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
         await Eventually.TrueAsync(() => Replication.PendingReadCount == 0);
     }
 
+    // In the grpc-timeout header, "n" means nanoseconds and "m" means milliseconds.
     [Theory]
     [InlineData("1n")]
     [InlineData("99n")]

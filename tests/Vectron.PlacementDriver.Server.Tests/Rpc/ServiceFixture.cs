@@ -27,7 +27,8 @@ public abstract class ServiceFixture : IAsyncLifetime
             Replication, Time, mapPeerEndpoints: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
         await Eventually.TrueAsync(() => Replication.Current.Peers.Count == 1);
 
-        // The worker health monitor reads once at startup. Wait for that read, so that tests count only their own reads.
+        // The worker health monitor reads the cluster's state once at startup. Wait for that read, so that tests count
+        // only their own reads.
         await Eventually.TrueAsync(() => Replication.CompletedReads > 0);
     }
 

@@ -246,7 +246,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Heartbeat_AfterTheWorkersShardsChange_DoesNotReturnCachedAssignments()
+    public async Task Heartbeat_AfterAnAssignedShardHasChanged_DoesNotReturnCachedAssignments()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

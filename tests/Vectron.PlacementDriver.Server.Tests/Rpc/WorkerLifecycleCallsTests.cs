@@ -82,6 +82,8 @@ public sealed class WorkerLifecycleCallsTests : ServiceFixture
 
         (await ListWorkersAsync())[0].Metadata["maintenance_until_unix_ms"].Should().Be($"{untilUnixMs}");
         pastTimeStatus.StatusCode.Should().Be(StatusCode.InvalidArgument);
+
+        // The 1 in the message is the rejected value.
         pastTimeStatus.Detail.Should().StartWith("until_unix_ms 1 must be 0, or later than now");
     }
 

@@ -62,7 +62,7 @@ public sealed class FreezeMonitorTests
     {
         for (var elapsed = TimeSpan.Zero; elapsed < duration; elapsed += TimeSpan.FromSeconds(1))
         {
-            monitor.GetNextCommand().Should().BeNull("the monitor only logs and proposes no command");
+            monitor.GetNextCommand().Should().BeNull("the monitor only writes log messages; it never proposes a command");
             time.Advance(TimeSpan.FromSeconds(1));
         }
     }

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 
+/// <summary>The archive is a scheduled task. It stores the current state when GetNextCommand is called.</summary>
 public sealed class StateArchiveTests
 {
     private readonly FakeTimeProvider time = new();

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
 /// <summary>
-/// Calls every method of every service with each kind of caller identity. The table repeats the access policy on
-/// purpose, as an independent check.
+/// Calls every method of every service with each kind of caller identity. The <see cref="AllowedRoles"/> table
+/// deliberately duplicates the access policy, as an independent check.
 /// </summary>
 public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<SecureServer>
 {
@@ -191,6 +191,6 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
             .SelectMany(type => type.Assembly.GetTypes())
             .Select(type => type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static)?.GetValue(null))
             .OfType<ServiceDescriptor>()
-            .Where(service => service.File.Package != "vectron.worker.v1") // Workers implement this package, not the driver.
+            .Where(service => service.File.Package != "vectron.worker.v1") // Only workers offer these services.
             .DistinctBy(service => service.FullName);
 }

@@ -118,7 +118,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     [InlineData("ca", "missing.pem", "missing.pem")]
     [InlineData("token", "missing.token", "missing.token")]
     [InlineData("certificate", "missing.pem", "CertificateFile and KeyFile must be set together")]
-    public void Constructor_UnusableFiles_ThrowsWithTheFileNames(string fileKind, string path, string expected)
+    public void Constructor_WithAMissingFile_ThrowsAndNamesTheFileOrOption(string fileKind, string path, string expected)
     {
         var security = new ClientSecurity
         {

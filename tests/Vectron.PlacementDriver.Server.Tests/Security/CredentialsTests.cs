@@ -146,7 +146,8 @@ public sealed class CredentialsTests : IAsyncLifetime
             .WithMessage("*node.pem cannot be used: * is valid from * to * only");
     }
 
-    // A certificate is rejected once its authority expires, even if the certificate itself is still valid.
+    // A certificate is rejected once its authority expires, even if the certificate itself is still valid. If the
+    // authority's certificate was renewed, the authority expires at the later of its two expiry times.
     [Theory]
     [InlineData(3, 10, null, 3)]
     [InlineData(30, 10, null, 10)]
@@ -238,6 +239,7 @@ public sealed class CredentialsTests : IAsyncLifetime
 
     private void IssueNodeCertificate() => authority.IssueCertificateFiles("node", "vectron://1/peer/1");
 
+    // Issues a certificate that is valid for server authentication, but not for client authentication.
     private void IssueServerOnlyCertificate()
     {
         using var certificate = authority.IssueCertificate("vectron://1/peer/1", usages: [CertificateValidator.ServerAuthentication]);

@@ -24,7 +24,9 @@ internal static class RawPathCall
         ["query"] = path => path + "?a=b",
     };
 
-    /// <summary>Returns the status of a call, or null if the call was not refused immediately.</summary>
+    /// <summary>
+    /// Sends a request. Returns the gRPC status if the server refuses the request immediately, and null otherwise.
+    /// </summary>
     public static async Task<StatusCode?> SendAsync(HttpClient client, Uri listener, string path)
     {
         using var request = new HttpRequestMessage(

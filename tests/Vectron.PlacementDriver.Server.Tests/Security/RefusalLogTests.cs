@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Each refusal is logged at most once a minute, and one caller cannot crowd the others out of the log.</summary>
+/// <summary>
+/// A repeated refusal is logged at most once a minute. One caller cannot crowd the other callers out of the log.
+/// </summary>
 public sealed class RefusalLogTests : IDisposable
 {
     private readonly FakeTimeProvider time = new();

@@ -13,6 +13,8 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
 {
     private const string ListWorkersPath = "/vectron.placementdriver.v1.PlacementService/ListWorkers";
 
+    // The first value selects the caller's credentials. "server only" is a certificate that only a server may use.
+    // "no name" and "two names" are certificates with zero and two vectron:// names. In the reason, * is a wildcard.
     [Theory]
     [InlineData("none", "neither a client certificate nor a bearer token was presented")]
     [InlineData("unknown token", "the bearer token is not known to this node")]
@@ -54,7 +56,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     }
 
     [Fact]
-    public async Task UnknownMethod_IsUnimplementedOnlyForAuthenticatedCallers()
+    public async Task UnknownMethod_IsReportedAsUnimplementedOnlyToAuthenticatedCallers()
     {
         (await server.CallAsync("gateway", "/vectron.placementdriver.v1.PlacementService/Nothing", MethodType.Unary))
             .StatusCode.Should().Be(StatusCode.Unimplemented);
@@ -62,6 +64,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
             .StatusCode.Should().Be(StatusCode.Unauthenticated);
     }
 
+    // In the credentials, a role such as "gateway" stands for that role's token. "Basic nobody" has an empty password.
     [Theory]
     [InlineData("/healthz", "", 200)]
     [InlineData("/readyz", "", 200)]

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 /// <summary>A TLS server that runs as node 1 of cluster 1, and credentials for every kind of caller.</summary>
 public sealed class SecureServer : IAsyncLifetime
 {
-    /// <summary>The Raft address in the worker's identity.</summary>
+    /// <summary>The Raft address that identifies the test worker, whether it uses a certificate or a token.</summary>
     public const string WorkerRaftAddress = "w1.test:9191";
 
     /// <summary>All caller names that <see cref="GetChannel(string, Uri)"/> accepts.</summary>

@@ -3,9 +3,10 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
-/// <summary>Tests command lines and environment variables that were written for the original Go driver.</summary>
+/// <summary>Tests that command lines and environment variables written for the original Go driver still work.</summary>
 public sealed class GoCompatibilityTests
 {
+    // The trailing carriage return and the plus sign are deliberate: both must be accepted.
     private const string GoVariables = "VECTRON_DEFAULT_SHARDS=8\r VECTRON_REPLICATION_FACTOR=+5";
 
     private readonly SettingErrors errors = new();
@@ -45,6 +46,7 @@ public sealed class GoCompatibilityTests
         errors.Warnings.Should().BeEmpty();
     }
 
+    // "Optional" means that the node runs without HTTP if the address is already in use.
     [Theory]
     [InlineData("", "", true)]
     [InlineData("-grpc-addr localhost:8001", "", true)]

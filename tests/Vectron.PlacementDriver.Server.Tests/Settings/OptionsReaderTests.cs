@@ -239,6 +239,7 @@ public sealed class OptionsReaderTests
     public void Read_CompatibleSettings_AreAccepted(string flags) =>
         TestSettingsReader.Read(flags).Errors.Should().BeEmpty();
 
+    // -down-after must be at least as long as -unhealthy-after, but its default of 10 minutes is exempt from that rule.
     [Fact]
     public void Read_UnhealthyAfterLongerThanTheDefaultDownAfter_IsAccepted() =>
         TestSettingsReader.Read("-unhealthy-after 1h").Options.Seed.UnhealthyAfterMs.Should().Be(3_600_000);

@@ -33,7 +33,7 @@ public sealed class AdmissionLimiterTests
         limiter.IsShedding.Should().BeTrue();
         var refusal = limiter.FindRefusal(isBulk: false);
         refusal.Should().NotBeNull();
-        refusal!.Code.Should().Be("8");
+        refusal!.Code.Should().Be("8", "8 is the gRPC status code RESOURCE_EXHAUSTED");
         Uri.UnescapeDataString(refusal.Message).Should().Be(
             "1000 writes are in progress and this node completes 10000 per second, so a new call would wait for more than 100 ms; try again later, or reduce the call rate");
     }

@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
-/// <summary>A stream writer that simulates a slow client. Writes block until the test resumes the writer.</summary>
+/// <summary>
+/// A stream writer that simulates a slow client. It starts out stalled: every write waits until the test calls
+/// <see cref="Resume"/>.
+/// </summary>
 internal sealed class StallableStreamWriter : IServerStreamWriter<WatchResponse>
 {
     private readonly ConcurrentQueue<WatchResponse> received = [];
@@ -22,7 +25,7 @@ internal sealed class StallableStreamWriter : IServerStreamWriter<WatchResponse>
         }
     }
 
-    /// <summary>Lets writes complete.</summary>
+    /// <summary>Allows waiting and future writes to complete.</summary>
     public void Resume() => writeGate.TrySetResult();
 
     /// <summary>Blocks all further writes.</summary>

@@ -76,6 +76,7 @@ public sealed class WatchServiceTests : ServiceFixture
             ClusterUid = clusterUid.Length > 0 ? clusterUid : Replication.Current.Identity!.Uid,
         });
 
+        // A Picture message carries a snapshot of the state.
         (await watch.ReadNextAsync()).Step.Should().Be(WatchStep.Picture);
     }
 

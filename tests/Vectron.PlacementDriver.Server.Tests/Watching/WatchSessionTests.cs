@@ -22,7 +22,7 @@ public sealed class WatchSessionTests
     private const int RoundCount = 3;
     private const int StepsPerRound = 8;
 
-    // Large enough to overflow the feed.
+    // This many commands produce more changes than the feed can hold.
     private const int CommandsWhileStalled = 120;
 
     /// <summary>
@@ -63,6 +63,8 @@ public sealed class WatchSessionTests
         replication.Restore(PlacementSnapshot.Empty with { Revision = 7, AppliedIndex = 9 });
 
         await Eventually.TrueAsync(() => writer.MessageCount == 2);
+
+        // WatchStep.Picture marks a message that carries a snapshot, or a part of one.
         writer.DequeueAll().Select(response => (response.Step, response.Revision)).Should().Equal(
             (WatchStep.Picture, 0), (WatchStep.Picture, 7));
         await CancelSessionAsync(session, cancellation);
@@ -155,7 +157,8 @@ public sealed class WatchSessionTests
         var workerId = random.Next(1, 6);
         var collectionName = $"{(char)('a' + random.Next(3))}";
 
-        // Register unknown workers first, because a heartbeat from an unassigned id could freeze the cluster.
+        // If the chosen worker does not exist yet, register a worker (case 0). A heartbeat with an id that the driver
+        // has never issued could freeze the cluster.
         return (state.Workers.ContainsKey((ulong)workerId) ? random.Next(14) : 0) switch
         {
             0 => new RegisterWorker(

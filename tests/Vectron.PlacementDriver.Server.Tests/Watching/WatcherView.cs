@@ -23,7 +23,7 @@ internal sealed class WatcherView
 
     public int ChangeCount { get; private set; }
 
-    /// <summary>Applies a message, and returns whether it completed a revision.</summary>
+    /// <summary>Applies a message. Returns false if more parts of the same snapshot are still to come.</summary>
     public bool ApplyMessage(WatchResponse response)
     {
         switch (response.Step)

@@ -147,6 +147,7 @@ public sealed class AssignmentChecksTests
 
         fixture.ObserveHeartbeat(1, assignments);
 
+        // This check requires a shard's replicas to stay the same until a leader is reported.
         fixture.FailedChecks.Should().Equal("frozen-until-led");
     }
 
@@ -207,6 +208,7 @@ public sealed class AssignmentChecksTests
         fixture.FailedChecks.Should().Equal("assignments-epoch");
     }
 
+    // In a silent restore, the driver's state is replaced by an older copy without the driver's knowledge.
     [Fact]
     public void AssignmentsEpoch_DecreasesAfterASilentRestore_IsAcceptedOnlyWithAnEmptyList()
     {

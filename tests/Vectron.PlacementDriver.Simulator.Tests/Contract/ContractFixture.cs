@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
 /// <summary>
-/// Feeds the contract checks a series of valid calls, which set up three workers and the two-shard collection "docs". A
-/// test then adds the response that it wants to check.
+/// Passes a series of valid calls to the contract checks. These calls set up three workers and the two-shard collection
+/// "docs". A test then adds the response that it wants to check.
 /// </summary>
 internal sealed class ContractFixture
 {
@@ -167,7 +167,8 @@ internal sealed class ContractFixture
         new HeartbeatResponse { Ok = true, Message = assignments.ToJsonString() });
 
     /// <summary>
-    /// Checks the response to an earlier heartbeat, which was sent after only the given number of collection deletions.
+    /// Checks a heartbeat response that arrives late. <paramref name="deletionCountAtSend"/> is the value that
+    /// <see cref="DeletionCount"/> had when the heartbeat was sent.
     /// </summary>
     public void ObserveDelayedHeartbeat(int deletionCountAtSend, int worker, JsonArray assignments) => Observe(
         new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) },
@@ -199,6 +200,7 @@ internal sealed class ContractFixture
             CompletedAt = Now,
         });
 
+    /// <summary>Records that the driver's state was replaced by an older copy without the driver's knowledge.</summary>
     public void RecordSilentRestore() => inspector.RecordSilentRestore();
 
     private void Inspect(Exchange exchange) => inspector.Inspect(exchange);

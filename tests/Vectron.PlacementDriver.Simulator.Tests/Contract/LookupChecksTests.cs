@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 /// <summary>Tests the contract check for GetWorker with valid and invalid responses.</summary>
 public sealed class LookupChecksTests
 {
+    // The vector id also labels the case. In the "no replica" case, the address belongs to none of the replicas.
     [Theory]
     [InlineData("right", "g1:1", false, 1ul, true)]
     [InlineData("wrong shard", "g1:1", true, 1ul, false)]

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
 /// <summary>
-/// Tests the contract checks when another client creates or deletes a collection. The simulator first queries the
-/// driver for the collection, and then checks the assignment list against the response.
+/// Tests how the contract checks handle a collection that another client creates or deletes. The simulator first asks
+/// the driver about the collection, and then checks the assignment list against the response.
 /// </summary>
 public sealed class OtherClientCollectionTests
 {

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
 /// <summary>
-/// Tests the contract checks, mostly by feeding them invalid responses. Assignment lists are tested elsewhere.
+/// Tests the contract checks, mostly by feeding them invalid responses. Each test name begins with the check that it
+/// covers; "Status" is the check of gRPC status codes. Assignment lists are tested elsewhere.
 /// </summary>
 public sealed class ResponseChecksTests
 {
@@ -111,7 +112,7 @@ public sealed class ResponseChecksTests
     }
 
     [Fact]
-    public void Status_Unimplemented_IsABreachUnlessAllowed()
+    public void Status_RequiredMethodIsUnimplemented_IsABreach()
     {
         var fixture = ContractFixture.WithWorkers();
 
@@ -133,7 +134,7 @@ public sealed class ResponseChecksTests
     }
 
     [Fact]
-    public void ShardIds_DifferFromRecording_IsABreach()
+    public void ShardIds_DifferFromTheRecordedResponse_IsABreach()
     {
         var fixture = ContractFixture.WithCollectionAndLeaders();
         var recorded = ContractFixture.CreateStatusResponse();

@@ -174,7 +174,7 @@ public sealed class RealisticShardGroupsTests
     {
         groups.Stop(1, 2);
         groups.LoseDisk(1, 2);
-        groups.Bootstrap(1, "docs", 2, groups.GetView(1)!.Members).Should().Be(StartOutcome.Running, "the worker may only have restarted");
+        groups.Bootstrap(1, "docs", 2, groups.GetView(1)!.Members).Should().Be(StartOutcome.Running, "until a leader is reported, the driver cannot tell a lost disk from a restart");
         groups.Stop(1, 2);
         groups.RecordLeadersReported([1]);
 

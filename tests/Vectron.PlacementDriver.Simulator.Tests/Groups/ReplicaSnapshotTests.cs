@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Groups;
 
-/// <summary>Tests which vectors a replica holds if it joins or returns after the log was compacted.</summary>
+/// <summary>
+/// Tests which vectors a replica holds if it joins or returns after the log was compacted. A group takes a snapshot
+/// every 100 entries. Compaction then removes the entries that the snapshot covers, except for the last 50.
+/// </summary>
 public sealed class ReplicaSnapshotTests
 {
     private readonly Timeline timeline = new(DateTimeOffset.UnixEpoch);

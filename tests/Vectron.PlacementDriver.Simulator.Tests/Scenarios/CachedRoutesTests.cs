@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// </summary>
 public sealed class CachedRoutesTests
 {
-    // A worker becomes unhealthy after 30 s of silence, and routes stay cached for another 30 s.
+    // A worker becomes unhealthy after 30 s of silence, and routes stay cached for another 30 s. Allow 5 s more.
     private static readonly TimeSpan MaxFailureWindow = TimeSpan.FromSeconds(65);
 
     [Theory]

@@ -46,7 +46,7 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Play_BackupFromBeforeASplitRestored_ClusterStaysFrozenAndNothingIsDeleted()
+    public void Play_RestoringABackupTakenBeforeASplit_LeavesTheClusterFrozenAndDeletesNothing()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "driver-restored-mid-split.json"));
         var lateRestoreScenario = scenario with

@@ -66,7 +66,7 @@ internal static class RandomScenario
         var scenario = Of(seed).WithWorkerKind(kind);
         return kind switch
         {
-            // The driver cannot detect a lost disk on current Vectron workers unless they report disk ids.
+            // With today's version of the Vectron worker, the driver detects a lost disk only if disk ids are reported.
             WorkerKind.Today => scenario with { ReportsDiskIds = true },
 
             // Workers that follow the original specification cannot report disk ids. Replace wipes with restarts if an
@@ -77,7 +77,8 @@ internal static class RandomScenario
         };
     }
 
-    // In this situation Raft itself can lose writes, unless the wiped worker gets a new id. See WipedWorkerTests.
+    // If a worker is wiped while two others are offline, Raft itself can lose writes, unless the wiped worker gets a
+    // new id. See WipedWorkerTests.
     private static bool HasWipeWhileTwoOtherWorkersAreOffline(ImmutableArray<ScenarioStep> steps) => steps.Any(wipe => wipe.Do == StepKind.Wipe
         && steps.Where(step => step.Do == StepKind.Restart && step.Workers != wipe.Workers && DoOutagesOverlap(step, wipe))
             .DistinctBy(step => step.Workers).Count() >= 2);

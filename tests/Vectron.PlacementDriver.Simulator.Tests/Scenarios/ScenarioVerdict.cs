@@ -7,9 +7,10 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Plays a scenario and decides whether it passed. The criteria depend on its <see cref="WorkerKind"/>. With
-/// <c>full_snapshots</c> workers, the scenario must meet its end conditions. With the other, more limited kinds, moves
-/// may be blocked forever. Such a run passes if no data is lost and the driver explains why the moves are blocked.
+/// Plays a scenario and decides whether it passed. The criteria depend on the scenario's <see cref="WorkerKind"/>. With
+/// <c>full_snapshots</c> workers, the scenario must meet its end conditions. The other kinds of worker are more
+/// limited, so their moves may be blocked forever. A run with such workers passes if no data is lost and the driver
+/// explains why the moves are blocked.
 /// </summary>
 /// <param name="Report">The result of the run.</param>
 /// <param name="Failures">Why the run failed; empty if it passed.</param>
@@ -49,8 +50,8 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         return new(report, [.. failures, .. CheckSearches(report)], state);
     }
 
-    // Incomplete searches are allowed if there are search-only workers or unreported wipes, because the driver cannot
-    // know which vectors those workers lack.
+    // Searches may return incomplete results in two cases: the scenario has search-only workers, or it erases the disk
+    // of a worker that reports no disk id. In both cases, the driver cannot know which vectors the worker lacks.
     private static IEnumerable<string> CheckSearches(ScenarioReport report) =>
         report.Searches.GetCount(RequestOutcome.Incomplete) is > 0 and var count
         && report.Scenario.SearchOnly == 0

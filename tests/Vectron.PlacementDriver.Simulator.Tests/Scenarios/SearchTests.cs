@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// </summary>
 public sealed class SearchTests
 {
-    // Allows for routes that were still in flight to the gateway when the driver noticed the dead worker.
+    // Extra time, because old routes may still be on their way to the gateway when the driver notices the dead worker.
     private static readonly TimeSpan InFlightAllowance = TimeSpan.FromMilliseconds(200);
 
     public static TheoryData<WorkerKind> WorkerKinds => [.. Enum.GetValues<WorkerKind>()];
@@ -67,7 +67,7 @@ public sealed class SearchTests
             scenario, (_, state) => incompleteReplicaCount = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !state.IsComplete(shard, id))));
 
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-        incompleteReplicaCount.Should().Be(2, "the worker is a live member of both shards again, but lacks the compacted entries");
+        incompleteReplicaCount.Should().Be(2, "the worker is a live member of both shards again, but lacks the entries that were compacted out of the log while it was away");
         report.Searches.GetCount(RequestOutcome.Served).Should().BeGreaterThan(700);
         report.Searches.GetCount(RequestOutcome.Incomplete).Should().Be(0);
         report.FanOutSearches.GetCount(RequestOutcome.Incomplete).Should().Be(0);

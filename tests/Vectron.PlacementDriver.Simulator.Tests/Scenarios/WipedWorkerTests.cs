@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class WipedWorkerTests
 {
     /// <summary>
-    /// The replicas are replaced even if snapshots carry no vectors, because the lost disk's data is gone anyway.
+    /// If snapshots carry no vectors, a new replica may be empty. The wiped worker's replicas are replaced even then,
+    /// because their data is already lost.
     /// </summary>
     [Theory]
     [InlineData(true)]
@@ -29,7 +30,7 @@ public sealed class WipedWorkerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Play_ReportedWipeWhileTheOnlyUpToDateReplicaIsDown_LosesNoWrites(bool fullSnapshots)
+    public void Play_WipeWhileTheOnlyUpToDateReplicaIsDown_LosesNoWritesIfWorkersReportDiskIds(bool fullSnapshots)
     {
         var report = VirtualScenario.Play(CreateWipeDuringOutageScenario() with { ReportsDiskIds = true, FullSnapshots = fullSnapshots });
 
@@ -37,7 +38,8 @@ public sealed class WipedWorkerTests
     }
 
     /// <summary>
-    /// A documented limitation: the wiped worker keeps its old id, and its vote elects a replica that is behind.
+    /// A documented limitation: if workers do not report their disk ids, a wiped worker keeps its old worker id. It can
+    /// then vote, and so a replica that lacks recent writes is elected leader.
     /// </summary>
     [Fact]
     public void Play_UnreportedWipeWhileTheOnlyUpToDateReplicaIsDown_LosesWritesWithoutAnyMove()

@@ -12,6 +12,10 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// Plays each scenario file with every <see cref="WorkerKind"/> other than the file's own.
 /// <see cref="ScenarioVerdict"/> decides whether a run passes.
 /// </summary>
+/// <remarks>
+/// <see cref="WorkerKind.Today"/> is the current Vectron worker, whose snapshots carry no vectors.
+/// <see cref="WorkerKind.Specification"/> is a basic worker.
+/// </remarks>
 public sealed class WorkerKindsTests(ITestOutputHelper output)
 {
     private static readonly (string, WorkerKind)[] ExcludedCombinations =
@@ -61,8 +65,8 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     public void Play_EachScenarioFile_LosesNoDataAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     /// <summary>
-    /// The replica balance (Spread) is not checked. A former member cannot rejoin a group, so the absent worker cannot
-    /// get its share of replicas back.
+    /// This test does not require the replicas to be spread evenly. A former member cannot rejoin a group, so the
+    /// absent worker cannot get its share of replicas back when it returns.
     /// </summary>
     [Fact]
     [Trait("Category", "Long")]
@@ -90,6 +94,8 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
 
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
         (report.Tally.AddedMembers, report.Tally.RemovedMembers).Should().Be((0, 0));
+
+        // Basic workers do not report a shard's members, so the driver cannot verify membership changes.
         MovePlan.CreateForNextMoves(stateDuringOutage).Describe(stateDuringOutage).Should().ContainMatch("No move can start now.").And.ContainMatch("*cannot be verified*");
     }
 

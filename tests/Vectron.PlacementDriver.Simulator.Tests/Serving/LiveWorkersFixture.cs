@@ -11,8 +11,8 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Simulator.Tests.Serving;
 
 /// <summary>
-/// A real server with simulated workers that serve gRPC calls, the collection "docs", and gRPC clients for the workers.
-/// Time advances only when a test advances it.
+/// Starts a real server and simulated workers, and creates the collection "docs". The workers serve gRPC calls, and the
+/// fixture has a client for each. Time advances only when a test advances it.
 /// </summary>
 internal sealed class LiveWorkersFixture : IAsyncDisposable
 {

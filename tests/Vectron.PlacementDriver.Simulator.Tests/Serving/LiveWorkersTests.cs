@@ -9,7 +9,8 @@ using static Vectron.PlacementDriver.Simulator.Tests.Serving.LiveWorkersFixture;
 namespace Vectron.PlacementDriver.Simulator.Tests.Serving;
 
 /// <summary>
-/// Tests that the simulated workers handle gRPC calls like real workers, including the same errors and data loss.
+/// Tests that the simulated workers handle gRPC calls as real workers do. They must return the same errors and lose
+/// data in the same situations.
 /// </summary>
 public sealed class LiveWorkersTests
 {
@@ -95,7 +96,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
-    public async Task SearchOnlyWorker_JoinsLate_HasOnlyLaterVectorsAndRefusesLinearizableCalls()
+    public async Task SearchOnlyWorker_HasOnlyVectorsWrittenAfterItJoined_AndRefusesLinearizableCalls()
     {
         await using var fixture = await StartAsync();
         fixture.Collection.Write(100);
@@ -125,7 +126,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
-    public async Task Start_AfterLogCompaction_MissesWritesAndDeletionsUntilTheStoreIsCopied()
+    public async Task Start_AfterLogCompaction_WorkerStaysStaleUntilItGetsACopyOfAnotherWorkersStore()
     {
         await using var fixture = await StartAsync();
         var (source, staleWorker) = (fixture.Workers[0], fixture.Workers[2]);

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 public sealed class PlacementSpreadTests
 {
     [Fact]
-    public void Spread_AllShardsOnTheSameWorkers_CountsTheEmptyWorkerAndOneReplicaSet()
+    public void Spread_AllShardsOnTheSameThreeOfFourWorkers_HasOneReplicaSetAndAWorkerWithNoReplicas()
     {
         var spread = PlacementSpread.Of(
             ["g1:1", "g2:1", "g3:1", "g4:1"], [CollectionRoutes.From(ContractFixture.CreateStatusResponse())]);

@@ -165,7 +165,7 @@ public sealed class SimulationRunTests
         return server;
     }
 
-    // Count joins too: an initial member that starts after the other two have elected a leader joins instead of
-    // bootstrapping.
+    // An initial member normally bootstraps its shard. But if the other two members have already elected a leader, it
+    // joins the shard instead. Either way, it counts as started.
     private static int CountStartedReplicas(SimulationRun run) => run.Tally.Bootstrapped + run.Tally.Joined;
 }

@@ -25,8 +25,8 @@ public sealed class RecordedWorkerFailureTests
         MaxMovesPerLeader = 16,
         MaxMovesPerWorker = 100,
 
-        // The recorded workers cannot react to moves, so prevent the balancer from starting a move before the worker
-        // dies.
+        // The recorded workers cannot react to moves, so no move should start before worker 1 dies. Worker 4 is the
+        // only spare worker, and this setting keeps the balancer from moving replicas to it.
         ReserveSpareWorker = 1,
     };
 

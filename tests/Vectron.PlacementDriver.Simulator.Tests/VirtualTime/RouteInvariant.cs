@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Checks routes against the driver's state. If a shard has a complete, serving replica, its route must not contain a
-/// worker that is known to be dead or a replica that may be incomplete.
+/// Checks routes against the driver's state. A replica is complete if it counts as holding all of the shard's vectors.
+/// If a shard has a complete, serving replica, the shard's route must leave out every worker that is known to be dead
+/// and every replica that may be incomplete.
 /// </summary>
 internal static class RouteInvariant
 {

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Testing.VirtualTime;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Feeds invalid states to the invariant checker that the scenarios rely on, and verifies that it reports each state.
+/// Feeds invalid states to the invariant checker that the scenarios rely on, and verifies that each one is reported.
 /// </summary>
 public sealed class StateInvariantsTests
 {
@@ -47,7 +47,7 @@ public sealed class StateInvariantsTests
         new StateInvariants().Check(state, WithReusedShardId()).Should().BeNull("a new checker does not know which ids were used");
         CheckTransitionTo(WithReusedShardId()).Should().Be("shard id 3 was already used");
 
-        // Ids 1 to 16 were allocated, but the checker has only seen shard 1. Shard 3 is therefore a reused id.
+        // Ids 1 to 16 were already allocated, but only shard 1 still exists. So a new shard with id 3 reuses an id.
         PlacementSnapshot WithReusedShardId() => state with { Shards = state.Shards.SetItem(3, shard with { Id = 3 }) };
     }
 

@@ -43,7 +43,10 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         timeline.Schedule(TakeoverTime, TakeOver);
     }
 
-    /// <summary>Plays a scenario to its end. Its steps must begin well after the takeover.</summary>
+    /// <summary>
+    /// Plays a scenario to its end. The takeover starts at <see cref="TakeoverTime"/>, and the scenario's steps must
+    /// begin well after that.
+    /// </summary>
     public static ScenarioReport Play(Scenario scenario, bool shouldRestartWorkers)
     {
         using var instance = new TakeoverScenario(scenario, shouldRestartWorkers);

@@ -5,9 +5,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Workers with data switch to a new driver that has imported the cluster. No needed data may be deleted, no group may
-/// be bootstrapped twice, and every response must be correct. Afterwards, repairs, drains and balancing must work
-/// normally.
+/// A new driver imports a running cluster. The workers, which already hold data, then switch to that driver. Data that
+/// is still needed must not be deleted, no shard's Raft group may be bootstrapped twice, and every response must be
+/// correct. Afterwards, repairs, drains and balancing must work normally.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class TakeoverTests(ITestOutputHelper output)
@@ -27,8 +27,8 @@ public sealed class TakeoverTests(ITestOutputHelper output)
             Steps =
             [
                 new() { At = TimeSpan.FromMinutes(20), Do = StepKind.Create, Collection = "later" },
-                // An import does not reveal whether the workers' snapshots carry vectors, so the operator declares that
-                // they do.
+                // The new driver cannot tell from the import whether the workers' Raft snapshots include the vectors.
+                // The operator declares that they do by setting trust_replicas.
                 new() { At = TimeSpan.FromMinutes(21), Do = StepKind.Set, Setting = "trust_replicas", Value = 1 },
                 new() { At = TimeSpan.FromMinutes(22), Do = StepKind.Kill, Workers = "2" },
                 new() { At = TimeSpan.FromMinutes(60), Do = StepKind.Start, Workers = "9" },

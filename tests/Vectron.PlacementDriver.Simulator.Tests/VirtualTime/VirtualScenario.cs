@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
 /// Runs a scenario against the driver's code on one thread, in virtual time. It checks the state invariants after each
-/// command, and the routes in each response. The first violation ends the run.
+/// command. It also checks the routes in each response. The first violation ends the run.
 /// </summary>
 internal sealed class VirtualScenario : IDriver, IDisposable
 {

@@ -135,7 +135,7 @@ public sealed partial class SimulatedWorkerTests
 
         var view = groups.GetView(1)!;
         view.Leader.Should().BeOneOf((ulong)followers[0], (ulong)followers[1]);
-        view.Members.Should().HaveCount(3, "the new leader removes the old one");
+        view.Members.Should().HaveCount(3, "the old leader stays a member until the new leader removes it");
         workers[leader - 1].CreateHeartbeat(now).LeaderTransferAcks.Should().ContainSingle()
             .Which.ToNodeId.Should().Be(view.Leader);
         workers[leader - 1].CreateHeartbeat(now).LeaderTransferAcks.Should().BeEmpty();

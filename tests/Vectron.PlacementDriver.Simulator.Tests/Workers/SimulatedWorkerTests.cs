@@ -44,7 +44,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void ApplyAssignments_OmitsAShardThatIsStillNeeded_ReportsAProblem()
+    public void ApplyAssignments_ListOmitsAShardThatIsStillNeeded_ReportsAProblem()
     {
         Bootstrap(1, 2, 3);
 
@@ -54,7 +54,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void ApplyAssignments_OmitsAShardOfADeletedCollection_ReportsNoProblem()
+    public void ApplyAssignments_ListOmitsAShardOfADeletedCollection_ReportsNoProblem()
     {
         Bootstrap(1, 2, 3);
         groups.RecordShardsDeleted("none", [1]);

@@ -13,7 +13,7 @@ public sealed class RawHttp2Connection : IAsyncDisposable
 {
     private const int FlushThresholdBytes = 64 * 1024;
 
-    /// <summary>The source address of attacks. Well-behaved clients use a different loopback address.</summary>
+    /// <summary>The source address of raw connections. Well-behaved clients use another loopback address.</summary>
     public static readonly IPAddress SourceAddress = IPAddress.Parse("127.0.0.66");
 
     private readonly TcpClient socket = new(new IPEndPoint(SourceAddress, 0)) { NoDelay = true };

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Testing.History;
 /// The outcomes of a history's writes according to the committed log. Used to resolve unknown outcomes, to order the
 /// writes, and to verify the responses that clients received.
 /// </summary>
-/// <param name="writesByKey">Every write that was ever applied or refused, by idempotency key.</param>
+/// <param name="writesByKey">Maps idempotency keys to writes. Contains every applied or refused write.</param>
 public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> writesByKey)
 {
     /// <summary>
@@ -51,8 +51,8 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
     /// Assigns log positions to writes, resolves unknown outcomes, and finds responses that contradict the log.
     /// </summary>
     /// <returns>
-    /// The history, in which every write with an idempotency key now has a known outcome; the number of outcomes that
-    /// were unknown; and a description of each contradiction.
+    /// The updated history, the number of unknown outcomes that were resolved, and a description of each contradiction.
+    /// In the updated history, every write with an idempotency key has a known outcome.
     /// </returns>
     public (ImmutableArray<Operation> History, int ResolvedCount, ImmutableArray<string> Contradictions) ResolveOutcomes(IEnumerable<Operation> history)
     {
@@ -94,6 +94,7 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
         _ => null,
     };
 
+    // A write has no index if its log entry was compacted into the log's snapshot.
     private static string DescribePosition(CommittedWrite write) => write.Index is { } index
         ? string.Create(CultureInfo.InvariantCulture, $"at index {index}")
         : "before its snapshot";

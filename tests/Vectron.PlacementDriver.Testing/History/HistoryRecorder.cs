@@ -4,7 +4,9 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>Records clients' calls and their results on one monotonic clock. Thread-safe.</summary>
+/// <summary>
+/// Records clients' calls and their results. All timestamps come from the same monotonic clock. Thread-safe.
+/// </summary>
 public sealed class HistoryRecorder
 {
     private readonly ConcurrentDictionary<int, Operation> operations = [];

@@ -10,7 +10,7 @@ public interface IHistoryModel<TState>
 
     /// <summary>
     /// Applies a call to a state. Returns false if the state cannot produce the recorded response. A call with an
-    /// unknown outcome has no response, so it always succeeds.
+    /// unknown outcome has no recorded response, so the method always returns true for it.
     /// </summary>
     bool TryApply(TState state, Operation operation, out TState next);
 

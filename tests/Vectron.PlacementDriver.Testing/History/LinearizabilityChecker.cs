@@ -9,9 +9,10 @@ namespace Vectron.PlacementDriver.Testing.History;
 /// may take effect at any time after it starts, or never. Calls with a log position take effect in log order.
 /// </summary>
 /// <remarks>
-/// Unknown outcomes make the search expensive. Two rules prune it without losing solutions: such a call is placed only
-/// where it changes the state, and identical calls are placed in the order in which they started. Neither rule applies
-/// to calls with a log position, whose order is already fixed.
+/// The search builds the order by placing one call after another. Calls with an unknown outcome make it expensive, so
+/// two rules restrict those calls without losing any solution. First, such a call is placed only where it changes the
+/// state. Second, if several of them are identical, they are placed in the order in which they started. Neither rule
+/// applies to calls with a log position, whose order is already fixed.
 /// </remarks>
 public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, int maxSteps = 20_000_000)
     where TState : IEquatable<TState>
@@ -55,8 +56,8 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
             }
             else
             {
-                // We reached the end of a call that is not placed yet. Backtrack, or report a violation if there is
-                // nothing to undo.
+                // This is the end event of a call that has not been placed yet. Backtrack, or report a violation if
+                // there is nothing to undo.
                 if (violatingOperation is null || placements.Count > longestOrder.Length)
                 {
                     longestOrder = [.. placements.Reverse().Select(item => item.Entry.Operation!)];

@@ -19,6 +19,8 @@ public static class MonotonicityCheck
         var successfulCalls = history.Where(operation => operation.Outcome == Outcome.Ok).ToArray();
         var callsByEndTime = successfulCalls.OrderBy(operation => operation.EndTimestamp).ToArray();
         var violations = ImmutableArray.CreateBuilder<(Operation, Operation)>();
+
+        // Among the calls that have ended so far, the one that returned the highest number.
         Operation? highestCall = null;
         var nextIndex = 0;
         foreach (var operation in successfulCalls.OrderBy(operation => operation.StartTimestamp))

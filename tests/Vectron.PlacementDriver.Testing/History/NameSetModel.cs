@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// Models a small set of collection names that are created, deleted, looked up and listed. The names share one model,
-/// because a list call must return a consistent view of all names.
+/// Models a small set of collection names that are created, deleted, looked up and listed. The names are checked
+/// together rather than one by one, because a list call must return a consistent view of all names.
 /// </summary>
 /// <remarks>
 /// create(name) → created or exists; delete(name) → deleted or absent; get(name) → present or absent; list() → all

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>Models a single value that is written and read, such as a setting. The initial value is unknown.</summary>
-/// <remarks>write(value) → written; read() → the value.</remarks>
+/// <remarks>There are two operations. "write" sets the value and returns "written". "read" returns the value.</remarks>
 public sealed class RegisterModel : IHistoryModel<string>
 {
     private const string UnknownValue = "?";

@@ -1,13 +1,13 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// Models one worker, identified by its Raft address. The worker keeps its first id, and reads show its latest gRPC
-/// address and state.
+/// Models one worker, identified by its Raft address. The worker keeps the id from its first registration. A read
+/// returns the worker's latest gRPC address and state.
 /// </summary>
 /// <remarks>
 /// There are three operations. "register" takes a gRPC address, sets the state to joining, and returns the id. "beat"
-/// is a heartbeat, which sets the state to ready. "show" returns "id grpc-address state", or "absent". The first id may
-/// have any value.
+/// is a heartbeat, which sets the state to ready. "show" returns "id grpc-address state", or "absent". The model
+/// accepts any id for the first registration.
 /// </remarks>
 public sealed class RegistrationModel : IHistoryModel<string>
 {

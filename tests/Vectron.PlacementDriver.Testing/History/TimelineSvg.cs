@@ -5,8 +5,9 @@ using System.Text;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// Draws a violation as a timeline, with one row per client and one bar per call. The numbers show the longest valid
-/// order. The red call does not fit into that order, and grey calls have an unknown outcome.
+/// Draws a linearizability violation as a timeline, with one row per client and one bar per call. The numbered calls
+/// form the longest valid sequence that was found. The red call does not fit into that sequence. Grey calls have an
+/// unknown outcome.
 /// </summary>
 public static class TimelineSvg
 {

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>The checker's verdict on the history of one key.</summary>
+/// <summary>The result of checking whether the history of one key is linearizable.</summary>
 public enum Verdict
 {
     /// <summary>There is an order of the calls that explains every response.</summary>

@@ -14,7 +14,7 @@ internal sealed class InProcessCallContext(string method) : ServerCallContext
 
     protected override string PeerCore => "in-process";
 
-    // Always report a deadline, because the service would start its own timer for a call without a deadline.
+    // A dummy deadline, which is never enforced. If the call had no deadline, the service would start its own timer.
     protected override DateTime DeadlineCore => DateTime.UnixEpoch;
 
     // Grpc.AspNetCore's GetHttpContext extension method reads this key.
