@@ -35,7 +35,7 @@ internal sealed class PeerServer(
         RequireServing();
         var caller = await RequireMemberAsync(request, context);
         elections.AllowVoteIfTransferRequested(request);
-        var result = await engine.HandlePreVoteAsync(caller, request, context.CancellationToken);
+        var result = await FailIfStoppingAsync(engine.HandlePreVoteAsync(caller, request, context.CancellationToken));
         return new PreVoteResponse
         {
             Term = result.Term,
@@ -54,7 +54,7 @@ internal sealed class PeerServer(
         RequireServing();
         var caller = await RequireMemberAsync(request, context);
         elections.AllowVoteIfTransferRequested(request);
-        var result = await engine.HandleVoteAsync(caller, request, context.CancellationToken);
+        var result = await FailIfStoppingAsync(engine.HandleVoteAsync(caller, request, context.CancellationToken));
         return new VoteResponse { Term = result.Term, Granted = result.Value };
     }
 
@@ -183,6 +183,19 @@ internal sealed class PeerServer(
         }
 
         return guard.RequireMember(context);
+    }
+
+    // DotNext cancels a pending vote when the node stops. Without this, gRPC would log the cancellation as an error.
+    private async ValueTask<T> FailIfStoppingAsync<T>(ValueTask<T> vote)
+    {
+        try
+        {
+            return await vote;
+        }
+        catch (OperationCanceledException) when (engine.Lifetime.IsCancellationRequested)
+        {
+            throw CreateNotServingError();
+        }
     }
 
     private void RequireServing()

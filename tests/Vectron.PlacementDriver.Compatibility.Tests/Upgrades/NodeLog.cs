@@ -36,16 +36,17 @@ internal static class NodeLog
         }
 
         var exception = entry.RootElement.TryGetProperty("@x", out var exceptionProperty) ? exceptionProperty.GetString()! : "";
-        return IsLateResponseError(entry.RootElement, exception)
+        return IsInterruptedCall(entry.RootElement, exception)
             ? null
             : $"{level.GetString()}: {entry.RootElement.GetProperty("@m").GetString()} {exception}".TrimEnd();
     }
 
-    // The released version logs an error if a call's deadline expires while the response is being written. This happens
-    // on busy machines, so the error is ignored.
-    private static bool IsLateResponseError(JsonElement entry, string exception) =>
+    // A node that runs a released version logs an error in two harmless cases, which occur on busy machines: a call's
+    // deadline expires while the response is being written, or the node stops while Raft is handling a call.
+    private static bool IsInterruptedCall(JsonElement entry, string exception) =>
         entry.TryGetProperty("SourceContext", out var source) && source.ValueEquals("Grpc.AspNetCore.Server.ServerCallHandler")
         && exception.Split('\n') is [var message, var topFrame, ..]
-        && message.StartsWith("System.InvalidOperationException:", StringComparison.Ordinal)
-        && topFrame.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", StringComparison.Ordinal);
+        && (message.StartsWith("System.InvalidOperationException:", StringComparison.Ordinal)
+            ? topFrame.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", StringComparison.Ordinal)
+            : message.Contains("CanceledException:", StringComparison.Ordinal) && exception.Contains("at DotNext.", StringComparison.Ordinal));
 }
