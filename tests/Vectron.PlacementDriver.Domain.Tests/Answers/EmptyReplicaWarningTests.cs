@@ -42,7 +42,7 @@ public sealed class EmptyReplicaWarningTests
 
         Explain()[^1].Should().EndWith("Start worker 1 again. If its disk is lost, run 'vectron-pd worker disk-lost 1'.");
         cluster.Apply(new RemoveWorker(1)).Message.ToString().Should()
-            .Contain("start it again").And.EndWith("'vectron-pd worker disk-lost 1'");
+            .Contain("Start the worker again").And.EndWith("'vectron-pd worker disk-lost 1'");
     }
 
     [Fact]
