@@ -32,7 +32,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             if (!Enum.IsDefined(move.Kind) || move.Reason.Validate("move reason", MaxReasonBytes) is not null)
             {
                 return InvariantText.Of(
-                    $"move of shard {move.ShardId}: the kind must be valid, and the reason must be valid text of at most {MaxReasonBytes} bytes");
+                    $"move of shard {move.ShardId}: its kind must be a known one and its reason text of at most {MaxReasonBytes} bytes");
             }
         }
 

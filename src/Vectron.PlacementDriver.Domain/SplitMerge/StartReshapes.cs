@@ -35,7 +35,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
                 || start.Reason.Validate("reason", MaxReasonBytes) is not null)
             {
                 return InvariantText.Of(
-                    $"a split must name one shard and its epoch, a merge must name two shards and their epochs, and the reason must be text of at most {MaxReasonBytes} bytes");
+                    $"a split names one shard and its epoch, a merge two, and the reason is text of at most {MaxReasonBytes} bytes");
             }
         }
 

@@ -56,7 +56,7 @@ public static class ImportRule
         return part.Parts is < 1 or > MaxParts || part.Part < 0 || part.Part >= part.Parts
             ? InvariantText.Of($"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}")
             : itemCount > MaxItemsPerPart
-                ? InvariantText.Of($"a part holds {itemCount} workers, rerankers and shards in total, but at most {MaxItemsPerPart} are allowed")
+                ? InvariantText.Of($"a part holds {itemCount} workers, rerankers and shards, at most {MaxItemsPerPart} are allowed")
                 : null;
     }
 
