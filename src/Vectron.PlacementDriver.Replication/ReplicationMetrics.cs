@@ -48,7 +48,7 @@ public static class ReplicationMetrics
         "vectron.pd.commands", "{command}", "Commands applied to the state, by outcome: accepted or rejected.");
 
     internal static readonly Counter<long> SteadyHeartbeats = CreateCounter(
-        "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without a log entry, because they changed nothing.");
+        "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without writing a log entry, because they changed nothing.");
 
     internal static readonly Histogram<double> ReadIndexTime = CreateDurationHistogram(
         "vectron.pd.read_index.duration", "Duration of one read-index round, by requester: 'here' (for reads on this node) or 'followers' (this node confirms its leadership for reads on its followers). Concurrent linearizable reads share a round.");

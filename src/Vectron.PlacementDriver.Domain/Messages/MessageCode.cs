@@ -12,15 +12,21 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <item>GivenUp: abandoned.</item>
 /// <item>Lacks: a worker does not meet a requirement. For example, LacksOtherZone: it is in a zone to avoid.</item>
 /// <item>Later, as in LaterShardSeen: newer than the driver's state.</item>
+/// <item>MayNotGo: a decider rules out a target for the shard.</item>
+/// <item>MayUseLast: the move may use the shard's last spare worker.</item>
 /// <item>MembersForeign, MemberCannotBeOne: a reported member is not allowed to hold a replica.</item>
 /// <item>Most, as in CollectionHasMostShards: the maximum number.</item>
+/// <item>NoOrigin: the shard is not an origin of the split or merge.</item>
+/// <item>Served, as in RemovalAlreadyServed: sent to the shard's leader.</item>
 /// <item>Staying: draining or in maintenance.</item>
 /// <item>Strange, OfAnotherHistory: a worker runs a shard that was never assigned to it.</item>
 /// <item>Thawed: no longer frozen.</item>
+/// <item>Unaware: a shard and a worker disagree on whether the worker holds the shard.</item>
 /// <item>UnderWay: in progress.</item>
 /// <item>Unheard: not yet reported.</item>
 /// <item>Unled: leaderless.</item>
 /// <item>Unsteady: restarting too often.</item>
+/// <item>Wanted: required by the replication factor.</item>
 /// <item>WentOn: made progress.</item>
 /// </list>
 /// </remarks>

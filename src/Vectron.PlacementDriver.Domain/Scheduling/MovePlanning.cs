@@ -74,7 +74,7 @@ internal sealed class MovePlanning
     public bool IsPlanned(Shard shard) => plannedShardIds.Contains(shard.Id);
 
     /// <summary>Returns the reason to wait if the shard is busy or any replica is not live; otherwise null.</summary>
-    public Wait? FindWaitForBusyOrDegradedShard(Shard shard)
+    public Wait? CheckIdleAndFullyLive(Shard shard)
     {
         if (!CanPlanMove(shard))
         {
@@ -93,7 +93,7 @@ internal sealed class MovePlanning
     /// </summary>
     public Wait? FindWaitForOptionalMove(Shard shard) =>
         Snapshot.FeatureLevel < FeatureLevels.PlacementFixes ? new Wait(WaitReason.FeatureLevel, shard)
-        : FindWaitForBusyOrDegradedShard(shard)
+        : CheckIdleAndFullyLive(shard)
             ?? (shard.Replicas.Length != shard.ReplicationFactor ? new Wait(WaitReason.NotIntact, shard)
             : IsBalancingLimitReached ? RecordThrottledMove(shard)
             : null);

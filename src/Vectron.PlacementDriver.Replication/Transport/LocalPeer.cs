@@ -22,7 +22,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public string ClusterUid => directory.BoundClusterUid ?? string.Empty;
 
     /// <summary>
-    /// The names of unused data directories next to this node's data directory. They belong to other nodes.
+    /// The names of other nodes' data directories that are next to this node's and that no running node has open.
     /// Empty unless this node's data directory is new.
     /// </summary>
     public string UnusedSiblingDirectories => directory.UnusedSiblingNames;

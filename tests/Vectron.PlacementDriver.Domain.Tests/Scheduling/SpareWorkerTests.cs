@@ -72,7 +72,6 @@ public sealed class SpareWorkerTests
         MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
     }
 
-    // In the first message, "spare workers: 1" is the number of spare workers.
     [Theory]
     [InlineData("spare worker reserved", "but no replica can move: balancing must keep one spare worker free for a repair of shard 1 (spare workers: 1)")]
     [InlineData("replicas not trusted", "but no replica can move: a new replica of shard 1 might be empty")]

@@ -27,7 +27,7 @@ internal sealed class DrainChecker : WorkerChecker
         IsDraining(worker) ? WorkerCopies.GetShards(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id)) : [];
 
     public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) =>
-        planning.FindWaitForBusyOrDegradedShard(shard)
+        planning.CheckIdleAndFullyLive(shard)
         ?? (shard.Replicas.Length > shard.ReplicationFactor
             ? new Wait(WaitReason.NotIntact, shard)
             : planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id)));

@@ -27,7 +27,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        if (planning.FindWaitForBusyOrDegradedShard(shard) is { } notReady)
+        if (planning.CheckIdleAndFullyLive(shard) is { } notReady)
         {
             return notReady;
         }

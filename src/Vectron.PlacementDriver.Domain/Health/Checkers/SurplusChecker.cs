@@ -26,7 +26,7 @@ internal sealed class SurplusChecker : ShardChecker
         $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor",
         "run 'vectron-pd moves' to follow the removal of the extra replicas");
 
-    public override Wait? PlanFix(MovePlanning planning, Shard shard) => planning.FindWaitForBusyOrDegradedShard(shard) ?? planning.TryRemove(
+    public override Wait? PlanFix(MovePlanning planning, Shard shard) => planning.CheckIdleAndFullyLive(shard) ?? planning.TryRemove(
         shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.MisreplicatedShards

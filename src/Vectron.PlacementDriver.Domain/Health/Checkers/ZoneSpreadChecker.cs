@@ -33,9 +33,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
         colocated.InZone > (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
 
     // A replica's neighbours are the shard's other replicas in the same zone or rack. The replica must end up with
-    // fewer neighbours in its zone than it has now. A target's (zone, rack) counts must be below the returned limit,
-    // and the rack counts are compared only if the zone counts are equal. No rack count is below 0, so a target with an
-    // equal zone count is always rejected.
+    // fewer neighbours in its zone than it has now. The rack limit is 0, so that a better rack alone is not enough.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
 
     protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>
