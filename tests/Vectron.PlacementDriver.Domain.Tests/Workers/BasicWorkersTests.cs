@@ -38,6 +38,15 @@ public sealed class BasicWorkersTests
     }
 
     [Fact]
+    public void Explain_OfAHealthyShard_DoesNotMentionDeadOrStoppedReplicas()
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        SendHeartbeatsFor(cluster, 600_000);
+
+        ShardExplainer.Explain(cluster.Current, cluster.Shard(1)).Sentences.Should().NotContainMatch("*dead*").And.NotContainMatch("*stopped*");
+    }
+
+    [Fact]
     public void Replicas_ClusterBelowTheRequiredFeatureLevel_CountAsStoppedUntilTheLevelIsRaised()
     {
         var olderCluster = CreateCluster(FeatureLevels.BasicWorkers - 1);

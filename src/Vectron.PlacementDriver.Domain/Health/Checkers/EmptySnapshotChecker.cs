@@ -23,7 +23,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"new replicas of {Wording.FormatShards(shardIds)} might be empty, so the current replicas stay where they are, even on dead workers; see docs/vectron-workers.md",
+        $"new replicas of {Wording.FormatShards(shardIds)} might be empty, so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
         "use workers that announce full_snapshots");
 
     private static bool KeepsDeadReplica(PlacementSnapshot snapshot, Shard shard) =>
