@@ -41,12 +41,17 @@ internal static class NodeLog
             : $"{level.GetString()}: {entry.RootElement.GetProperty("@m").GetString()} {exception}".TrimEnd();
     }
 
-    // A node that runs a released version logs an error in two harmless cases, which occur on busy machines: a call's
-    // deadline expires while the response is being written, or the node stops while Raft is handling a call.
+    // A node that runs a released version logs an error in three harmless cases, which occur on busy machines: the
+    // caller cancels while its request is being read, a call's deadline expires while the response is being written, or
+    // the node stops while Raft is handling a call.
     private static bool IsInterruptedCall(JsonElement entry, string exception) =>
         entry.TryGetProperty("SourceContext", out var source) && source.ValueEquals("Grpc.AspNetCore.Server.ServerCallHandler")
         && exception.Split('\n') is [var message, var topFrame, ..]
-        && (message.StartsWith("System.InvalidOperationException:", StringComparison.Ordinal)
-            ? topFrame.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", StringComparison.Ordinal)
-            : message.Contains("CanceledException:", StringComparison.Ordinal) && exception.Contains("at DotNext.", StringComparison.Ordinal));
+        && message.Split(':')[0] switch
+        {
+            "System.IO.IOException" => message.Contains("The client reset the request stream", StringComparison.Ordinal),
+            "System.InvalidOperationException" => topFrame.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", StringComparison.Ordinal),
+            "System.OperationCanceledException" or "System.Threading.Tasks.TaskCanceledException" => exception.Contains("at DotNext.", StringComparison.Ordinal),
+            _ => false,
+        };
 }
