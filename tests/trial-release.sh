@@ -53,7 +53,8 @@ replace $domain/PlacementDraft.cs 'AllocateShardId() => .*;' \
   'AllocateShardId() => (NextShardId += FeatureLevel >= Upgrades.FeatureLevels.TrialDecision ? 2UL : 1UL) - 1;'
 replace $domain/Workers/Worker.cs '^    public required ulong Id ' \
   '    [Upgrades.SinceLevel(Upgrades.FeatureLevels.TrialMember)]\n    public int Trial { get; init; } = 7;\n\n&'
-check Domain.Tests 'GoldenFileTests.Commands_AddedAfterTheFirstRelease|GoldenFileTests.Write_Snapshot'
+# The trial changes the unreleased level, so that level's golden files are skipped.
+check Domain.Tests "GoldenFileTests.Commands_AddedAfterTheFirstRelease|(GoldenFileTests.Write_Snapshot&FullyQualifiedName!~AtLevel$next)"
 
 # Reword every message that the state can hold.
 sed -i 's/\(MessageCode\.[A-Za-z]*, "\)/\1so: /' $domain/Messages/EnglishMessages.*.cs
