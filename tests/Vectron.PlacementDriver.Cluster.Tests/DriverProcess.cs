@@ -129,6 +129,10 @@ internal sealed class DriverProcess : IAsyncDisposable
         return process.ExitCode;
     }
 
+    /// <summary>Waits until the node's output contains the text.</summary>
+    public Task WaitForOutputAsync(string text) => Eventually.TrueAsync(
+        () => Task.FromResult(Output.Contains(text, StringComparison.Ordinal)), () => $"node {NodeId} should log: {text}\nIt printed:\n{Output}");
+
     /// <summary>
     /// Waits until /readyz reports that the node serves linearizable reads, and until the gRPC channel has reconnected.
     /// After connection failures, the channel backs off and fails calls without sending them.

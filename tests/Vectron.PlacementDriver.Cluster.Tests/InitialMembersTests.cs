@@ -21,8 +21,8 @@ public sealed class InitialMembersTests
         cluster.Nodes[1].Start();
         misconfiguredNode.Start();
 
-        await WaitForOutputAsync(cluster.Nodes[0], $"node 3 at {cluster.Nodes[2].Addresses.Raft}, which was started with -initial-members {string.Join(',', wrongMembers)}, but this node was started with {string.Join(',', members)}");
-        await WaitForOutputAsync(misconfiguredNode, $"node 1 at {cluster.Nodes[0].Addresses.Raft}, which was started with -initial-members {string.Join(',', members)}, but this node was started with {string.Join(',', wrongMembers)}");
+        await cluster.Nodes[0].WaitForOutputAsync($"node 3 at {cluster.Nodes[2].Addresses.Raft}, which was started with -initial-members {string.Join(',', wrongMembers)}, but this node was started with {string.Join(',', members)}");
+        await misconfiguredNode.WaitForOutputAsync($"node 1 at {cluster.Nodes[0].Addresses.Raft}, which was started with -initial-members {string.Join(',', members)}, but this node was started with {string.Join(',', wrongMembers)}");
         foreach (var node in new[] { cluster.Nodes[0], cluster.Nodes[1], misconfiguredNode })
         {
             await AssertRefusesCallsAsync(node);
@@ -53,7 +53,7 @@ public sealed class InitialMembersTests
         // The message ends with the member ids of node 1's cluster. Node 1 is the only member.
         foreach (var node in cluster.Nodes.Skip(1))
         {
-            await WaitForOutputAsync(node, $"node 1 at {cluster.Nodes[0].Addresses.Raft}, which belongs to a cluster that does not include this node (members: 1)");
+            await node.WaitForOutputAsync($"node 1 at {cluster.Nodes[0].Addresses.Raft}, which belongs to a cluster that does not include this node (members: 1)");
             await AssertRefusesCallsAsync(node);
         }
 
@@ -78,11 +78,11 @@ public sealed class InitialMembersTests
         await using var unknownMemberNode = cluster.CreateNodeWithInitialMembers(cluster.Nodes[1], membersWithUnknownNode);
         await using var reorderedNode = cluster.CreateNodeWithInitialMembers(cluster.Nodes[2], members.Reverse());
         singleMemberNode.Start();
-        await WaitForOutputAsync(singleMemberNode, FormatMismatchWarning(members[0], members));
+        await singleMemberNode.WaitForOutputAsync(FormatMismatchWarning(members[0], members));
         await AssertRefusesCallsAsync(singleMemberNode);
 
         unknownMemberNode.Start();
-        await WaitForOutputAsync(unknownMemberNode, FormatMismatchWarning(string.Join(',', membersWithUnknownNode), members));
+        await unknownMemberNode.WaitForOutputAsync(FormatMismatchWarning(string.Join(',', membersWithUnknownNode), members));
         await singleMemberNode.WaitUntilReadyAsync();
         (await singleMemberNode.Client.ListWorkersAsync(new(), deadline: Deadline)).Workers.Should().ContainSingle("the registered worker must survive the restart");
         await cluster.EnrollWorkerAsync(unknownMemberNode);
@@ -106,9 +106,6 @@ public sealed class InitialMembersTests
 
     // Returns the two member lists as they appear in the JSON log line of the warning.
     private static string FormatMismatchWarning(string configuredMembers, string[] storedMembers) => $"\"Given\":\"{configuredMembers}\",\"Members\":\"{string.Join(',', storedMembers)}\"";
-
-    private static Task WaitForOutputAsync(DriverProcess node, string text) => Eventually.TrueAsync(
-        () => Task.FromResult(node.Output.Contains(text, StringComparison.Ordinal)), () => $"node {node.NodeId} should log: {text}\nIt printed:\n{node.Output}");
 
     // Without a majority, the node must refuse both writes and reads.
     private static async Task AssertRefusesCallsAsync(DriverProcess node)

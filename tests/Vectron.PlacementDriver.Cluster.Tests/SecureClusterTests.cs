@@ -32,12 +32,11 @@ public sealed class SecureClusterTests
             async () => (await GetLeaderAsync(cluster, survivor)).IsRunning, () => "another node should become the leader");
 
         // The audit log records the operator's refused call, with the caller, the method and the outcome.
-        await WaitForOutputAsync(cluster.Nodes[0], "Audit: operator/anna from ");
-        await WaitForOutputAsync(
-            cluster.Nodes[0],
+        await cluster.Nodes[0].WaitForOutputAsync("Audit: operator/anna from ");
+        await cluster.Nodes[0].WaitForOutputAsync(
             "called /vectron.placementdriver.v1.PlacementService/CreateCollection { \"name\": \"docs\", \"dimension\": 4 }: FailedPrecondition");
-        await WaitForOutputAsync(cluster.Nodes[0], "Audit: operator/tom from ");
-        await WaitForOutputAsync(cluster.Nodes[0], "Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
+        await cluster.Nodes[0].WaitForOutputAsync("Audit: operator/tom from ");
+        await cluster.Nodes[0].WaitForOutputAsync("Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
         foreach (var node in cluster.Nodes)
         {
             foreach (var secret in GetSecrets(cluster))
@@ -118,9 +117,6 @@ public sealed class SecureClusterTests
             status.Should().Be(expected);
         }
     }
-
-    private static Task WaitForOutputAsync(DriverProcess node, string text) => Eventually.TrueAsync(
-        () => Task.FromResult(node.Output.Contains(text, StringComparison.Ordinal)), () => $"node {node.NodeId} should log: {text}");
 
     // Returns the operator's token and the base64 lines of the private keys.
     private static IEnumerable<string> GetSecrets(SecureCluster cluster) => Directory.GetFiles(cluster.Authority.Directory, "*.key")
