@@ -126,7 +126,7 @@ internal enum MessageCode
     PlanBytes, PlanQueries, PlanHotShard, PlanLightTarget, PlanExchange, PlanReturn, PlanSplitByVectors,
     PlanSplitByBytes, PlanSplitByQueries, PlanMerge, SizeInKib, SizeInMib, SizeInGib, SizeInTib, QueryRate,
 
-    // The remaining codes were added at feature level 3 (see CodedMessage.ToFeatureLevel). Add new codes at the end.
+    // These codes were added at feature level 3 (see CodedMessage.ToFeatureLevel).
     CopiesMarked, CopiesConfirmed, ShardHasMarkedReplica, CannotDrainBecause, ConfirmedWorkerChanged, ConfirmedWorkerUnknown,
     ConfirmedWorkerNotServing, ConfirmedShardChanged, ConfirmedShardUnchecked, ConfirmedShardStopped, BasicWorkerInShard,
     WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare, CollectionProtected, CollectionUnprotected, CollectionIsProtected,
@@ -134,4 +134,7 @@ internal enum MessageCode
     RemovalAlreadyServed, MoveAlreadyRolledBack, CancelWouldLoseCopy, DeciderMoveEndedLately,
     PlanFullDisk, PlanCrowdedZone, PlanCrowdedRack, WorkersUnsteady, DeciderSteady, DeciderUnsteady, WorkersWithoutSpace,
     DeciderHasSpace, DeciderSpacePromised, DeciderNoSpace, DeciderAvoidedAfterFailedStart,
+
+    // The remaining codes were added at feature level 4. Add new codes at the end.
+    MembersNotHeardSinceMove,
 }

@@ -129,6 +129,9 @@ public static class FeatureLevels
     /// <summary>Repairs are delayed after a shard regains its majority, and workers that keep restarting get no new replicas.</summary>
     public const int ReturningWorkers = 3;
 
+    /// <summary>Only facts allow the removal of a replica. A short log no longer proves that a new replica is complete.</summary>
+    public const int ProvenRemovals = 4;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = MarkedCopies;
+    public const int Newest = ProvenRemovals;
 }
