@@ -33,6 +33,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(RegisterWorker), "registerWorker")]
 [JsonDerivedType(typeof(RecordHeartbeat), "recordHeartbeat")]
 [JsonDerivedType(typeof(RecordSteadyBeats), "recordSteadyBeats")]
+[JsonDerivedType(typeof(MarkWorkersSuspect), "markWorkersSuspect")]
 [JsonDerivedType(typeof(MarkWorkersUnhealthy), "markWorkersUnhealthy")]
 [JsonDerivedType(typeof(MarkWorkersDown), "markWorkersDown")]
 [JsonDerivedType(typeof(MarkHungReplicas), "markHungReplicas")]

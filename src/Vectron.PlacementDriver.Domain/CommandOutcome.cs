@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain;
 
@@ -29,6 +30,12 @@ public sealed record CommandOutcome
     /// instead. 0 when there is none.
     /// </summary>
     public ulong Id { get; }
+
+    /// <summary>
+    /// The time at which the leader buffered a steady heartbeat, which the state does not show yet; otherwise null.
+    /// </summary>
+    [SinceLevel(FeatureLevels.SuspectWorkers)]
+    public long? HeartbeatUnixMs { get; init; }
 
     /// <summary>Whether the command was accepted.</summary>
     [JsonIgnore]

@@ -150,9 +150,22 @@ public sealed record ClusterSettings
     [SinceLevel(FeatureLevels.LastSpareWorker)]
     public long? ReserveSpareWorker { get; init; }
 
+    /// <summary>
+    /// How long a worker must be silent before it is suspect, in milliseconds; 1,000 to 86,400,000. Null means
+    /// <see cref="DefaultSuspectAfterMs"/>.
+    /// </summary>
+    [SinceLevel(FeatureLevels.SuspectWorkers)]
+    public long? SuspectAfterMs { get; init; }
+
+    /// <summary>Two missed heartbeats and a second, or a third of the unhealthy timeout if that is longer.</summary>
+    internal long DefaultSuspectAfterMs => Math.Max(11_000, UnhealthyAfterMs / 3);
+
     /// <summary>Whether all replicas are assumed to be complete.</summary>
     internal bool TrustsReplicas => TrustReplicas == 1;
 
     /// <summary>Whether any split limit is set.</summary>
     internal bool HasSplitLimit => (SplitVectors | SplitMebibytes | SplitQueriesPerSecond) != 0;
+
+    /// <summary>How long a worker must be silent before it is suspect, in milliseconds.</summary>
+    public long GetSuspectAfterMs() => SuspectAfterMs ?? DefaultSuspectAfterMs;
 }

@@ -120,6 +120,11 @@ public static class SettingCatalog
             settings => settings.ReserveSpareWorker ?? 0,
             (settings, value) => settings with { ReserveSpareWorker = value == 0 ? null : value })
         { SinceFeatureLevel = FeatureLevels.LastSpareWorker },
+        new("suspect_after_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
+            "Silence after which routes avoid a worker; by default 11 s or a third of unhealthy_after_ms, whichever is longer",
+            settings => settings.GetSuspectAfterMs(),
+            (settings, value) => settings with { SuspectAfterMs = value == settings.DefaultSuspectAfterMs ? null : value })
+        { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
     ];
 
     private static readonly ImmutableSortedDictionary<string, SettingDefinition> ByName =

@@ -27,4 +27,10 @@ public sealed record SettingDefinition(
     /// <see cref="ClusterSettings"/> must stay null.
     /// </summary>
     public int SinceFeatureLevel { get; init; } = FeatureLevels.First;
+
+    /// <summary>Computes the default from settings that come earlier in the catalog; null if the default is a constant.</summary>
+    internal Func<ClusterSettings, long>? DerivedDefault { get; init; }
+
+    /// <summary>The value that the setting has if nobody has changed it.</summary>
+    public long GetDefault(ClusterSettings settings) => DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.Default);
 }

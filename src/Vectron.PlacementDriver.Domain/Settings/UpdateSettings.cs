@@ -22,18 +22,28 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     /// </summary>
     public static UpdateSettings ForAll(ClusterSettings settings) =>
         new([.. SettingCatalog.All
-            .Where(setting => setting.SinceFeatureLevel == FeatureLevels.First || setting.Read(settings) != setting.Read(ClusterSettings.Default))
+            .Where(setting => setting.SinceFeatureLevel == FeatureLevels.First || setting.Read(settings) != setting.GetDefault(settings))
             .Select(setting => new SettingValue(setting.Name, setting.Read(settings)))]);
 
     /// <summary>Returns what the command would change, in the order of <see cref="SettingCatalog"/>. The command must be valid.</summary>
     /// <param name="settings">The current settings.</param>
-    public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings) =>
-    [
-        .. SettingCatalog.All
-            .Join(Values, setting => setting.Name, value => value.Name, (setting, value) =>
-                new SettingChange(setting.Name, setting.Read(settings), value.Value), StringComparer.Ordinal)
-            .Where(change => change.From != change.To),
-    ];
+    public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings)
+    {
+        var changes = ImmutableArray.CreateBuilder<SettingChange>();
+        foreach (var (setting, value) in SettingCatalog.All.Join(
+            Values, setting => setting.Name, value => value.Name, (setting, value) => (setting, value.Value), StringComparer.Ordinal))
+        {
+            if (setting.Read(settings) != value)
+            {
+                changes.Add(new SettingChange(setting.Name, setting.Read(settings), value));
+
+                // The default of a later setting may depend on this one.
+                settings = setting.WithValue(settings, value);
+            }
+        }
+
+        return changes.ToImmutable();
+    }
 
     /// <inheritdoc/>
     public override string? Validate() => SettingsRule.Validate(Values) ?? TextRule.Validate("by", By);

@@ -19,13 +19,11 @@ public static class RouteChanges
     /// </returns>
     public static ImmutableArray<EntityChange<ShardStatus>> Find(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
-        if (changes.Count == 0 && after.MovingShards.IsEmpty && before.FeatureLevel == after.FeatureLevel)
-        {
-            return [];
-        }
-
+        // The feature level and the trust_replicas setting both affect which replicas count as complete. If either
+        // changes, any route may change.
+        var mayAllChange = before.FeatureLevel != after.FeatureLevel || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas;
         var routeChanges = ImmutableArray.CreateBuilder<EntityChange<ShardStatus>>();
-        foreach (var id in FindAffectedShardIds(before, after, changes))
+        foreach (var id in mayAllChange ? before.Shards.Keys.Union(after.Shards.Keys) : FindAffectedShardIds(after, changes))
         {
             var (previous, current) = (FindRoute(before, id), FindRoute(after, id));
             if (previous?.Shard != current?.Shard || !GetTargetIds(previous).SequenceEqual(GetTargetIds(current)))
@@ -37,13 +35,17 @@ public static class RouteChanges
         return routeChanges.ToImmutable();
     }
 
-    private static IEnumerable<ulong> FindAffectedShardIds(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
+    /// <summary>
+    /// Finds the shards whose routes an entry may have changed through their own records or those of their workers, in
+    /// order of id.
+    /// </summary>
+    /// <param name="after">The state after the entry.</param>
+    /// <param name="changes">The changes that the entry made.</param>
+    public static IEnumerable<ulong> FindAffectedShardIds(PlacementSnapshot after, StateChanges changes)
     {
-        // The feature level and the trust_replicas setting both affect which replicas count as complete. If either
-        // changes, any route may change.
-        if (before.FeatureLevel != after.FeatureLevel || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas)
+        if (changes.Count == 0 && after.MovingShards.IsEmpty)
         {
-            return before.Shards.Keys.Union(after.Shards.Keys);
+            return [];
         }
 
         var affectedIds = new SortedSet<ulong>();
@@ -75,19 +77,19 @@ public static class RouteChanges
         return affectedIds;
     }
 
-    // Compares all worker properties that ShardRouter reads. EarlierIndexes is set while a restarted worker has not yet
-    // shown that its replicas are up to date.
+    // Names the properties that routes do not depend on, so that a new property counts as an input of routes. The sets
+    // of shards change only together with the shards themselves.
     private static bool HasSameRoutingFields(Worker? previous, Worker? current) =>
         previous is not null
         && current is not null
-        && previous.IsServing == current.IsServing
-        && previous.IsRetired == current.IsRetired
-        && previous.MayBeStoppedForMaintenance == current.MayBeStoppedForMaintenance
-        && previous.IsSearchOnly == current.IsSearchOnly
-        && previous.Copies == current.Copies
-        && previous.EarlierIndexes is null == current.EarlierIndexes is null
-        && previous.HungShards == current.HungShards
-        && previous.StoppedShards == current.StoppedShards;
+        && current.DiffersOnlyInHeartbeatData(previous with
+        {
+            Shards = current.Shards,
+            MovingShards = current.MovingShards,
+            RetiringShards = current.RetiringShards,
+            LastShard = current.LastShard,
+            AssignmentsRevision = current.AssignmentsRevision,
+        });
 
     private static ShardStatus? FindRoute(PlacementSnapshot snapshot, ulong id) =>
         snapshot.Shards.TryGetValue(id, out var shard) ? ShardRouter.GetRoute(snapshot, shard) : null;

@@ -132,6 +132,9 @@ public static class FeatureLevels
     /// <summary>Only facts allow the removal of a replica. A short log no longer proves that a new replica is complete.</summary>
     public const int ProvenRemovals = 4;
 
+    /// <summary>A worker that has probably crashed is suspect, and ranks lower in routes until its next heartbeat.</summary>
+    public const int SuspectWorkers = 4;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = ProvenRemovals;
 }

@@ -171,6 +171,14 @@ public sealed record Worker
     [SinceLevel(FeatureLevels.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
 
+    /// <summary>True from <see cref="MarkWorkersSuspect"/> until the worker's next heartbeat, otherwise null.</summary>
+    [SinceLevel(FeatureLevels.SuspectWorkers)]
+    public bool? Suspected { get; init; }
+
+    /// <summary>Whether the worker still counts as serving, but has probably crashed. This affects only routes.</summary>
+    [JsonIgnore]
+    public bool IsSuspect => Suspected == true && IsServing;
+
     /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>

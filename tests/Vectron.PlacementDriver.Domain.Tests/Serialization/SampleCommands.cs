@@ -62,6 +62,7 @@ internal static class SampleCommands
                     Indexes = [new ReplicaIndex(1, 120)],
                 },
             ]),
+        ["MarkWorkersSuspect"] = new MarkWorkersSuspect([new SilentWorker(1, 1_795_424_868_000)]),
         ["MarkWorkersUnhealthy"] = new MarkWorkersUnhealthy([new SilentWorker(1, 1_795_424_869_000)]),
         ["MarkHungReplicas"] = new MarkHungReplicas([new HungReplicas(1, [2, 5]), new HungReplicas(3, [])]),
         ["MarkWorkersDown"] = new MarkWorkersDown([new SilentWorker(1, 1_795_424_269_000)]),

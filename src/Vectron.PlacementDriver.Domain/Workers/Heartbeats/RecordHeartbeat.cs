@@ -87,6 +87,7 @@ public sealed record RecordHeartbeat(
         {
             State = WorkerState.Ready,
             Healthy = true,
+            Suspected = null,
             Protocol = protocol,
             UnheardSinceMaintenance = null,
             LastReturn = WorkerRestartHistory.UpdateOnHeartbeat(draft, worker),

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -45,6 +46,14 @@ public static class SteadyHeartbeat
         draft.Put(worker.WithHeartbeatDataOf(bufferedWorker));
         return heartbeat.Apply(draft).IsAccepted && draft.HasChangedOnlyHeartbeatData() ? draft.FindWorker(worker.Id) : null;
     }
+
+    /// <summary>The outcome of a steady heartbeat.</summary>
+    /// <param name="state">The state that the response is based on.</param>
+    /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
+    public static CommandOutcome GetOutcome(PlacementSnapshot state, Worker worker) => new(CodedMessage.Empty, worker.Id)
+    {
+        HeartbeatUnixMs = state.FeatureLevel >= FeatureLevels.SuspectWorkers ? worker.LastHeartbeatUnixMs : null,
+    };
 
     private static bool IsStable(PlacementSnapshot state, Worker worker)
     {

@@ -22,6 +22,12 @@ public static class LivenessCheck
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
         Find(snapshot, nowUnixMs, listeningSinceUnixMs, snapshot.Settings.UnhealthyAfterMs, worker => worker.Healthy);
 
+    /// <summary>Finds the serving workers whose last heartbeat is older than the suspect timeout, unless they are already suspect.</summary>
+    /// <inheritdoc cref="FindSilent"/>
+    public static ImmutableArray<SilentWorker> FindSuspect(
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
+        Find(snapshot, nowUnixMs, listeningSinceUnixMs, snapshot.Settings.GetSuspectAfterMs(), worker => worker is { IsServing: true, IsSuspect: false });
+
     /// <summary>
     /// Finds the workers whose last heartbeat is older than the down timeout, unless they are already down or in
     /// maintenance.

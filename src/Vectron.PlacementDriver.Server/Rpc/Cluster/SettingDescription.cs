@@ -14,7 +14,7 @@ internal static class SettingDescription
     {
         Name = setting.Name,
         Value = setting.Read(settings),
-        DefaultValue = setting.Read(ClusterSettings.Default),
+        DefaultValue = setting.GetDefault(settings),
         Lowest = setting.Lowest,
         Highest = setting.Highest,
         OddOnly = setting.OddOnly,

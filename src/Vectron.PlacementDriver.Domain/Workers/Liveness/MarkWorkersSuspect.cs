@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
+
+/// <summary>
+/// Marks workers that have probably crashed as suspect. A worker is skipped if it is not serving, or if it has sent a
+/// later heartbeat than the one that the command names.
+/// </summary>
+/// <remarks>Adds no history entry, because one restart of a proxy would push all others out of the history.</remarks>
+public sealed record MarkWorkersSuspect(ImmutableArray<SilentWorker> Workers) : Command
+{
+    /// <summary>The most workers that a node puts into one command.</summary>
+    public const int MaxWorkers = 4_096;
+
+    /// <inheritdoc/>
+    public override string? Validate() => Workers.IsDefault ? "the list of workers is missing" : null;
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => FeatureLevels.SuspectWorkers;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes()
+    {
+        const int BytesPerWorker = 72;
+        return base.EstimateBytes() + (BytesPerWorker * Workers.Length);
+    }
+
+    /// <summary>Whether the command would mark a worker whose last known heartbeat had the given time.</summary>
+    public static bool WouldMark(Worker? worker, long lastHeartbeatUnixMs) =>
+        worker is { IsServing: true, IsSuspect: false } && worker.LastHeartbeatUnixMs <= lastHeartbeatUnixMs;
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        foreach (var (workerId, lastHeartbeatUnixMs) in Workers)
+        {
+            if (draft.FindWorker(workerId) is { } worker && WouldMark(worker, lastHeartbeatUnixMs))
+            {
+                draft.Put(worker with { Suspected = true });
+            }
+        }
+
+        return CommandOutcome.Accepted();
+    }
+}
