@@ -75,7 +75,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             // LastShard is a deleted shard that serves as a placeholder, so that the worker's assignment list is not
             // empty. A worker that hosts a shard needs no placeholder.
             LastShard = isHost ? null : worker.LastShard,
-            HungShards = isHost ? worker.HungShards : worker.HungShards?.Remove(shardId) is { IsEmpty: false } remaining ? remaining : null,
+            HungShards = worker.GetHungShardIds() is var hung && (isHost ? hung : hung.Remove(shardId)) is { IsEmpty: false } remaining ? remaining : null,
             RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
             MovingShards = SetMembership(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),
         };

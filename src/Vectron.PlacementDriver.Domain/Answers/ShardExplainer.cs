@@ -60,7 +60,7 @@ public static class ShardExplainer
         var role = id == shard.JoiningWorkerId ? "joining" : id == shard.LeavingWorkerId ? "leaving" : id == shard.LeaderId ? "leader" : "follower";
         var zone = worker.Location.Zone.Length == 0 ? "" : $", zone {worker.Location.Zone}";
         var status = worker.IsDraining ? ", draining" : worker.IsInMaintenance ? ", in maintenance" : "";
-        var copyNote = !shard.Bootstrapped || !shard.Replicas.Contains(id) || worker.IsRetired ? "" : HealthOf.Copy(snapshot, shard, id) switch
+        var copyNote = !shard.Bootstrapped || !shard.Replicas.Contains(id) || worker.IsRetired ? "" : snapshot.GetReplica(shard, worker).Copy switch
         {
             CopyHealth.Unverified => " Its copy is unverified and might lack vectors.",
             CopyHealth.Incomplete => " Its copy is incomplete: a scrub found missing vectors.",
@@ -72,9 +72,9 @@ public static class ShardExplainer
 
     private static string DescribeReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        var replicaHealth = HealthOf.Replica(snapshot, shard, worker);
-        var stoppedText = $"stopped running it {Wording.FormatDuration(snapshot.ClockUnixMs - worker.GetStoppedSinceUnixMs(shard.Id))} ago";
-        return (HealthOf.Worker(worker), replicaHealth) switch
+        var replica = snapshot.GetReplica(shard, worker);
+        var stoppedText = $"stopped running it {Wording.FormatDuration(snapshot.ClockUnixMs - replica.StoppedSinceUnixMs)} ago";
+        return (HealthOf.Worker(worker), replica.Health) switch
         {
             (WorkerHealth.Retired, _) => "is retired: its disk is lost",
             ((WorkerHealth.Silent or WorkerHealth.Down) and var health, _) =>
@@ -84,7 +84,7 @@ public static class ShardExplainer
             (_, ReplicaHealth.Stopped) => stoppedText,
             (_, ReplicaHealth.Dead) => stoppedText + ", so the replica is dead",
             (_, ReplicaHealth.Hung) => "sends heartbeats, but the replica is hung",
-            _ => "is " + HealthNames.Of(replicaHealth),
+            _ => "is " + HealthNames.Of(replica.Health),
         };
     }
 

@@ -66,7 +66,7 @@ internal static class WaitExplainer
             return cause + freezeOrPause;
         }
 
-        var repairUnixMs = HealthOf.GetDeathDeadlineUnixMs(snapshot, shard, worker);
+        var repairUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
         return cause + (repairUnixMs > snapshot.ClockUnixMs
                 ? $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}{(repairUnixMs == worker.MaintenanceUntilUnixMs ? ", when its maintenance ends" : "")}."
                 : $"Repair starts once the driver's current leader has not heard from it for {Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs)}.")

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -47,33 +48,24 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         ImmutableArray<Shard> heldShards = [.. WorkerCopies.GetShards(draft, worker)];
-        if ((FindWorkerChange(draft, worker) ?? FindShardChange(worker, heldShards)) is { } change)
+        if ((FindWorkerChange(draft, worker) ?? FindShardChange(draft, worker, heldShards)) is { } change)
         {
             return CommandOutcome.Rejected(RejectionReason.Outdated, change);
         }
 
         foreach (var shard in heldShards)
         {
-            if (shard.IsMarkedOn(WorkerId) || !(worker.IsSearchOnly || shard.IsCompleteOn(WorkerId)))
+            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { IsRecordedAsComplete: false, Worker.IsSearchOnly: false })
             {
                 var cleared = shard.WithMark(WorkerId, isMarked: false);
                 draft.Put(worker.IsSearchOnly ? cleared : cleared.WithCopyCompleteness(WorkerId, isComplete: true));
             }
         }
 
-        // If the worker has restarted, forget the applied indexes from before the restart. Store each shard's current
-        // index. After a future outage, the stored indexes are used to detect the writes that the worker missed.
-        draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : GetHighestAppliedIndexes(draft, worker) });
+        draft.Put(ReplicaIndexes.ResetToCurrent(draft, worker));
         draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);
     }
-
-    private static ImmutableArray<ReplicaIndex> GetHighestAppliedIndexes(PlacementDraft draft, Worker worker) =>
-    [
-        .. worker.Shards
-            .Select(id => new ReplicaIndex(id, CopyProof.GetHighestAppliedIndex(draft, draft.FindShard(id)!)))
-            .Where(index => index.Applied > 0),
-    ];
 
     // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or a
     // mark from another scrub.
@@ -94,7 +86,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         return history.Entries.FirstOrDefault()?.Revision <= Revision ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
     }
 
-    private CodedMessage? FindShardChange(Worker worker, ImmutableArray<Shard> heldShards)
+    private CodedMessage? FindShardChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
     {
         var epochs = new SortedDictionary<ulong, ulong>();
         foreach (var (id, epoch) in Shards)
@@ -107,7 +99,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             MessageCode? change = !epochs.TryGetValue(shard.Id, out var epoch) ? MessageCode.ConfirmedShardUnchecked
                 : epoch != shard.Epoch || shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing }
                     ? MessageCode.ConfirmedShardChanged
-                : worker.GetStoppedSinceUnixMs(shard.Id) != 0 || worker.IsHungOn(shard.Id) ? MessageCode.ConfirmedShardStopped
+                : draft.GetReplica(shard, worker) is { IsStopped: true } or { IsHung: true } ? MessageCode.ConfirmedShardStopped
                 : null;
             if (change is { } code)
             {

@@ -14,7 +14,7 @@ internal static class CopyMarks
     /// <summary>Returns the worker id of a shard's first marked replica; 0 for none.</summary>
     public static ulong FindMarkedReplica(Shard shard)
     {
-        foreach (var id in shard.MarkedCopies ?? [])
+        foreach (var id in shard.GetMarkedWorkerIds())
         {
             if (shard.Replicas.Contains(id))
             {
@@ -36,7 +36,7 @@ internal static class CopyMarks
             return true;
         }
 
-        foreach (var id in shard.IsMarkedOn(workerId) ? shard.Replicas : [])
+        foreach (var id in state.GetReplica(shard, workerId).IsMarked ? shard.Replicas : [])
         {
             if (state.IsComplete(shard, id) && state.FindWorker(id) is { IsRetired: false })
             {

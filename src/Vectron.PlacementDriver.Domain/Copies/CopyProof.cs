@@ -42,13 +42,6 @@ public static class CopyProof
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
 
     /// <summary>
-    /// Whether a replica was proven complete at some point and its disk still exists. The result does not depend on
-    /// worker restarts, on whether a scrub has marked the replica, or on <c>trust_replicas</c>.
-    /// </summary>
-    internal static bool WasProvenComplete(IPlacementState state, Shard shard, ulong workerId) =>
-        shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false };
-
-    /// <summary>
     /// The replica that search-only workers copy from. This is the leader, unless the leader is not proven complete and
     /// another replica is. The result must depend only on the shard and the feature level, because assignment lists are
     /// cached.
@@ -70,7 +63,7 @@ public static class CopyProof
 
         return shard.LeaderId;
 
-        bool CanBeSource(ulong id) => shard.IsCompleteOn(id) && !shard.IsMarkedOn(id);
+        bool CanBeSource(ulong id) => state.GetReplica(shard, id) is { IsRecordedAsComplete: true, IsMarked: false };
     }
 
     /// <summary>
@@ -78,25 +71,21 @@ public static class CopyProof
     /// updated shard.
     /// </summary>
     internal static Shard MarkCompleteIfProven(IPlacementState state, Shard shard, ulong workerId) =>
-        IsRequired(state) && !shard.IsCompleteOn(workerId) && HasProofOfCompleteness(state, shard, workerId)
+        IsRequired(state) && !state.GetReplica(shard, workerId).IsRecordedAsComplete && HasProofOfCompleteness(state, shard, workerId)
             ? shard.WithCopyCompleteness(workerId, isComplete: true) with { CopyFailedUnixMs = null }
             : shard;
 
     /// <summary>Whether the leader of a group sends all vectors to new members.</summary>
     internal static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
-        state.FindWorker(leaderId) is { HasFullSnapshots: true } && WasProvenComplete(state, shard, leaderId) && !shard.IsMarkedOn(leaderId);
+        state.GetReplica(shard, leaderId) is { Worker.HasFullSnapshots: true, WasComplete: true, IsMarked: false };
 
     /// <summary>The highest applied index that a replica of a shard has reported; 0 when none has.</summary>
     internal static ulong GetHighestAppliedIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
     {
         ulong highest = 0;
-        foreach (var id in shard.Replicas)
+        foreach (var replica in state.GetReplicas(shard))
         {
-            if (id != exceptId && state.FindWorker(id) is { } worker)
-            {
-                highest = Math.Max(highest, Math.Max(
-                    ReplicaIndexes.Find(worker.Indexes, shard.Id), ReplicaIndexes.Find(worker.EarlierIndexes, shard.Id)));
-            }
+            highest = replica.WorkerId == exceptId ? highest : Math.Max(highest, replica.HighestAppliedIndex);
         }
 
         return highest;
@@ -126,7 +115,8 @@ public static class CopyProof
         {
             if (shard.BootstrapMembers.Contains(id)
                 && state.IsLive(shard, id)
-                && state.FindWorker(id) is { Indexes: not null } worker
+                && state.FindWorker(id) is { } worker
+                && ReplicaIndexes.AreTracked(worker)
                 && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(state, shard) == 0)
                 && worker.RegisteredUnixMs <= collection.CreatedUnixMs)
             {
@@ -160,7 +150,7 @@ public static class CopyProof
             return false;
         }
 
-        var appliedIndex = ReplicaIndexes.Find(worker.Indexes, shard.Id);
+        var appliedIndex = state.GetReplica(shard, worker).AppliedIndex;
         return WasNeverWrittenTo(state, shard)
             || (worker.HasFullSnapshots && shard.Move is { SentVectors: true, TargetId: var target } && target == workerId)
             || ((appliedIndex == 0 || !MayNeedSnapshot(state, shard, workerId, appliedIndex))
@@ -170,7 +160,7 @@ public static class CopyProof
     // The vector count of an offline or hung replica is stale, so it proves nothing: a replica that started empty could
     // reach that count through new writes alone.
     private static bool IsLiveAndResponsive(IPlacementState state, Shard shard, ulong workerId) =>
-        state.IsLive(shard, workerId) && !state.FindWorker(workerId)!.IsHungOn(shard.Id);
+        state.GetReplica(shard, workerId) is { IsLive: true, IsHung: false };
 
     // Compares the worker's vector count with the counts of the complete replicas. If no replica is complete, every
     // replica must report a count, and the worker's count must be the highest.
@@ -181,7 +171,7 @@ public static class CopyProof
             return false;
         }
 
-        var hasNoCompleteReplica = !shard.Replicas.Any(shard.IsCompleteOn);
+        var hasNoCompleteReplica = !state.GetReplicas(shard).Any(replica => replica.IsRecordedAsComplete);
         var (comparedReplicas, replicasWithCount) = (0, 0);
         foreach (var id in shard.Replicas)
         {

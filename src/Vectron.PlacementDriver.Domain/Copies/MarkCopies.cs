@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -46,7 +47,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
         {
             if (draft.FindShard(id) is { Retiring: false } shard
                 && (worker.IsSearchOnly || shard.Replicas.Contains(WorkerId))
-                && !shard.IsMarkedOn(WorkerId))
+                && !draft.GetReplica(shard, worker).IsMarked)
             {
                 draft.Put(Mark(shard, VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null));
                 markedShardIds.Add(id);

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -27,16 +27,16 @@ public static class WorkerCopies
     /// setting. The result is false for a few seconds after the worker restarts.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker) =>
-        CopyProof.WasProvenComplete(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);
+        state.GetReplica(shard, worker) is { WasComplete: true, HasJustRestarted: false, IsMarked: false };
 
     /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>
-    public static string? FindObstacleToComparison(Shard shard, Worker worker) => worker switch
+    public static string? FindObstacleToComparison(in Replica replica) => replica switch
     {
-        { IsRetired: true } => "its disk is lost",
-        { Healthy: false } => "it sends no heartbeats",
-        { IsServing: false } => "it is starting",
-        _ when worker.GetStoppedSinceUnixMs(shard.Id) != 0 => "it does not run the shard",
-        _ when shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id => "it is still catching up",
+        { IsDiskLost: true } => "its disk is lost",
+        { Worker.Healthy: false } => "it sends no heartbeats",
+        { Worker.IsServing: false } => "it is starting",
+        { IsStopped: true } => "it does not run the shard",
+        { IsCatchingUp: true } => "it is still catching up",
         _ => null,
     };
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.SplitMerge;
@@ -96,7 +97,7 @@ public sealed record FreezeReview
     // Basic workers cannot report members. But their shards never move, so the members cannot have changed since the
     // backup.
     private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
-        shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.GetLeaderView(id) != 0);
+        state.GetReplicas(shard).All(replica => replica is { Worker.IsBasic: true, LeaderView: not 0 });
 
     // Whether every replica has had time to report since the freeze began. If so, and no leader has been reported, then
     // the shard has never elected a leader.

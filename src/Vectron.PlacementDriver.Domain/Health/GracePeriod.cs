@@ -27,7 +27,7 @@ internal static class GracePeriod
 
         // A replica that was already dead when an outage began gets no grace period. Otherwise a flapping member could
         // delay the repair forever.
-        var diedUnixMs = HealthOf.GetDeathDeadlineUnixMs(state, shard, deadWorker);
+        var diedUnixMs = state.GetReplica(shard, deadWorker).DeathDeadlineUnixMs;
         var endUnixMs = shard.Replicas
             .Select(id => !state.IsLive(shard, id) ? long.MaxValue
                 : state.FindWorker(id)!.LastReturn is { } lastReturn && lastReturn.SilentFromUnixMs < diedUnixMs ? lastReturn.GraceUntilUnixMs

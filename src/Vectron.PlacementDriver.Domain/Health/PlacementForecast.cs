@@ -1,8 +1,10 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -43,12 +45,11 @@ internal static class PlacementForecast
             _ = shard.Replicas.Length == shard.ReplicationFactor ? misreplicated.Remove(id) : misreplicated.Add(id);
             foreach (var worker in new[] { sourceId, targetId }.Select(workerId => workers.GetValueOrDefault(workerId)).OfType<Worker>())
             {
-                workers[worker.Id] = worker with
+                workers[worker.Id] = RunningReplicas.WithoutStoppedShard(worker, id) with
                 {
                     Shards = worker.Id == targetId ? worker.Shards.Add(id) : worker.Shards.Remove(id),
                     Load = GetLoadAfterAdding(worker, worker.Id == targetId ? bytes : -bytes),
                     MovingShards = worker.MovingShards.Remove(id),
-                    StoppedShards = worker.StoppedShards.RemoveAll(stopped => stopped.ShardId == id),
                 };
             }
         }

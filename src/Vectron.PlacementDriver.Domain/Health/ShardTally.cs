@@ -30,19 +30,14 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
     public static ShardTally Of(IPlacementState state, Shard shard)
     {
         var (live, usable, complete, unverified) = (0, 0, 0, 0);
-        foreach (var id in shard.Replicas)
+        foreach (var replica in state.GetReplicas(shard))
         {
-            if (id == FindPendingMember(shard))
+            if (replica.WorkerId == FindPendingMember(shard))
             {
                 continue;
             }
 
-            var worker = state.FindWorker(id);
-            var (replicaHealth, copyHealth) = (HealthOf.Replica(state, shard, worker), HealthOf.Copy(state, shard, worker));
-
-            // The replicas of a new shard count as live, because their workers will start them after the next
-            // heartbeat.
-            replicaHealth = replicaHealth == ReplicaHealth.Stopped && !shard.Bootstrapped ? ReplicaHealth.Live : replicaHealth;
+            var (replicaHealth, copyHealth) = (replica.IsDead ? ReplicaHealth.Dead : replica.ExpectedHealth, replica.Copy);
             live += replicaHealth.Allows(Permission.Vote) ? 1 : 0;
             usable += replicaHealth.Allows(Permission.Redundancy) && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             complete += replicaHealth.Allows(Permission.Vote) && replicaHealth != ReplicaHealth.CatchingUp && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;

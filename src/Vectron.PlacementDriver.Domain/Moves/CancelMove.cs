@@ -71,6 +71,6 @@ public sealed record CancelMove(ulong ShardId) : Command
     };
 
     private static bool WouldLoseBetterCopy(PlacementDraft draft, Shard shard, ShardMove move) =>
-        HealthOf.Copy(draft, shard, move.TargetId).Allows(Permission.Redundancy)
-        && !(draft.IsLive(shard, move.SourceId) && HealthOf.Copy(draft, shard, move.SourceId).Allows(Permission.Redundancy));
+        draft.GetReplica(shard, move.TargetId).Copy.Allows(Permission.Redundancy)
+        && !(draft.IsLive(shard, move.SourceId) && draft.GetReplica(shard, move.SourceId).Copy.Allows(Permission.Redundancy));
 }

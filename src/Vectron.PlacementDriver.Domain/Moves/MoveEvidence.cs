@@ -57,7 +57,7 @@ internal static class MoveEvidence
 
     private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
     {
-        var isLeader = shard.LeaderId == worker.Id && shard.GetLeaderView(worker.Id) == worker.Id;
+        var isLeader = shard.LeaderId == worker.Id && draft.GetReplica(shard, worker).ClaimsToLead;
         if (isLeader && report.Membership is { } membership && ConfirmsCurrentMembers(shard, worker.Id, membership))
         {
             ApplyMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);

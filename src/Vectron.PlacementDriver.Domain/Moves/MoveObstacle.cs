@@ -56,13 +56,11 @@ public static class MoveObstacle
 
     private static ulong FindLivenessWitness(IPlacementState state, Shard shard, ulong workerId)
     {
-        foreach (var replicaId in shard.Replicas)
+        foreach (var replica in state.GetReplicas(shard))
         {
-            if (replicaId != workerId
-                && state.IsLive(shard, replicaId)
-                && shard.GetLeaderView(replicaId) == workerId)
+            if (replica.WorkerId != workerId && replica.IsLive && replica.LeaderView == workerId)
             {
-                return replicaId;
+                return replica.WorkerId;
             }
         }
 

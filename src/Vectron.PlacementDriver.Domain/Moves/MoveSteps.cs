@@ -46,12 +46,8 @@ internal static class MoveSteps
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
-    /// <remarks>
-    /// Also adds an entry to <see cref="Shard.LeaderViews"/>, which records the leader that each replica reported.
-    /// </remarks>
-    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, shard with
+    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, ShardLeadership.AddView(shard) with
     {
-        LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.Add(0),
         Move = draft.FeatureLevel < FeatureLevels.CompleteCopies
             ? shard.Move
             : shard.Move! with
@@ -67,13 +63,7 @@ internal static class MoveSteps
     public static void RemoveSource(PlacementDraft draft, Shard shard)
     {
         var sourceId = shard.Move!.SourceId;
-        var position = shard.Replicas.IndexOf(sourceId);
-        var leaderViews = shard.LeaderViews;
-        ChangeMembership(draft, shard.WithMark(sourceId, isMarked: false) with
-        {
-            LeaderViews = leaderViews.IsEmpty ? [] : leaderViews.RemoveAt(position).Add(leaderViews[position]),
-            CompleteCopies = shard.CompleteCopies?.Remove(sourceId),
-        }, shard.Replicas.RemoveAt(position), MovePhase.Removing);
+        ChangeMembership(draft, ShardLeadership.MoveViewToEnd(shard, sourceId).WithoutCopy(sourceId), shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
 
     /// <summary>
@@ -97,9 +87,8 @@ internal static class MoveSteps
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var withoutSource = RecordFormerHost(draft, shard, move.SourceId, wasMember: true) with
+        var withoutSource = RecordFormerHost(draft, ShardLeadership.RemoveLeavingView(shard), move.SourceId, wasMember: true) with
         {
-            LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.RemoveAt(shard.Replicas.Length),
             // Forget the earlier memberships.
             Move = move with { Earlier = [] },
         };

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -87,7 +86,7 @@ public static class MoveTimeouts
 
         return move.Phase == MovePhase.Adding
             ? new MoveVerdict(MoveAction.RollBack, MessageCode.MemberNotReported.With(move.TargetId, move.Attempts))
-            : state.FindWorker(move.TargetId)!.IsHungOn(shard.Id) && CanAnotherWorkerJoin(state, shard)
+            : state.GetReplica(shard, move.TargetId).IsHung && CanAnotherWorkerJoin(state, shard)
                 ? new MoveVerdict(MoveAction.RollBack, MessageCode.TargetHangs.With(move.TargetId))
                 : RetryIfOverdue(move, nowUnixMs);
     }
@@ -147,7 +146,7 @@ public static class MoveTimeouts
         // Do not roll back a new replica that was complete before its worker restarted. It will be checked again soon,
         // and a removed member cannot rejoin.
         return nowUnixMs >= move.DeadlineUnixMs
-            && !CopyProof.WasProvenComplete(state, shard, move.TargetId)
+            && !state.GetReplica(shard, move.TargetId).WasComplete
             && CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle
             ? new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, copyObstacle)
             : RetryIfOverdue(move, nowUnixMs);

@@ -80,7 +80,7 @@ internal static class CopyRule
     /// Whether the move's new replica caught up but could not be proven complete. Called when the move is rolled back.
     /// </summary>
     public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
-        CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !shard.IsCompleteOn(move.TargetId);
+        CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !state.GetReplica(shard, move.TargetId).IsRecordedAsComplete;
 
     private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
         (kind is MoveKind.Repair or MoveKind.Trim && IsSafeToRemove(state, shard, sourceId))
@@ -100,15 +100,15 @@ internal static class CopyRule
         }
 
         return state.FindWorker(workerId) is not { IsRetired: false }
-            || (otherCompleteCount > 0 && !CopyProof.WasProvenComplete(state, shard, workerId) && !IsOfflineInitialMember(state, shard, workerId))
+            || (otherCompleteCount > 0 && !state.GetReplica(shard, workerId).WasComplete && !IsOfflineInitialMember(state, shard, workerId))
             || otherCompleteCount >= shard.ReplicationFactor;
     }
 
     // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new
     // replica must copy from it.
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
-        && CopyProof.WasProvenComplete(state, shard, workerId)
-        && !shard.Replicas.Any(id => id != workerId && CopyProof.WasProvenComplete(state, shard, id))
+        && state.GetReplica(shard, workerId).WasComplete
+        && !state.GetReplicas(shard).Any(other => other.WasComplete, exceptId: workerId)
         && !(CopyProof.GetHighestAppliedIndex(state, shard) is > 0 and < CopyProof.CompactionStartIndex)
         && !CopyProof.WasNeverWrittenTo(state, shard);
 

@@ -84,8 +84,6 @@ public static class LeaderPlanner
         }
     }
 
-    // A worker's EarlierIndexes is set after a restart, until the driver knows whether its replicas can catch up. Such
-    // a worker is not chosen.
     private static ulong FindNextLeader(
         PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
     {
@@ -95,7 +93,7 @@ public static class LeaderPlanner
         {
             if (replicaId != shard.LeaderId
                 && CanLead(snapshot, shard, replicaId)
-                && snapshot.Workers[replicaId] is { IsDraining: false, IsInMaintenance: false, EarlierIndexes: null }
+                && snapshot.Workers[replicaId] is { IsDraining: false, IsInMaintenance: false, HasJustRestarted: false }
                 && (mustStepDown || leaderLoads.GetValueOrDefault(replicaId) + minLoadGap < leaderLoads.GetValueOrDefault(shard.LeaderId))
                 && (nextLeaderId == 0 || leaderLoads.GetValueOrDefault(replicaId) < leaderLoads.GetValueOrDefault(nextLeaderId)))
             {
@@ -107,13 +105,13 @@ public static class LeaderPlanner
     }
 
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        HealthOf.Replica(snapshot, shard, workerId).Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
+        snapshot.GetReplica(shard, workerId).Health.Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
 
     // A leader sends its data to members that are far behind. So a replica that might be empty should not lead,
     // unless all the other replicas might be empty too.
     private static bool HasDataToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        HealthOf.Copy(snapshot, shard, workerId).Allows(Permission.Lead)
-        || !shard.Replicas.Any(id => HealthOf.Copy(snapshot, shard, id).Allows(Permission.Lead));
+        snapshot.GetReplica(shard, workerId).Copy.Allows(Permission.Lead)
+        || !snapshot.GetReplicas(shard).Any(replica => replica.Copy.Allows(Permission.Lead));
 
     // Sums the loads as if every preferred leader had already taken over.
     private static SortedDictionary<ulong, long> SumLeaderLoads(PlacementSnapshot snapshot, LoadMap shardLoads)

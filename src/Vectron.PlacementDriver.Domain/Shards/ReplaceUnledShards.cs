@@ -59,7 +59,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
 
         // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
         // fail again.
-        var workersWithoutFailure = suitableWorkers.RemoveAll(worker => ShardBootstrap.HasMissedStartDeadline(draft, oldShard.Id, worker));
+        var workersWithoutFailure = suitableWorkers.RemoveAll(worker => ShardBootstrap.HasMissedStartDeadline(draft, oldShard, worker));
         var workers = workersWithoutFailure.Length >= oldShard.ReplicationFactor ? workersWithoutFailure : suitableWorkers;
         workers = FrequentRestartDecider.PreferStableWorkers(draft, workers, oldShard.ReplicationFactor);
         var placement = ReplicaPlacer.Place(

@@ -228,38 +228,4 @@ public sealed record Shard
 
     /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
     internal bool WasMember(ulong workerId) => FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
-
-    /// <summary>Whether the replica on a worker was proven to hold all vectors.</summary>
-    internal bool IsCompleteOn(ulong workerId) => (CompleteCopies ?? BootstrapMembers).Contains(workerId);
-
-    /// <summary>Returns the shard with the given worker's replica recorded as complete or incomplete.</summary>
-    internal Shard WithCopyCompleteness(ulong workerId, bool isComplete) => this with
-    {
-        CompleteCopies =
-        [
-            .. Replicas.Where(id => id == workerId ? isComplete : IsCompleteOn(id)).Order(),
-        ],
-    };
-
-    /// <summary>Whether a scrub found that the copy on a worker lacks vectors.</summary>
-    public bool IsMarkedOn(ulong workerId) => MarkedCopies?.Contains(workerId) == true;
-
-    /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
-    internal Shard WithMark(ulong workerId, bool isMarked, string? missingVectorId = null)
-    {
-        var otherMarkedIds = (MarkedCopies ?? []).Remove(workerId);
-        var otherMissingVectors = (MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
-        return this with
-        {
-            MarkedCopies = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds.IsEmpty ? null : otherMarkedIds,
-            MissingVectors = missingVectorId is not null ? otherMissingVectors.Add(new(workerId, missingVectorId)) : otherMissingVectors.IsEmpty ? null : otherMissingVectors,
-        };
-    }
-
-    /// <summary>The leader that a member reported in the last heartbeat; 0 for none.</summary>
-    public ulong GetLeaderView(ulong workerId)
-    {
-        var position = LeaderViews.IsEmpty ? -1 : IndexOfMember(workerId);
-        return position < 0 ? 0 : LeaderViews[position];
-    }
 }

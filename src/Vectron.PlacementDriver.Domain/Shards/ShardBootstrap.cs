@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -55,7 +56,7 @@ public static class ShardBootstrap
         var aliveCount = 0;
         foreach (var member in shard.BootstrapMembers)
         {
-            aliveCount += state.FindWorker(member) is { IsDown: false } worker && !HasMissedStartDeadline(state, shard.Id, worker) ? 1 : 0;
+            aliveCount += state.FindWorker(member) is { IsDown: false } worker && !HasMissedStartDeadline(state, shard, worker) ? 1 : 0;
         }
 
         var majority = (shard.BootstrapMembers.Length / 2) + 1;
@@ -67,9 +68,9 @@ public static class ShardBootstrap
     }
 
     /// <summary>Whether a worker has run out of time to start a shard.</summary>
-    internal static bool HasMissedStartDeadline(IPlacementState state, ulong shardId, Worker worker) =>
+    internal static bool HasMissedStartDeadline(IPlacementState state, Shard shard, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.InitialMemberStartDeadline
-        && worker.GetStoppedSinceUnixMs(shardId) is var stoppedSinceUnixMs and not 0
+        && state.GetReplica(shard, worker).StoppedSinceUnixMs is var stoppedSinceUnixMs and not 0
         && worker.LastHeartbeatUnixMs - stoppedSinceUnixMs >= StartTimeoutFactor * state.Settings.DownAfterMs;
 
     /// <summary>Records which shards a worker has started. Covers only shards that have never had a leader.</summary>

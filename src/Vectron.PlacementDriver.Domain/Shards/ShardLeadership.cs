@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
@@ -69,10 +70,24 @@ internal static class ShardLeadership
         }
     }
 
+    /// <summary>Makes room for the view of a replica that is about to be added.</summary>
+    public static Shard AddView(Shard shard) => shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.Add(0) };
+
+    /// <summary>Moves the view of a replica that is about to be removed to the end, where a leaving member's view is.</summary>
+    public static Shard MoveViewToEnd(Shard shard, ulong workerId)
+    {
+        var (views, position) = (shard.LeaderViews, shard.Replicas.IndexOf(workerId));
+        return views.IsEmpty ? shard : shard with { LeaderViews = views.RemoveAt(position).Add(views[position]) };
+    }
+
+    /// <summary>Drops the view of the leaving member.</summary>
+    public static Shard RemoveLeavingView(Shard shard) =>
+        shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.RemoveAt(shard.Replicas.Length) };
+
     private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId) =>
         shard.LeaderId == 0
         || HasMajority(shard.LeaderViews, candidateId)
-        || (ReportsItselfAsLeader(shard, candidateId) && !IsCurrentLeaderStillActive(draft, shard));
+        || (draft.GetReplica(shard, candidateId).ClaimsToLead && !IsCurrentLeaderStillActive(draft, shard));
 
     private static bool HasMajority(ImmutableArray<ulong> views, ulong candidateId)
     {
@@ -86,7 +101,5 @@ internal static class ShardLeadership
     }
 
     private static bool IsCurrentLeaderStillActive(PlacementDraft draft, Shard shard) =>
-        ReportsItselfAsLeader(shard, shard.LeaderId) && draft.FindWorker(shard.LeaderId) is { Healthy: true };
-
-    private static bool ReportsItselfAsLeader(Shard shard, ulong workerId) => shard.GetLeaderView(workerId) == workerId;
+        draft.GetReplica(shard, shard.LeaderId) is { ClaimsToLead: true, Worker.Healthy: true };
 }

@@ -50,7 +50,7 @@ public static class ShardRouter
         var leader = shard.LeaderId == 0 ? null : replicas.FirstOrDefault(worker => worker.Id == shard.LeaderId) ?? replicas.FirstOrDefault();
         var routedShard = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
         var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id)
-            .Where(worker => worker is { IsServing: true, MayBeStoppedForMaintenance: false } && !shard.IsMarkedOn(worker.Id));
+            .Where(worker => worker is { IsServing: true, MayBeStoppedForMaintenance: false } && !snapshot.GetReplica(shard, worker).IsMarked);
 
         // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
         // epoch.
@@ -101,28 +101,22 @@ public static class ShardRouter
     }
 
     private static (RouteTier Tier, bool MayBeStopped) GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
-        (GetTier(snapshot, shard, worker), worker.MayBeStoppedForMaintenance);
+        (GetTier(snapshot.GetReplica(shard, worker)), worker.MayBeStoppedForMaintenance);
 
-    private static RouteTier GetTier(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    private static RouteTier GetTier(in Replica replica)
     {
-        var copyHealth = HealthOf.Copy(snapshot, shard, worker);
-        var replicaHealth = worker.IsServing && IsRunning(shard, worker) ? HealthOf.RunningReplica(shard, worker) : ReplicaHealth.Silent;
+        var (replicaHealth, copyHealth) = (replica.ExpectedHealth, replica.Copy);
         return (replicaHealth, MayBeComplete: copyHealth.Allows(Permission.Redundancy)) switch
         {
             _ when replicaHealth.Allows(Permission.Route) && copyHealth.Allows(Permission.Route) => RouteTier.Complete,
             (ReplicaHealth.Live, true) => RouteTier.Restarted,
             (ReplicaHealth.Hung, true) => RouteTier.Hung,
-            (ReplicaHealth.Silent, true) => RouteTier.Silent,
+            (ReplicaHealth.Silent or ReplicaHealth.Stopped or ReplicaHealth.Dead, true) => RouteTier.Silent,
             (ReplicaHealth.Live, false) => RouteTier.Incomplete,
             (ReplicaHealth.Hung or ReplicaHealth.CatchingUp, _) => RouteTier.Lagging,
             _ => RouteTier.Unusable,
         };
     }
-
-    // A new shard counts as running on all its initial members, because they are about to start it. A leader always
-    // runs its shard.
-    private static bool IsRunning(Shard shard, Worker worker) =>
-        !shard.Bootstrapped || worker.GetStoppedSinceUnixMs(shard.Id) == 0 || shard.GetLeaderView(worker.Id) == worker.Id;
 
     // Returns the previous membership if the worker has not learned of the latest change yet. The worker will learn of
     // the change with its next heartbeat.

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
@@ -33,11 +34,10 @@ internal static class CompletedReshapes
     private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
         reshape.Successors.All(id => state.FindShard(id) is { Reported: not null })
         && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin
-            && origin.Replicas.All(workerId => state.FindWorker(workerId) is { } worker && HasDropped(worker, origin, freeze)));
+            && state.GetReplicas(origin).All(replica => HasDropped(replica, freeze)));
 
-    private static bool HasDropped(Worker worker, Shard origin, ClusterFreeze freeze) =>
-        worker.IsServing
+    private static bool HasDropped(in Replica replica, ClusterFreeze freeze) =>
+        replica is { IsStopped: true, Worker: { IsServing: true } worker }
         && worker.LastHeartbeatUnixMs > freeze.SinceUnixMs
-        && worker.GetStoppedSinceUnixMs(origin.Id) != 0
-        && worker.StoppedShards.Length < worker.Shards.Count;
+        && RunningReplicas.GetStoppedShardIds(worker).Count() < worker.Shards.Count;
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
@@ -53,7 +54,7 @@ internal static class ReshapeEvidence
             if (!readyIds.Contains(id)
                 && draft.FindShard(id) is { } successor
                 && successor.LeaderId == worker.Id
-                && successor.GetLeaderView(worker.Id) == worker.Id
+                && draft.GetReplica(successor, worker).ClaimsToLead
                 && reshape.Origins.All(origin => IsPhaseComplete(draft, reshape, reports, id, origin)))
             {
                 readyIds = readyIds.Add(id);

@@ -37,7 +37,7 @@ public static class ReshapeReview
                     return MessageCode.ReplicaOfShardDied.With(id, workerId);
                 }
 
-                if (state.FindShard(id)!.IsMarkedOn(workerId))
+                if (state.GetReplica(state.FindShard(id)!, workerId).IsMarked)
                 {
                     return MessageCode.ReplicaMightLackVectors.With(workerId, id);
                 }
@@ -52,6 +52,5 @@ public static class ReshapeReview
 
     private static bool HasLeader(IPlacementState state, ulong shardId) =>
         state.FindShard(shardId) is { LeaderId: not 0 } shard
-        && state.FindWorker(shard.LeaderId) is { IsServing: true }
-        && shard.GetLeaderView(shard.LeaderId) == shard.LeaderId;
+        && state.GetReplica(shard, shard.LeaderId) is { Worker.IsServing: true, ClaimsToLead: true };
 }

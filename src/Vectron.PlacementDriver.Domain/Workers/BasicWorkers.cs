@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
@@ -61,7 +62,7 @@ internal static class BasicWorkers
         worker.Resources is not (0, 0, 0)
         || worker.Location is not ("", "", "")
         || worker.DataIncarnation.Length > 0
-        || worker.Indexes is { IsEmpty: false }
+        || ReplicaIndexes.AreReported(worker)
         || HasExtendedFields(worker.Load);
 
     private static bool HasExtendedFields(WorkerLoad load) =>

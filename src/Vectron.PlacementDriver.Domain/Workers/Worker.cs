@@ -235,14 +235,22 @@ public sealed record Worker
     [JsonIgnore]
     public bool HasFullSnapshots => Capabilities.Contains(WorkerCapability.FullSnapshots);
 
+    /// <summary>Whether some of the worker's replicas do not respond, although it sends heartbeats.</summary>
+    [JsonIgnore]
+    public bool HasHungReplicas => HungShards is not null;
+
+    /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
+    [JsonIgnore]
+    public bool HasJustRestarted => EarlierIndexes is not null;
+
     /// <summary>Whether, at the given time, the worker gets no new replicas because it keeps restarting.</summary>
     public bool IsUnstableAt(long unixMs) => LastReturn?.UnsteadyUntilUnixMs > unixMs;
 
     /// <summary>How many vectors the worker's replica of a shard holds; null when not reported.</summary>
     public long? CountVectors(ulong shardId) => IShardKeyed.Find(ShardLoads.AsSpan(), shardId)?.Vectors;
 
-    /// <summary>Whether the worker's replica of a shard has stopped responding while heartbeats continue.</summary>
-    internal bool IsHungOn(ulong shardId) => HungShards?.Contains(shardId) == true;
+    /// <summary>The shards whose replicas on this worker are hung, ascending.</summary>
+    public ImmutableSortedSet<ulong> GetHungShardIds() => HungShards ?? [];
 
     /// <summary>
     /// Returns the time at which the given assigned shard was first missing from the running shards in the worker's

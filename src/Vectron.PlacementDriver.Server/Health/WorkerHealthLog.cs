@@ -39,7 +39,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     {
         WorkerHealth.Silent or WorkerHealth.Down => $"no heartbeat for {Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs) / 1000} s",
         WorkerHealth.Retired => "its disk was lost or replaced",
-        WorkerHealth.Impaired when worker.HungShards is { } hungShards => $"it has hung replicas ({hungShards.Count} of {worker.Shards.Count})",
+        WorkerHealth.Impaired when worker.GetHungShardIds() is { IsEmpty: false } hungShards => $"it has hung replicas ({hungShards.Count} of {worker.Shards.Count})",
         WorkerHealth.Impaired => "its data does not match the driver's state, so it gets empty assignment lists",
         _ => "",
     };

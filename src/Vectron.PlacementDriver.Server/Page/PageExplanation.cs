@@ -34,7 +34,7 @@ internal sealed record PageExplanation(
             Summarize(shard, ShardTally.Of(state, shard)),
             explanation.Sentences,
             [.. explanation.Decisions.Select(PageDecision.Of)],
-            [.. shard.Replicas.Select((workerId, i) => DescribeReplica(state, shard, workerId, i))]);
+            [.. shard.Replicas.Select(workerId => DescribeReplica(state, shard, workerId))]);
     }
 
     private static string Summarize(Shard shard, ShardTally replicaCounts) => shard.Retiring
@@ -47,18 +47,19 @@ internal sealed record PageExplanation(
             _ => "Unavailable: no replica is live.",
         };
 
-    private static PageReplica DescribeReplica(PlacementSnapshot state, Shard shard, ulong workerId, int replicaIndex)
+    private static PageReplica DescribeReplica(PlacementSnapshot state, Shard shard, ulong workerId)
     {
-        var worker = state.Workers.GetValueOrDefault(workerId);
+        var replica = state.GetReplica(shard, workerId);
+        var worker = replica.Worker;
         var locationText = worker?.Location is { } location ? string.Join(" / ", new[] { location.Region, location.Zone, location.Rack }.Where(part => part.Length > 0)) : "";
         return new PageReplica(
             workerId,
             worker?.GrpcAddress ?? "",
             locationText,
-            HealthNames.Of(HealthOf.Replica(state, shard, workerId)),
-            HealthNames.Of(HealthOf.Copy(state, shard, workerId)),
+            HealthNames.Of(replica.Health),
+            HealthNames.Of(replica.Copy),
             workerId == shard.LeaderId,
-            replicaIndex < shard.LeaderViews.Length ? shard.LeaderViews[replicaIndex] : 0,
-            shard.BootstrapMembers.Contains(workerId));
+            replica.LeaderView,
+            replica.IsInitialMember);
     }
 }

@@ -71,5 +71,5 @@ internal sealed record PageWorker(
         worker.Shards.Count,
         worker.StrangeShardId,
         worker.ShowsLaterState == true,
-        worker.HungShards?.Count ?? 0);
+        worker.GetHungShardIds().Count);
 }

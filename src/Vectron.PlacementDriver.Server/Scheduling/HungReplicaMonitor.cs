@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
@@ -78,7 +79,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
             if (worker.Id % WorkerGroupCount == currentWorkerGroup && worker is { Healthy: true, IsSearchOnly: false })
             {
                 var hungShardIds = ImmutableArray.CreateRange(worker.Shards.Where(id => IsHung(state, worker, id)));
-                if (!hungShardIds.AsSpan().SequenceEqual([.. worker.HungShards ?? []]))
+                if (!hungShardIds.AsSpan().SequenceEqual([.. worker.GetHungShardIds()]))
                 {
                     findings.Add(new HungReplicas(worker.Id, hungShardIds));
                 }
@@ -106,7 +107,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
             return false;
         }
 
-        var isAlreadyHung = worker.HungShards?.Contains(shardId) == true;
+        var isAlreadyHung = state.GetReplica(shard, worker).IsHung;
         var stallMs = LeaderStallMs;
 
         // A value that changes when the replica makes progress: a follower's applied index, or the time of a leader's

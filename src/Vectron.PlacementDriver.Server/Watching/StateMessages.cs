@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Peers;
@@ -47,7 +48,7 @@ internal static class StateMessages
 
         // Whether the worker reports a state newer than the driver's.
         view.ShowsLaterState = worker.ShowsLaterState == true;
-        view.HungShards.AddRange(worker.HungShards ?? []);
+        view.HungShards.AddRange(worker.GetHungShardIds());
         view.LastHeartbeatUnixMs = worker.LastHeartbeatUnixMs;
         view.Load = new WorkerLoadView
         {
@@ -92,7 +93,7 @@ internal static class StateMessages
         view.Retiring = shard.Retiring;
         view.Forming = shard.IsForming;
         view.PlacementReason = shard.PlacementReason;
-        view.MarkedWorkerIds.AddRange(shard.MarkedCopies ?? []);
+        view.MarkedWorkerIds.AddRange(shard.GetMarkedWorkerIds());
         view.Move = shard.Move is { } move ? Of(move) : null;
         return view;
     }

@@ -103,7 +103,7 @@ public sealed class ConfirmCopiesTests
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
         outcome.Message.ToString().Should().Contain(expectedReason);
-        fixture.Shard.IsMarkedOn(3).Should().BeTrue();
+        fixture.State.GetReplica(fixture.Shard, 3).IsMarked.Should().BeTrue();
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
@@ -45,8 +46,8 @@ public sealed class HealthReportTests
 
         (WorkerHealth, ReplicaHealth, CopyHealth, ShardHealth) GetStatuses() => (
             HealthOf.Worker(fleet.Cluster.Worker(3)),
-            HealthOf.Replica(fleet.State, fleet.Cluster.Shard(1), 3),
-            HealthOf.Copy(fleet.State, fleet.Cluster.Shard(1), 3),
+            fleet.State.GetReplica(fleet.Cluster.Shard(1), 3).Health,
+            fleet.State.GetReplica(fleet.Cluster.Shard(1), 3).Copy,
             ShardTally.Of(fleet.State, fleet.Cluster.Shard(1)).Health);
     }
 

@@ -1,4 +1,5 @@
 using CsCheck;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -57,7 +58,7 @@ public sealed class SteadyHeartbeatPropertyTests
             : baseHeartbeat with
             {
                 Load = WorkerLoad.None with { VectorCount = variant },
-                Leaders = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLeaderReport(shard, state.Shards[shard].GetLeaderView(id)))],
+                Leaders = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLeaderReport(shard, state.GetReplica(state.Shards[shard], id).LeaderView))],
                 Memberships = [],
                 ShardLoads = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLoad(shard, variant, 1_000))],
             };

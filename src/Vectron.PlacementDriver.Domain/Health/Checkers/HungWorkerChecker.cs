@@ -10,7 +10,7 @@ internal sealed class HungWorkerChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
-    public override Violation? Check(HealthContext context, Worker worker) => worker.HungShards is { } hungShardIds
+    public override Violation? Check(HealthContext context, Worker worker) => worker.GetHungShardIds() is { IsEmpty: false } hungShardIds
         ? new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it sends heartbeats, but does not serve {Wording.FormatShards(hungShardIds)}",

@@ -15,7 +15,7 @@ internal sealed class LeaderChecker : ShardChecker
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.Shard.LeaderId == 0
             ? "no leader yet"
-            : InvariantText.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(HealthOf.Replica(snapshot, tally.Shard, tally.Shard.LeaderId))}");
+            : InvariantText.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(snapshot.GetReplica(tally.Shard, tally.Shard.LeaderId).Health)}");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -16,10 +17,10 @@ internal sealed class MarkedCopyChecker : ShardChecker
 
     /// <summary>The workers that hold a marked copy of a shard, sorted by id.</summary>
     public static ulong[] FindWorkersWithMarkedCopy(PlacementSnapshot snapshot, Shard shard) =>
-        [.. (shard.MarkedCopies ?? []).Where(id => shard.Replicas.Contains(id) || snapshot.SearchOnlyWorkerIds.Contains(id))];
+        [.. shard.GetMarkedWorkerIds().Where(id => shard.Replicas.Contains(id) || snapshot.SearchOnlyWorkerIds.Contains(id))];
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Shard.MarkedCopies is not null && FindWorkersWithMarkedCopy(context.Snapshot, tally.Shard).Length > 0;
+        !tally.Shard.GetMarkedWorkerIds().IsEmpty && FindWorkersWithMarkedCopy(context.Snapshot, tally.Shard).Length > 0;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"incomplete copy on {Wording.FormatWorkers(FindWorkersWithMarkedCopy(snapshot, tally.Shard))}";
 
@@ -27,7 +28,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
     {
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
         var workers = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersWithMarkedCopy(context.Snapshot, shard)));
-        ulong[] fullyMarkedShardIds = [.. shards.Where(shard => shard.Replicas.All(shard.IsMarkedOn)).Select(shard => shard.Id)];
+        ulong[] fullyMarkedShardIds = [.. shards.Where(shard => context.Snapshot.GetReplicas(shard).All(replica => replica.IsMarked)).Select(shard => shard.Id)];
         return new Violation(
             Severity.Error,
             $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} vectors on {Wording.FormatWorkers(workers)}"

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -32,9 +33,9 @@ internal sealed class RedundancyChecker : ShardChecker
         var shard = tally.Shard;
         string[] notLive =
         [
-            .. shard.Replicas.Select(id => (Id: id, Health: HealthOf.Replica(snapshot, shard, id)))
+            .. snapshot.GetReplicas(shard)
                 .Where(replica => replica.Health != ReplicaHealth.Live)
-                .Select(replica => InvariantText.Of($"{HealthNames.Of(replica.Health)} on worker {replica.Id}")),
+                .Select(replica => InvariantText.Of($"{HealthNames.Of(replica.Health)} on worker {replica.WorkerId}")),
         ];
         return tally.Describe() + (notLive.Length == 0 ? "" : $" ({string.Join(", ", notLive)})");
     }
@@ -61,7 +62,7 @@ internal sealed class RedundancyChecker : ShardChecker
         var shardsByUrgency = new SortedSet<(bool HasNoDeadReplica, int LiveCount, ulong ShardId)>();
         foreach (var worker in snapshot.Workers.Values)
         {
-            foreach (var id in worker.IsDown ? worker.Shards : worker.StoppedShards.Select(stopped => stopped.ShardId))
+            foreach (var id in worker.IsDown ? worker.Shards : RunningReplicas.GetStoppedShardIds(worker))
             {
                 if (snapshot.FindShard(id) is { } shard && shard.Replicas.Contains(worker.Id) && snapshot.IsDead(shard, worker.Id))
                 {

@@ -42,7 +42,7 @@ internal sealed class SurplusChecker : ShardChecker
         var snapshot = planning.Snapshot;
         var rules = snapshot.FindCollection(shard.Collection)?.Placement;
         return shard.Replicas.Select(id => snapshot.Workers[id]).MaxBy(worker => (
-            HealthOf.Copy(snapshot, shard, worker).Allows(Permission.Remove),
+            snapshot.GetReplica(shard, worker).Copy.Allows(Permission.Remove),
             worker.IsDraining,
             rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),

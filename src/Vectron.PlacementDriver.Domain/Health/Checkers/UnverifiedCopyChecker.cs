@@ -33,5 +33,5 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
     }
 
     private static ulong[] FindWorkersWithUnverifiedCopy(PlacementSnapshot snapshot, Shard shard) =>
-        [.. shard.Replicas.Where(id => HealthOf.Copy(snapshot, shard, id) == CopyHealth.Unverified)];
+        [.. shard.Replicas.Where(id => snapshot.GetReplica(shard, id).Copy == CopyHealth.Unverified)];
 }

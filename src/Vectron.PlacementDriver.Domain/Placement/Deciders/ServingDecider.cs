@@ -13,11 +13,11 @@ internal sealed class ServingDecider : IDecider
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request) =>
-        request.Worker.HungShards is null ? Verdict.Yes : Verdict.No;
+        request.Worker.HasHungReplicas ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>
-        request.Worker.HungShards is { } hungShardIds
+        request.Worker.GetHungShardIds() is { IsEmpty: false } hungShardIds
             ? MessageCode.DeciderHanging.With(request.Worker.Id, hungShardIds.Count, hungShardIds[0])
             : MessageCode.DeciderServing.With(request.Worker.Id);
 }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -20,7 +21,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <item>The worker is starting, silent or in maintenance.</item>
 /// <item>The worker reports state that the driver does not know about.</item>
 /// <item>One of the worker's shards is moving, splitting, retiring or leaderless.</item>
-/// <item>A replica of one of those shards is not proven complete, or may be cut off from its Raft group.</item>
+/// <item>A replica of one of those shards may lack vectors, or may be cut off from its Raft group.</item>
 /// </list>
 /// </remarks>
 public static class SteadyHeartbeat
@@ -64,19 +65,19 @@ public static class SteadyHeartbeat
                 IsRetired: false,
                 AreAssignmentsWithheld: false,
                 IsInMaintenance: false,
-                StoppedShards.IsEmpty: true,
                 MovingShards.IsEmpty: true,
                 RetiringShards.IsEmpty: true,
-                Indexes: not null,
-                EarlierIndexes: null,
-            })
+                HasJustRestarted: false,
+            }
+            || !RunningReplicas.RunsAllShards(worker)
+            || !ReplicaIndexes.AreTracked(worker))
         {
             return false;
         }
 
         foreach (var id in worker.Shards)
         {
-            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard || !AreReplicasProvenComplete(state, shard))
+            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard || !AreReplicasComplete(state, shard))
             {
                 return false;
             }
@@ -85,12 +86,12 @@ public static class SteadyHeartbeat
         return true;
     }
 
-    private static bool AreReplicasProvenComplete(PlacementSnapshot state, Shard shard)
+    private static bool AreReplicasComplete(PlacementSnapshot state, Shard shard)
     {
-        foreach (var id in shard.Replicas)
+        foreach (var replica in state.GetReplicas(shard))
         {
-            if (state.FindWorker(id) is not { EarlierIndexes: null } worker
-                || !(state.Settings.TrustsReplicas || (shard.IsCompleteOn(id) && !CopyEvidence.MayBeCutOff(state, shard, worker))))
+            if (replica is { Worker: null } or { HasJustRestarted: true }
+                || !(state.Settings.TrustsReplicas || (replica.IsRecordedAsComplete && !CopyEvidence.MayBeCutOff(replica))))
             {
                 return false;
             }

@@ -78,11 +78,7 @@ public sealed record RegisterWorker(
             RegisteredUnixMs = draft.ClockUnixMs,
             LastHeartbeatUnixMs = isSilent ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
             DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
-            // Remember across restarts which shards were not running, so that the replicas of a crash-looping worker
-            // are eventually replaced.
-            StoppedShards = draft.FeatureLevel >= FeatureLevels.FailingWorkers && !before.IsDown
-                ? RunningReplicas.ResetAfterSilence(draft, before).StoppedShards
-                : [],
+            StoppedShards = RunningReplicas.GetStoppedAfterRestart(draft, before),
             HungShards = null,
             ShardLoads = [],
             // Keep the applied indexes from before the restart, even across further restarts, until the driver knows

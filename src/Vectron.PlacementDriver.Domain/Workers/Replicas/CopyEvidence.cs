@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -127,13 +127,10 @@ internal static class CopyEvidence
     /// Whether a complete replica may be cut off from its group: its worker sends heartbeats, but the last heartbeat
     /// reported no leader. Such a replica could get a snapshot without vectors when it reconnects.
     /// </summary>
-    public static bool MayBeCutOff(IPlacementState state, Shard shard, Worker worker) =>
-        shard.Bootstrapped
-        && shard.GetLeaderView(worker.Id) == 0
-        && worker.Healthy
-        && shard.IsCompleteOn(worker.Id)
-        && FindAppliedIndex(state, worker, shard) is not null
-        && !ReceivesFullSnapshots(state, shard, worker.Id);
+    public static bool MayBeCutOff(in Replica replica) =>
+        replica is { Shard.Bootstrapped: true, LeaderView: 0, Worker: { Healthy: true } worker, IsRecordedAsComplete: true }
+        && FindAppliedIndex(replica.State, worker, replica.Shard) is not null
+        && !ReceivesFullSnapshots(replica.State, replica.Shard, worker.Id);
 
     // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
     // checking the hung replica for as long as it makes no progress.
@@ -157,7 +154,7 @@ internal static class CopyEvidence
             {
                 CheckMissedEntries(draft, worker.Id, id, appliedIndex);
             }
-            else if (MayBeCutOff(draft, shard, worker) && IsStalled(id))
+            else if (MayBeCutOff(draft.GetReplica(shard, worker)) && IsStalled(id))
             {
                 CheckMissedEntriesUnlessLastCopy(draft, worker, shard);
             }
@@ -171,7 +168,7 @@ internal static class CopyEvidence
     private static void CheckMissedEntriesUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex
-            && shard.Replicas.Any(other => other != worker.Id && CopyProof.WasProvenComplete(draft, shard, other)))
+            && draft.GetReplicas(shard).Any(other => other.WasComplete, exceptId: worker.Id))
         {
             CheckMissedEntries(draft, worker.Id, shard.Id, appliedIndex);
         }
@@ -200,10 +197,8 @@ internal static class CopyEvidence
     // and the leader that it copies from may change.
     private static void EvaluateCopy(PlacementDraft draft, Shard shard, ulong workerId)
     {
-        var isJoining = shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp, TargetId: var target } && target == workerId;
-        if (!isJoining
-            && !shard.Retiring
-            && !shard.IsCompleteOn(workerId)
+        if (!shard.Retiring
+            && draft.GetReplica(shard, workerId) is { IsCatchingUp: false, IsRecordedAsComplete: false }
             && CopyProof.MarkCompleteIfProven(draft, shard, workerId) is var evaluated
             && evaluated != shard)
         {
@@ -216,10 +211,7 @@ internal static class CopyEvidence
     private static void CheckLateStart(PlacementDraft draft, Worker worker, ulong shardId)
     {
         if (draft.FindShard(shardId) is { Bootstrapped: true, Retiring: false } shard
-            && shard.BootstrapMembers.Contains(worker.Id)
-            && shard.IsCompleteOn(worker.Id)
-            && shard.GetLeaderView(worker.Id) == 0
-            && ReplicaIndexes.Find(worker.Indexes, shardId) == 0
+            && draft.GetReplica(shard, worker) is { IsInitialMember: true, IsRecordedAsComplete: true, LeaderView: 0, AppliedIndex: 0 }
             && WasRegisteredBeforeShardCreation(draft, worker, shard)
             && !ReceivesFullSnapshots(draft, shard, worker.Id))
         {
@@ -230,8 +222,10 @@ internal static class CopyEvidence
     // A snapshot is complete only if the sender's copy is complete. The sender is normally the leader. But if this
     // worker is now the leader itself, any other replica may have been the sender.
     private static bool ReceivesFullSnapshots(IPlacementState state, Shard shard, ulong workerId) =>
-        shard.Replicas.All(id => state.FindWorker(id) is { HasFullSnapshots: true }
-            && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || (shard.IsCompleteOn(id) && !shard.IsMarkedOn(id))));
+        state.GetReplicas(shard).All(sender => sender.Worker is { HasFullSnapshots: true }
+            && (sender.WorkerId == workerId
+                || (sender.WorkerId != shard.LeaderId && workerId != shard.LeaderId)
+                || sender is { IsRecordedAsComplete: true, IsMarked: false }));
 
     // Whether the worker has been running since before the shard existed. After a restore or import (recognized by
     // the raised shard epoch) this is unknown, so the result is false.
@@ -244,7 +238,7 @@ internal static class CopyEvidence
     private static void CheckMissedEntries(PlacementDraft draft, ulong workerId, ulong shardId, ulong appliedIndex)
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard
-            && shard.IsCompleteOn(workerId)
+            && draft.GetReplica(shard, workerId).IsRecordedAsComplete
             && CopyProof.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
             && !ReceivesFullSnapshots(draft, shard, workerId))
         {

@@ -34,7 +34,7 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
             }
 
             var hung = shards.Where(worker.Shards.Contains).ToImmutableSortedSet();
-            if (hung.SetEquals(worker.HungShards ?? []))
+            if (hung.SetEquals(worker.GetHungShardIds()))
             {
                 continue;
             }

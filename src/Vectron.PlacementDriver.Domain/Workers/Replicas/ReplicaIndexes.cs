@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -46,6 +47,24 @@ internal static class ReplicaIndexes
             ? worker.Indexes
             : merged.ToImmutable();
     }
+
+    /// <summary>Whether the worker has sent a heartbeat since it started, at a feature level that stores indexes.</summary>
+    public static bool AreTracked(Worker worker) => worker.Indexes is not null;
+
+    /// <summary>Whether the worker has reported an index for any shard since it started.</summary>
+    public static bool AreReported(Worker worker) => worker.Indexes is { IsEmpty: false };
+
+    /// <summary>
+    /// Returns the worker after its copies were confirmed. It gets each shard's current index, so that the driver can
+    /// tell after a future outage which writes it missed. The indexes from before a restart are forgotten.
+    /// </summary>
+    public static Worker ResetToCurrent(IPlacementState state, Worker worker) => worker with
+    {
+        EarlierIndexes = null,
+        Indexes = worker.IsSearchOnly
+            ? worker.Indexes
+            : [.. worker.Shards.Select(id => new ReplicaIndex(id, CopyProof.GetHighestAppliedIndex(state, state.FindShard(id)!))).Where(index => index.Applied > 0)],
+    };
 
     /// <summary>Returns the applied index for one shard, or 0 if it is unknown.</summary>
     public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId) =>

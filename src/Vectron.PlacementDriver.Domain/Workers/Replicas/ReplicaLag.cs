@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -13,7 +14,7 @@ public static class ReplicaLag
     /// <returns>Null when the replica is not that far behind, or when its index is unknown.</returns>
     public static ulong? FindLaggingIndex(PlacementSnapshot state, Shard shard, Worker worker)
     {
-        var applied = ReplicaIndexes.Find(worker.Indexes, shard.Id);
+        var applied = state.GetReplica(shard, worker).AppliedIndex;
         return applied != 0 && CopyProof.GetHighestAppliedIndex(state, shard, exceptId: worker.Id) >= applied + CopyProof.CompactionStartIndex ? applied : null;
     }
 }

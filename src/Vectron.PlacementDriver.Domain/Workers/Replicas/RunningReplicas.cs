@@ -16,6 +16,23 @@ internal static class RunningReplicas
             ? worker with { StoppedShards = [] }
             : worker;
 
+    /// <summary>
+    /// The stopped shards of a worker that registers again. They are remembered across restarts, so that the replicas
+    /// of a crash-looping worker are eventually replaced.
+    /// </summary>
+    public static ImmutableArray<StoppedShard> GetStoppedAfterRestart(PlacementDraft draft, Worker worker) =>
+        draft.FeatureLevel >= FeatureLevels.FailingWorkers && !worker.IsDown ? ResetAfterSilence(draft, worker).StoppedShards : [];
+
+    /// <summary>The shards that the worker should host but did not run at its last heartbeat, ascending.</summary>
+    public static IEnumerable<ulong> GetStoppedShardIds(Worker worker) => worker.StoppedShards.Select(stopped => stopped.ShardId);
+
+    /// <summary>Whether the worker ran all its shards at its last heartbeat.</summary>
+    public static bool RunsAllShards(Worker worker) => worker.StoppedShards.IsEmpty;
+
+    /// <summary>Returns the worker with a shard no longer listed as stopped.</summary>
+    public static Worker WithoutStoppedShard(Worker worker, ulong shardId) =>
+        worker with { StoppedShards = worker.StoppedShards.RemoveAll(stopped => stopped.ShardId == shardId) };
+
     /// <summary>Finds the shards that the worker should host but does not run.</summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="running">The shards that the worker reports as running.</param>

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -58,7 +59,7 @@ internal static class CopyDescriptions
         Collection = shard.Collection,
         Dimension = shard.Dimension,
         Epoch = shard.Epoch,
-        MissingVectorIds = { (shard.MissingVectors ?? []).Select(vector => vector.Id) },
+        MissingVectorIds = { shard.GetMissingVectorIds() },
         Copies =
         {
             shard.Replicas.Select(id => snapshot.Workers[id])
@@ -73,8 +74,8 @@ internal static class CopyDescriptions
         GrpcAddress = worker.GrpcAddress,
         SearchOnly = worker.IsSearchOnly,
         Proven = !worker.IsSearchOnly && WorkerCopies.IsProvenComplete(snapshot, shard, worker),
-        Marked = shard.IsMarkedOn(worker.Id),
-        Obstacle = WorkerCopies.FindObstacleToComparison(shard, worker) ?? "",
+        Marked = snapshot.GetReplica(shard, worker).IsMarked,
+        Obstacle = WorkerCopies.FindObstacleToComparison(snapshot.GetReplica(shard, worker)) ?? "",
         MayBeStopped = worker.MayBeStoppedForMaintenance,
     };
 }

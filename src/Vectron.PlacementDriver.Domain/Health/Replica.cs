@@ -1,0 +1,127 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>
+/// Everything that the state knows about one shard on one worker. The facts are stored in lists of <see cref="Shards.Shard"/>
+/// and <see cref="Workers.Worker"/>; health, routes and moves read them through this view. It is not persisted.
+/// </summary>
+public readonly struct Replica
+{
+    internal Replica(IPlacementState state, Shard shard, ulong workerId, Worker? worker) =>
+        (State, Shard, WorkerId, Worker) = (state, shard, workerId, worker);
+
+    /// <summary>The state that this view reads.</summary>
+    public IPlacementState State { get; }
+
+    /// <summary>The shard.</summary>
+    public Shard Shard { get; }
+
+    /// <summary>The worker's id.</summary>
+    public ulong WorkerId { get; }
+
+    /// <summary>The worker; null if it is no longer listed.</summary>
+    public Worker? Worker { get; }
+
+    /// <summary>Whether the replica takes part in its Raft group, according to its worker's heartbeats.</summary>
+    public ReplicaHealth Health => Worker switch
+    {
+        null or { IsDown: true } => ReplicaHealth.Dead,
+        { IsServing: false } => ReplicaHealth.Silent,
+        _ when !IsStopped => RunningHealth,
+        _ => HasStoppedTooLong(Worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped,
+    };
+
+    /// <summary>
+    /// Like <see cref="Health"/>, but assumes that a replica runs if its shard is new or it claims to lead. Routes and
+    /// reports may rely on that. Membership changes may not.
+    /// </summary>
+    public ReplicaHealth ExpectedHealth =>
+        Worker is { IsServing: true } && (!IsStopped || !Shard.Bootstrapped || ClaimsToLead) ? RunningHealth : Health;
+
+    /// <summary>Whether the replica counts towards the majority of its group.</summary>
+    public bool IsLive => Health.Allows(Permission.Vote);
+
+    /// <summary>Whether the replica must be replaced.</summary>
+    public bool IsDead => Health.Allows(Permission.Remove);
+
+    /// <summary>Whether the worker's last heartbeat lacked the shard.</summary>
+    public bool IsStopped => StoppedSinceUnixMs != 0;
+
+    /// <summary>When the worker's heartbeats began to lack the shard, by the cluster clock; 0 if it runs.</summary>
+    public long StoppedSinceUnixMs => Worker?.GetStoppedSinceUnixMs(Shard.Id) ?? 0;
+
+    /// <summary>Whether the replica does not answer calls, although its worker sends heartbeats.</summary>
+    public bool IsHung => Worker?.HungShards?.Contains(Shard.Id) == true;
+
+    /// <summary>Whether a move has added the replica to the group, and it has not caught up yet.</summary>
+    public bool IsCatchingUp => Shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == WorkerId;
+
+    /// <summary>Whether the replica is one of the group's initial members.</summary>
+    public bool IsInitialMember => Shard.BootstrapMembers.Contains(WorkerId);
+
+    /// <summary>The leader that the replica named in its last heartbeat; 0 for none.</summary>
+    public ulong LeaderView => !Shard.LeaderViews.IsEmpty && Shard.IndexOfMember(WorkerId) is >= 0 and var position ? Shard.LeaderViews[position] : 0;
+
+    /// <summary>Whether the replica named itself as the leader in its last heartbeat.</summary>
+    public bool ClaimsToLead => LeaderView == WorkerId;
+
+    /// <summary>The log index of the last write that the replica applied; 0 if it is unknown.</summary>
+    public ulong AppliedIndex => ReplicaIndexes.Find(Worker?.Indexes, Shard.Id);
+
+    /// <summary>The highest index that the replica is known to have applied, even before a recent restart.</summary>
+    public ulong HighestAppliedIndex => Math.Max(AppliedIndex, ReplicaIndexes.Find(Worker?.EarlierIndexes, Shard.Id));
+
+    /// <summary>The number of vectors that the replica reported; null if it reports none.</summary>
+    public long? VectorCount => Worker?.CountVectors(Shard.Id);
+
+    /// <summary>Whether the replica holds all vectors of its shard, as far as the driver can tell.</summary>
+    public CopyHealth Copy =>
+        IsDiskLost || IsMarked ? CopyHealth.Incomplete
+        : !CopyProof.IsRequired(State) ? CopyHealth.Complete
+        : !IsRecordedAsComplete ? CopyHealth.Unverified
+        : HasJustRestarted ? CopyHealth.Restarted
+        : CopyHealth.Complete;
+
+    /// <summary>Whether the replica probably holds all vectors. This is good enough for routes.</summary>
+    public bool IsComplete => Copy == CopyHealth.Complete;
+
+    /// <summary>Whether the worker's disk is lost or replaced.</summary>
+    public bool IsDiskLost => Worker is not { IsRetired: false };
+
+    /// <summary>Whether a scrub found that the copy lacks vectors.</summary>
+    public bool IsMarked => Shard.MarkedCopies?.Contains(WorkerId) == true;
+
+    /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
+    public bool HasJustRestarted => Worker is { HasJustRestarted: true };
+
+    /// <summary>Whether the copy is recorded as complete, regardless of marks, restarts and <c>trust_replicas</c>.</summary>
+    internal bool WasComplete => !IsDiskLost && IsRecordedAsComplete;
+
+    /// <summary>Like <see cref="WasComplete"/>, but also regardless of a lost disk.</summary>
+    internal bool IsRecordedAsComplete => (Shard.CompleteCopies ?? Shard.BootstrapMembers).Contains(WorkerId);
+
+    /// <summary>When a silent or stopped replica will count as dead if nothing changes, by the cluster clock.</summary>
+    internal long DeathDeadlineUnixMs => Math.Max(
+        Worker!.MaintenanceUntilUnixMs,
+        Worker.IsServing ? GetStoppedDeadlineUnixMs(Worker) : Worker.LastHeartbeatUnixMs + State.Settings.EffectiveDownAfterMs);
+
+    private ReplicaHealth RunningHealth => IsCatchingUp ? ReplicaHealth.CatchingUp : IsHung ? ReplicaHealth.Hung : ReplicaHealth.Live;
+
+    private bool HasStoppedTooLong(Worker worker) =>
+        !(worker.IsInMaintenance && State.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance)
+        && worker.LastHeartbeatUnixMs >= GetStoppedDeadlineUnixMs(worker);
+
+    // A stopped replica counts as dead after the down timeout. A restart of the worker resets the timer, but the total
+    // wait is at most twice the timeout.
+    private long GetStoppedDeadlineUnixMs(Worker worker)
+    {
+        var (stoppedSinceUnixMs, downAfterMs) = (StoppedSinceUnixMs, State.Settings.DownAfterMs);
+        return Math.Clamp(worker.RegisteredUnixMs, stoppedSinceUnixMs, stoppedSinceUnixMs + downAfterMs) + downAfterMs;
+    }
+}
