@@ -117,11 +117,21 @@ public sealed record Shard
     public ulong ConfigChangeId { get; init; }
 
     /// <summary>
-    /// The replicas that are proven to hold all vectors, ascending. If null, only the initial members count as
-    /// complete.
+    /// The replicas that probably hold all vectors, ascending. Routes prefer them. If null, these are the initial members.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
+
+    /// <summary>
+    /// The <see cref="CompleteCopies"/> that are proven to hold all vectors, ascending. Removals rely only on these. If
+    /// null, at most the initial members are proven.
+    /// </summary>
+    [SinceLevel(FeatureLevels.ProvenRemovals)]
+    public ImmutableArray<ulong>? ProvenCopies { get; init; }
+
+    /// <summary>The replicas that a move has added and that were never proven, ascending; null for none.</summary>
+    [SinceLevel(FeatureLevels.ProvenRemovals)]
+    public ImmutableArray<ulong>? Newcomers { get; init; }
 
     /// <summary>
     /// The workers whose copy lacks vectors according to a scrub, ascending; null for none. The list may include
