@@ -16,7 +16,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     private static readonly string[] ReadOnlyCommands =
     [
         "status", "members", "leader", "workers", "collections", "shards", "route", "explain", "can-stop", "plan", "moves", "history", "scheduling",
-        "watch", "backup", "backup-check", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion",
+        "watch", "backup", "backup-check", "backup-list", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion",
     ];
 
     // The numbers in these outputs depend on elections and on the scheduler.

@@ -5,6 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 
 /// <summary>The source-generated serializer context. Every <see cref="Report"/> type must be listed here.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(BackupListReport))]
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(CollectionsReport))]
 [JsonSerializable(typeof(DoctorReport))]

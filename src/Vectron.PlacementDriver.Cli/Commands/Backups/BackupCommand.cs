@@ -12,11 +12,11 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary><c>backup FILE</c> and <c>backup check FILE</c>.</summary>
 internal static class BackupCommand
 {
-    /// <summary>Builds the command and its subcommand.</summary>
+    /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build()
     {
         var file = new Argument<string>("file") { Description = "File to write, which must not exist yet; '-' is standard output" };
-        return new Command("backup", "Saves the whole state to a file") { file, BuildCheck() }.WithAction(async (session, cancellationToken) =>
+        return new Command("backup", "Saves the whole state to a file") { file, BuildCheck(), BackupListCommand.Build() }.WithAction(async (session, cancellationToken) =>
         {
             if (session.GetRequired(file) == BackupFile.StandardStreamName)
             {
@@ -34,8 +34,12 @@ internal static class BackupCommand
     private static Command BuildCheck()
     {
         var file = new Argument<string>("file") { Description = "Backup file" };
-        return new Command("check", "Checks a backup and shows what it contains; needs no cluster") { file }.WithReport(
-            (session, _) => Task.FromResult<Report>(new BackupReport(BackupFile.Check(session.GetRequired(file)))));
+        return new Command("check", "Checks a backup and shows what it contains; needs no cluster") { file }.WithReport((session, _) =>
+        {
+            var backup = BackupFile.Check(session.GetRequired(file));
+            BackupWarnings.Show(backup, TimeProvider.System);
+            return Task.FromResult<Report>(new BackupReport(backup));
+        });
     }
 
     private static async Task<Report> SaveAsync(Session session, string path, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
@@ -34,6 +35,15 @@ internal sealed record BackupSummary(string File, long Bytes)
 
     /// <summary>The checksum of the backup's lines.</summary>
     public string Sha256 { get; init; } = "";
+
+    /// <summary>
+    /// Returns when the backup was taken, in Unix milliseconds. A scheduled backup has that time at the start of its
+    /// name. For any other file, this is <see cref="ClockUnixMs"/>.
+    /// </summary>
+    public long GetTakenUnixMs() => DateTimeOffset.TryParseExact(
+        Path.GetFileName(File).Split('-')[0], "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? time.ToUnixTimeMilliseconds()
+        : ClockUnixMs;
 
     /// <summary>Returns a copy of this summary, updated with the information in one line of the backup.</summary>
     /// <exception cref="FormatException">The line's kind is unknown in this format version.</exception>

@@ -26,6 +26,7 @@ internal static class RestoreCommand
         // Check the backup and the cluster before sending anything.
         var (backup, file) = ReadAndCheck(session.GetRequired(FileArgument));
         await using var fileScope = file;
+        BackupWarnings.Show(backup, TimeProvider.System);
         var target = (await session.Admin.CanRestoreAsync(backup.Version, null, cancellationToken)).Value;
         if (session.Get(ChangeCommand.DryRun))
         {

@@ -1,0 +1,34 @@
+using Vectron.PlacementDriver.Cli.Output;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+
+/// <summary>Finds signs that an intact backup is not the one that the operator wants.</summary>
+internal static class BackupWarnings
+{
+    // The clocks of different hosts may differ by this much without a warning.
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromMinutes(5);
+
+    /// <summary>Whether the time in a backup's name, or the cluster time in the backup, is in the future.</summary>
+    public static bool IsFromTheFuture(BackupSummary backup, TimeProvider time) =>
+        GetLatestTime(backup) > (time.GetUtcNow() + ClockTolerance).ToUnixTimeMilliseconds();
+
+    /// <summary>Writes the warnings about a backup to standard error.</summary>
+    public static void Show(BackupSummary backup, TimeProvider time)
+    {
+        if (IsFromTheFuture(backup, time))
+        {
+            CommandOutput.WriteNote(
+                $"warning: {backup.File} has a time in the future, {Display.FormatTime(GetLatestTime(backup))}, so a clock is or was wrong. " +
+                "Another backup may be newer: compare their log indexes with 'vectron-pd backup list'");
+        }
+
+        if (backup.Collections == 0)
+        {
+            CommandOutput.WriteNote(
+                $"warning: {backup.File} holds no collections. If you expect some, it may be from a cluster that was started by mistake: " +
+                "look for another backup with 'vectron-pd backup list'");
+        }
+    }
+
+    private static long GetLatestTime(BackupSummary backup) => Math.Max(backup.GetTakenUnixMs(), backup.ClockUnixMs);
+}

@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Commands.Backups;
+using Vectron.PlacementDriver.Cli.Output;
+
+namespace Vectron.PlacementDriver.Cli.Reports;
+
+/// <summary>The output of <c>backup list</c>.</summary>
+/// <param name="Backups">The intact backups, by cluster and then by log index. Each cluster's newest backup comes last.</param>
+/// <param name="UnusableFiles">The files that are named like a backup, but are damaged or cannot be read.</param>
+internal sealed record BackupListReport(
+    ImmutableArray<BackupListReport.BackupRow> Backups, ImmutableArray<BackupListReport.UnusableFile> UnusableFiles) : Report
+{
+    /// <summary>Creates the report.</summary>
+    public static BackupListReport Of(IEnumerable<BackupSummary> backups, IEnumerable<UnusableFile> unusableFiles, TimeProvider time)
+    {
+        var rows = backups
+            .Select(backup => new BackupRow(backup, backup.GetTakenUnixMs(), BackupWarnings.IsFromTheFuture(backup, time), Newest: false))
+            .OrderBy(row => row.Backup.ClusterNumber)
+            .ThenBy(row => row.Backup.ClusterUid, StringComparer.Ordinal)
+            .ThenBy(row => row.Backup.Index)
+            .ThenByDescending(row => row.FromTheFuture)
+            .ThenBy(row => row.TakenUnixMs)
+            .GroupBy(row => row.Backup.ClusterUid, StringComparer.Ordinal)
+            .SelectMany(cluster => cluster.SkipLast(1).Append(cluster.Last() with { Newest = true }));
+        return new BackupListReport([.. rows], [.. unusableFiles]);
+    }
+
+    /// <inheritdoc/>
+    public override void Render(IAnsiConsole console)
+    {
+        var table = Display.CreateTable("cluster", "index#", "time", "workers#", "collections#", "shards#", "note", "file");
+        foreach (var (backup, takenUnixMs, isFromTheFuture, isNewest) in Backups)
+        {
+            string?[] notes = [isNewest ? "newest" : null, isFromTheFuture ? "time in the future" : null, backup.Collections == 0 ? "no collections" : null];
+            table.AddTextRow(
+                $"{backup.ClusterNumber} ({backup.ClusterUid})", Display.Format(backup.Index), Display.FormatTime(takenUnixMs),
+                Display.Format(backup.Workers), Display.Format(backup.Collections), Display.Format(backup.Shards),
+                string.Join(", ", notes.OfType<string>()), Path.GetFileName(backup.File));
+        }
+
+        if (!Backups.IsEmpty)
+        {
+            Display.WriteTable(console, table);
+        }
+
+        foreach (var file in UnusableFiles)
+        {
+            console.WriteLine($"warning: {file.Problem}");
+        }
+    }
+
+    /// <summary>One intact backup. <c>Newest</c> means that no backup of the same cluster has a higher log index.</summary>
+    internal sealed record BackupRow(BackupSummary Backup, long TakenUnixMs, bool FromTheFuture, bool Newest);
+
+    /// <summary>A file that cannot be restored. The problem names the file.</summary>
+    internal sealed record UnusableFile(string File, string Problem);
+}
