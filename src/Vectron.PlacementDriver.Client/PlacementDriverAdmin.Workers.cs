@@ -87,6 +87,20 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
+    /// Records which copies a scrub has checked, and which have a poor index. The call carries an idempotency key.
+    /// </summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<RecordScrubResponse>> RecordScrubAsync(
+        RecordScrubRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(WorkerService.WorkerServiceClient.RecordScrub),
+            CallKind.Write,
+            static (node, message, options) => node.Workers.RecordScrubAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>
     /// Declares that a scrub found a worker's current copies to be complete. The call carries an idempotency key.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>

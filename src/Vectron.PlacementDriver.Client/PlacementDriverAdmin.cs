@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverAdmin
 {
     // The newest version of the backup format that vectron-pd can check and that nodes can restore.
-    private const uint NewestBackupVersion = 3;
+    private const uint NewestBackupVersion = 4;
 
     private readonly CallRunner runner;
 

@@ -45,6 +45,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(DeclareDiskLost), "declareDiskLost")]
 [JsonDerivedType(typeof(MarkCopies), "markCopies")]
 [JsonDerivedType(typeof(ConfirmCopies), "confirmCopies")]
+[JsonDerivedType(typeof(RecordScrub), "recordScrub")]
 [JsonDerivedType(typeof(RegisterReranker), "registerReranker")]
 [JsonDerivedType(typeof(RecordRerankerHeartbeat), "recordRerankerHeartbeat")]
 [JsonDerivedType(typeof(MarkRerankersSilent), "markRerankersSilent")]

@@ -18,7 +18,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with
 /// <see cref="RejectionReason.Outdated"/> if the scrub is out of date: the worker restarted or went silent, its shards
-/// changed, or the members of one of its shards changed.
+/// changed, or the members of one of its shards changed. Rejected with <see cref="RejectionReason.FailedPrecondition"/>
+/// while one of its replicas has a poor index.
 /// </remarks>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="Revision">The revision at which the scrub began.</param>
@@ -48,17 +49,23 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         ImmutableArray<Shard> heldShards = [.. WorkerCopies.GetShards(draft, worker)];
-        if ((FindWorkerChange(draft, worker) ?? FindShardChange(draft, worker, heldShards)) is { } change)
+        if ((FindWorkerChange(draft, worker, heldShards) ?? FindShardChange(draft, worker, heldShards)) is { } change)
         {
             return CommandOutcome.Rejected(RejectionReason.Outdated, change);
         }
 
+        if (heldShards.FirstOrDefault(shard => draft.GetReplica(shard, worker).HasPoorIndex) is { } poorShard)
+        {
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.ConfirmedIndexPoor.With(WorkerId, poorShard.Id));
+        }
+
         foreach (var shard in heldShards)
         {
-            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { IsRecordedAsComplete: false, Worker.IsSearchOnly: false })
+            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { IsRecordedAsComplete: false, Worker.IsSearchOnly: false }
+                || (worker.IsSearchOnly && !SearchCopies.CanBeComplete(draft, shard, worker)))
             {
                 var cleared = shard.WithMark(WorkerId, isMarked: false);
-                draft.Put(worker.IsSearchOnly ? cleared : cleared.WithCopyCompleteness(WorkerId, isComplete: true));
+                draft.Put(worker.IsSearchOnly ? SearchCopies.WithCopy(draft, cleared, worker) : cleared.WithCopyCompleteness(WorkerId, isComplete: true));
             }
         }
 
@@ -68,8 +75,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
     }
 
     // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or a
-    // mark from another scrub.
-    private CodedMessage? FindWorkerChange(PlacementDraft draft, Worker worker)
+    // mark from another scrub. A search-only worker also loses vectors when a replica restarts.
+    private CodedMessage? FindWorkerChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
     {
         if (!worker.IsServing)
         {
@@ -77,7 +84,10 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         var history = draft.History;
-        if (history.Entries.FirstOrDefault(entry => entry.Revision > Revision && entry.WorkerId == WorkerId) is { } laterEntry)
+        var dependsOnReplicas = worker.IsSearchOnly && draft.FeatureLevel >= FeatureLevels.SearchCopies;
+        var laterEntries = history.Entries.Where(entry => entry.Revision > Revision && entry.Text.Code != MessageCode.IndexGoodAgain);
+        if (laterEntries.FirstOrDefault(entry => entry.WorkerId == WorkerId
+            || (dependsOnReplicas && heldShards.Any(shard => shard.Replicas.Contains(entry.WorkerId)))) is { } laterEntry)
         {
             return MessageCode.ConfirmedWorkerChanged.With(WorkerId, laterEntry.Text);
         }

@@ -9,6 +9,9 @@ public static class CopyRecords
     /// <summary>The workers whose copies a scrub has marked, ascending. Includes search-only workers.</summary>
     public static ImmutableArray<ulong> GetMarkedWorkerIds(this Shard shard) => shard.MarkedCopies ?? [];
 
+    /// <summary>The workers whose replicas have a poor index, ascending.</summary>
+    internal static ImmutableArray<ulong> GetPoorIndexWorkerIds(this Shard shard) => shard.PoorIndexes ?? [];
+
     /// <summary>The ids of the vectors that marked copies lacked.</summary>
     public static IEnumerable<string> GetMissingVectorIds(this Shard shard) => (shard.MissingVectors ?? []).Select(vector => vector.Id);
 
@@ -30,8 +33,14 @@ public static class CopyRecords
         };
     }
 
+    /// <summary>Returns the shard with the index of the given worker's replica recorded as poor or good.</summary>
+    internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor) => shard with
+    {
+        PoorIndexes = SetMember(shard, shard.PoorIndexes ?? [], workerId, isPoor) is [_, ..] ids ? ids : null,
+    };
+
     /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
-    internal static Shard WithoutCopy(this Shard shard, ulong workerId) => shard.WithMark(workerId, isMarked: false) with
+    internal static Shard WithoutCopy(this Shard shard, ulong workerId) => shard.WithMark(workerId, isMarked: false).WithPoorIndex(workerId, isPoor: false) with
     {
         CompleteCopies = shard.CompleteCopies?.Remove(workerId),
     };

@@ -97,6 +97,9 @@ public readonly struct Replica
     /// <summary>Whether a scrub found that the copy lacks vectors.</summary>
     public bool IsMarked => Shard.MarkedCopies?.Contains(WorkerId) == true;
 
+    /// <summary>Whether a scrub found that searches miss many of the vectors that the replica stores.</summary>
+    public bool HasPoorIndex => Shard.PoorIndexes?.Contains(WorkerId) == true;
+
     /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
     public bool HasJustRestarted => Worker is { HasJustRestarted: true };
 

@@ -137,4 +137,5 @@ internal enum MessageCode
 
     // The remaining codes were added at feature level 4. Add new codes at the end.
     MembersNotHeardSinceMove,
+    PoorIndexFound, IndexGoodAgain, ConfirmedIndexPoor,
 }

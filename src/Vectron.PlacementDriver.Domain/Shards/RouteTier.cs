@@ -15,6 +15,9 @@ internal enum RouteTier
     /// </summary>
     Restarted,
 
+    /// <summary>The replica is serving and may be complete, but a scrub found that its searches miss many vectors.</summary>
+    PoorIndex,
+
     /// <summary>
     /// The replica may be complete, and its worker sends heartbeats, but the replica does not answer calls.
     /// </summary>

@@ -144,6 +144,18 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
 
+    /// <summary>The replicas whose searches miss many stored vectors according to a scrub, ascending; null for none.</summary>
+    [SinceLevel(FeatureLevels.ScrubRecords)]
+    public ImmutableArray<ulong>? PoorIndexes { get; init; }
+
+    /// <summary>The shard's epoch at the first scrub after its last restore or import; null if there was no such scrub.</summary>
+    [SinceLevel(FeatureLevels.ScrubRecords)]
+    public ulong? ScrubbedEpoch { get; init; }
+
+    /// <summary>The search-only workers whose copy can be complete, ascending. Null means those that have run since the shard's creation.</summary>
+    [SinceLevel(FeatureLevels.SearchCopies)]
+    public ImmutableArray<ulong>? SearchCopies { get; init; }
+
     /// <summary>
     /// The last time a new replica was found to hold fewer vectors than the others (cluster clock); null for never.
     /// </summary>
@@ -185,6 +197,10 @@ public sealed record Shard
     /// </summary>
     [JsonIgnore]
     public bool IsForming => !Origins.IsEmpty;
+
+    /// <summary>Whether no scrub has run since a restore or import. Nothing else raises the epoch this far.</summary>
+    [JsonIgnore]
+    public bool NeedsScrub => Epoch >= (ScrubbedEpoch ?? 0) + Restoring.EpochBump.Increment;
 
     /// <summary>A worker that must run the shard but is not among the replicas yet; 0 for none.</summary>
     [JsonIgnore]

@@ -49,8 +49,7 @@ public static class ShardRouter
         var replicas = FindBestReplicas(snapshot, shard);
         var leader = shard.LeaderId == 0 ? null : replicas.FirstOrDefault(worker => worker.Id == shard.LeaderId) ?? replicas.FirstOrDefault();
         var routedShard = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
-        var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id)
-            .Where(worker => worker is { IsServing: true, MayBeStoppedForMaintenance: false } && !snapshot.GetReplica(shard, worker).IsMarked);
+        var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id).Where(worker => SearchCopies.IsRoutable(snapshot, shard, worker));
 
         // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
         // epoch.
@@ -108,6 +107,7 @@ public static class ShardRouter
         var (replicaHealth, copyHealth) = (replica.ExpectedHealth, replica.Copy);
         return (replicaHealth, MayBeComplete: copyHealth.Allows(Permission.Redundancy)) switch
         {
+            (ReplicaHealth.Live, true) when replica.HasPoorIndex => RouteTier.PoorIndex,
             _ when replicaHealth.Allows(Permission.Route) && copyHealth.Allows(Permission.Route) => RouteTier.Complete,
             (ReplicaHealth.Live, true) => RouteTier.Restarted,
             (ReplicaHealth.Hung, true) => RouteTier.Hung,

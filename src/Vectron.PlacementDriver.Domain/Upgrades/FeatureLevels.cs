@@ -135,6 +135,12 @@ public static class FeatureLevels
     /// <summary>A worker that has probably crashed is suspect, and ranks lower in routes until its next heartbeat.</summary>
     public const int SuspectWorkers = 4;
 
+    /// <summary>Scrubs are recorded, and routes avoid replicas with a poor index.</summary>
+    public const int ScrubRecords = 4;
+
+    /// <summary>A search-only worker is in a route only while its copy can be complete.</summary>
+    public const int SearchCopies = 4;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = ProvenRemovals;
 }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -24,6 +25,11 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     {
         if (Level > draft.FeatureLevel)
         {
+            if (draft.FeatureLevel < FeatureLevels.SearchCopies && Level >= FeatureLevels.SearchCopies)
+            {
+                SearchCopies.HandleUpgrade(draft);
+            }
+
             draft.RaiseFeatureLevel(Level);
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }

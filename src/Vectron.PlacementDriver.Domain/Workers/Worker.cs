@@ -179,6 +179,10 @@ public sealed record Worker
     [JsonIgnore]
     public bool IsSuspect => Suspected == true && IsServing;
 
+    /// <summary>True if a scrub has checked this search-only worker since it last started; otherwise null.</summary>
+    [SinceLevel(FeatureLevels.ScrubRecords)]
+    public bool? WasScrubbed { get; init; }
+
     /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>

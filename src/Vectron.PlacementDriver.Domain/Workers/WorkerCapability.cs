@@ -28,4 +28,7 @@ public static class WorkerCapability
 
     /// <summary>The worker copies every shard for searching and never becomes a replica.</summary>
     public const string SearchOnly = "search_only";
+
+    /// <summary>The search-only worker also copies the writes that were made before it connected, so its copies are complete.</summary>
+    public const string Backfill = "backfill";
 }

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
@@ -10,7 +11,8 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>Streams a backup: a snapshot of the state in its on-disk format.</summary>
-internal sealed partial class BackupService(ReplicationCalls calls, IReplicationHost replication) : Protocol.Admin.V1.BackupService.BackupServiceBase
+internal sealed partial class BackupService(ReplicationCalls calls, IReplicationHost replication, ILogger<BackupService> logger)
+    : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     private const int PartBytes = 256 * 1024;
 
@@ -21,11 +23,19 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
         // The state is immutable: even a slow reader gets a consistent state, as of one log index.
         var snapshot = await calls.ReadAsync(context);
         var cancellationToken = context.CancellationToken;
-        await responseStream.WriteAsync(new TakeBackupResponse { Description = CreateDescription(snapshot) }, cancellationToken);
+        var formatLevel = (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue);
+        var description = CreateDescription(snapshot, formatLevel);
+        if (description.Omissions.Count > 0)
+        {
+            // An older program cannot show the omissions, so the node logs them too.
+            LogOmissions(logger, formatLevel, string.Join(", ", description.Omissions));
+        }
+
+        await responseStream.WriteAsync(new TakeBackupResponse { Description = description }, cancellationToken);
 
         // Limit how much data the pipe buffers. If the reader is slow, the writer pauses.
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 * PartBytes, resumeWriterThreshold: 2 * PartBytes));
-        var writeTask = Task.Run(() => WriteSnapshotAsync(snapshot, (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue), pipe.Writer), CancellationToken.None);
+        var writeTask = Task.Run(() => WriteSnapshotAsync(snapshot, formatLevel, pipe.Writer), CancellationToken.None);
         try
         {
             await SendPartsAsync(pipe.Reader, responseStream, cancellationToken);
@@ -74,8 +84,12 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
         }
     }
 
-    private static BackupDescription CreateDescription(PlacementSnapshot snapshot) => new()
+    [LoggerMessage(3509, LogLevel.Warning, "A backup was taken in the older format {Format}, which drops {Omissions}")]
+    private static partial void LogOmissions(ILogger logger, int format, string omissions);
+
+    private static BackupDescription CreateDescription(PlacementSnapshot snapshot, int formatLevel) => new()
     {
+        Omissions = { BackupOmissions.Describe(snapshot, formatLevel) },
         ClusterNumber = snapshot.Identity?.Number ?? 0,
         ClusterUid = snapshot.Identity?.Uid ?? "",
         Revision = snapshot.Revision,

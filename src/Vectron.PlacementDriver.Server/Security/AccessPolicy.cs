@@ -70,6 +70,7 @@ internal static class AccessPolicy
                 ("DescribeWorkers", new(Role.Operator)),
                 ("DescribeCopies", new(Role.Operator)),
                 ("MarkCopies", new(Role.Operator, IsAudited: true)),
+                ("RecordScrub", new(Role.Operator, IsAudited: true)),
                 ("ConfirmCopies", new(Role.Operator, IsAudited: true)),
             ]),
         CreateServiceRules(

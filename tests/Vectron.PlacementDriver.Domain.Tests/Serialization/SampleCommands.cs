@@ -86,6 +86,7 @@ internal static class SampleCommands
             [new ImportedCollection("docs", 128, Distance.Dot, 3, [new ImportedShard(5, new KeyRange(6, 18_446_744_073_709_551_615), 7, [8, 9], 9)])]),
         ["MarkCopies"] = new MarkCopies(3, [8, 9], ["a", ""]),
         ["ConfirmCopies"] = new ConfirmCopies(3, 1_000, [new CheckedShard(8, 2), new CheckedShard(9, 18_446_744_073_709_551_615)]),
+        ["RecordScrub"] = new RecordScrub([new ScrubbedShard(8, 2, [1, 3], [3])]),
         ["MoveReplica"] = new MoveReplica(9, 1, 2),
         ["CancelMove"] = new CancelMove(9),
         ["SetDeleteProtection"] = new SetDeleteProtection("docs", IsProtected: true),

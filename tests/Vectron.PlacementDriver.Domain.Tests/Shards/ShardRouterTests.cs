@@ -93,6 +93,7 @@ public sealed class ShardRouterTests
     public void Route_IncludesServingSearchOnlyWorkersUnlessMarkedOrInMaintenance()
     {
         fixture.AddSearchOnlyWorker();
+        fixture.Cluster.Apply(fixture.CreateConfirmation(6));
         fixture.RouteTargets.Should().Equal(1, 2, 3, 6);
 
         fixture.SetMaintenance(6);

@@ -57,6 +57,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [AdminPrefix + "WorkerService/DescribeWorkers"] = "o",
         [AdminPrefix + "WorkerService/DescribeCopies"] = "o",
         [AdminPrefix + "WorkerService/MarkCopies"] = "o",
+        [AdminPrefix + "WorkerService/RecordScrub"] = "o",
         [AdminPrefix + "WorkerService/ConfirmCopies"] = "o",
         [AdminPrefix + "CollectionService/CreateCustomCollection"] = "o",
         [AdminPrefix + "CollectionService/SetDeleteProtection"] = "o",

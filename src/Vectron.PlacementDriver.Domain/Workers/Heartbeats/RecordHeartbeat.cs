@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -105,6 +106,7 @@ public sealed record RecordHeartbeat(
         };
         draft.Put(worker);
         CopyEvidence.ApplyHeartbeat(draft, before, RunningShards);
+        SearchCopies.ApplyHeartbeat(draft, worker);
         RecordLeaderViews(draft, worker);
         ShardBootstrap.ApplyHeartbeat(draft, worker, this);
         if (draft.Freeze is null)

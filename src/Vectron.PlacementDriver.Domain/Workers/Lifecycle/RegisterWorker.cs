@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -80,6 +81,7 @@ public sealed record RegisterWorker(
             DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
             StoppedShards = RunningReplicas.GetStoppedAfterRestart(draft, before),
             HungShards = null,
+            WasScrubbed = null,
             ShardLoads = [],
             // Keep the applied indexes from before the restart, even across further restarts, until the driver knows
             // which log entries the worker missed.
@@ -93,6 +95,7 @@ public sealed record RegisterWorker(
             CopyEvidence.HandleUpgrade(draft, before);
         }
 
+        SearchCopies.HandleRestart(draft, before);
         RecordRegistration(draft, before, worker.Id);
         draft.PutAndIndex(worker);
         MoveEvidence.ClearEvidence(draft, worker);

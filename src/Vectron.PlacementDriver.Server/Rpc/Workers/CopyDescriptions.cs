@@ -59,6 +59,8 @@ internal static class CopyDescriptions
         Collection = shard.Collection,
         Dimension = shard.Dimension,
         Epoch = shard.Epoch,
+        NeverWritten = ShardContents.WasNeverWritten(snapshot, shard),
+        KnownComplete = ShardContents.AreKnownComplete(snapshot, shard),
         MissingVectorIds = { shard.GetMissingVectorIds() },
         Copies =
         {
@@ -75,6 +77,7 @@ internal static class CopyDescriptions
         SearchOnly = worker.IsSearchOnly,
         Proven = !worker.IsSearchOnly && WorkerCopies.IsProvenComplete(snapshot, shard, worker),
         Marked = snapshot.GetReplica(shard, worker).IsMarked,
+        PoorIndex = snapshot.GetReplica(shard, worker).HasPoorIndex,
         Obstacle = WorkerCopies.FindObstacleToComparison(snapshot.GetReplica(shard, worker)) ?? "",
         MayBeStopped = worker.MayBeStoppedForMaintenance,
     };

@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>
+/// Tracks which copies on search-only workers can be complete. Such a worker gets only the writes that are made while
+/// it is connected, and loses them when it or a replica restarts. So its copy can be complete only if it was there
+/// before the shard's first write or an operator has confirmed it, and nobody has restarted since.
+/// </summary>
+internal static class SearchCopies
+{
+    /// <summary>Whether gateways may search a search-only worker's copy of a shard.</summary>
+    public static bool IsRoutable(IPlacementState state, Shard shard, Worker worker) =>
+        worker is { IsServing: true, IsDraining: false, MayBeStoppedForMaintenance: false }
+        && !state.GetReplica(shard, worker).IsMarked
+        && CanBeComplete(state, shard, worker);
+
+    /// <summary>Whether a search-only worker can have received all writes to a shard.</summary>
+    public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker) =>
+        state.FeatureLevel < FeatureLevels.SearchCopies
+        || worker.Capabilities.Contains(WorkerCapability.Backfill)
+        || (shard.SearchCopies?.Contains(worker.Id) ?? HasRunSinceCreation(state, shard, worker));
+
+    /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
+    public static Shard WithCopy(PlacementDraft draft, Shard shard, Worker worker) =>
+        CanBeComplete(draft, shard, worker) ? shard : shard with { SearchCopies = GetWorkerIds(draft, shard).Add(worker.Id).Sort() };
+
+    /// <summary>If a replica's heartbeat shows that a shard is still unwritten, the search-only workers have missed nothing.</summary>
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker sender)
+    {
+        if (draft.FeatureLevel < FeatureLevels.SearchCopies || draft.SearchOnlyWorkerIds.IsEmpty || sender.IsBasic)
+        {
+            return;
+        }
+
+        foreach (var shardId in sender.Shards)
+        {
+            // After a restart, a replica reports no writes either. So the sender must have run the shard all along.
+            if (draft.FindShard(shardId) is not { Retiring: false } shard
+                || draft.GetReplica(shard, sender) is not { IsInitialMember: true, AppliedIndex: 0 }
+                || !CopyProof.WasNeverWrittenTo(draft, shard)
+                || !HasRunSinceCreation(draft, shard, sender))
+            {
+                continue;
+            }
+
+            var updated = draft.SearchOnlyWorkerIds.Aggregate(shard, (result, id) => WithCopy(draft, result, draft.FindWorker(id)!));
+            if (!ReferenceEquals(updated, shard))
+            {
+                draft.Put(updated);
+            }
+        }
+    }
+
+    /// <summary>Forgets the copies that are lost when a worker restarts: its own, or all copies of its shards.</summary>
+    public static void HandleRestart(PlacementDraft draft, Worker before)
+    {
+        if (draft.FeatureLevel < FeatureLevels.SearchCopies || draft.SearchOnlyWorkerIds.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (var shardId in before.IsSearchOnly ? draft.ShardIds : [.. before.Shards])
+        {
+            if (draft.FindShard(shardId) is not { } shard)
+            {
+                continue;
+            }
+
+            if (before.IsSearchOnly && shard.SearchCopies?.Contains(before.Id) == true)
+            {
+                draft.Put(shard with { SearchCopies = shard.SearchCopies.Value.Remove(before.Id) });
+            }
+            else if (shard.Replicas.Contains(before.Id) && !GetWorkerIds(draft, shard).IsEmpty)
+            {
+                draft.Put(shard with { SearchCopies = [] });
+            }
+        }
+    }
+
+    /// <summary>Accounts for the restarts of replicas before the cluster reached the feature level that tracks them.</summary>
+    public static void HandleUpgrade(PlacementDraft draft)
+    {
+        foreach (var shardId in draft.SearchOnlyWorkerIds.IsEmpty ? [] : draft.ShardIds)
+        {
+            var shard = draft.FindShard(shardId)!;
+            if (shard.Replicas.Any(id => draft.FindWorker(id) is { } worker && !HasRunSinceCreation(draft, shard, worker)))
+            {
+                draft.Put(shard with { SearchCopies = [] });
+            }
+        }
+    }
+
+    private static ImmutableArray<ulong> GetWorkerIds(PlacementDraft draft, Shard shard) =>
+        shard.SearchCopies ?? [.. draft.SearchOnlyWorkerIds.Where(id => HasRunSinceCreation(draft, shard, draft.FindWorker(id)!))];
+
+    // Unknown after a restore or import, which raise the shard's epoch.
+    private static bool HasRunSinceCreation(IPlacementState state, Shard shard, Worker worker) =>
+        shard.Epoch < EpochBump.Increment && worker.RegisteredUnixMs <= state.FindCollection(shard.Collection)?.CreatedUnixMs;
+}

@@ -1,0 +1,38 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>
+/// Reports search-only workers that may have missed writes, or that no scrub has checked. Heartbeats do not show what
+/// such a worker holds, and with default settings it holds nothing.
+/// </summary>
+internal sealed class SearchOnlyChecker : WorkerChecker
+{
+    public override string Name => "search-only";
+
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        if (worker is not { IsSearchOnly: true, IsRetired: false, IsDraining: false } || worker.Capabilities.Contains(WorkerCapability.Backfill))
+        {
+            return null;
+        }
+
+        var snapshot = context.Snapshot;
+        ulong[] unroutedIds = [.. WorkerCopies.GetShards(snapshot, worker).Where(shard => !SearchCopies.CanBeComplete(snapshot, shard, worker)).Select(shard => shard.Id)];
+        if (unroutedIds.Length > 0)
+        {
+            return new Violation(
+                Severity.Warning,
+                $"search-only {DescribeWorker(worker)} may have missed writes to {Wording.FormatShards(unroutedIds)}, so those routes leave it out",
+                InvariantText.Of($"write the vectors again, then run 'vectron-pd worker confirm {worker.Id}', which scrubs it"));
+        }
+
+        return worker.WasScrubbed == true ? null : new Violation(
+            Severity.Warning,
+            $"no scrub has checked search-only {DescribeWorker(worker)} since it started, and it may hold no vectors",
+            "run 'vectron-pd scrub' for a collection that holds vectors" + ScrubDueChecker.DescribeLevelLimit(snapshot));
+    }
+}

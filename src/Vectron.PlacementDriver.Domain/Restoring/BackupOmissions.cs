@@ -1,0 +1,33 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Restoring;
+
+/// <summary>Says which safeguards are lost when a state is saved in the format of a lower feature level.</summary>
+public static class BackupOmissions
+{
+    /// <summary>Lists what a backup in the given format leaves out, such as "the delete protection of 2 collections".</summary>
+    public static IEnumerable<string> Describe(PlacementSnapshot state, int formatLevel)
+    {
+        (int SinceLevel, string What, string Noun, Func<int> Count)[] safeguards =
+        [
+            (FeatureLevels.CompleteCopies, "the record of unverified replicas in", "shard", () => CountShards(replica => replica.Copy == CopyHealth.Unverified)),
+            (FeatureLevels.MarkedCopies, "the marks on incomplete copies in", "shard", () => state.Shards.Values.Count(shard => !shard.GetMarkedWorkerIds().IsEmpty)),
+            (FeatureLevels.CollectionOptions, "the delete protection of", "collection", () => state.Collections.Values.Count(collection => collection.IsDeleteProtected)),
+            (FeatureLevels.CollectionOptions, "the chosen shard count of", "collection", () => state.Collections.Values.Count(collection => collection.ChosenShards is not null)),
+            (FeatureLevels.ScrubRecords, "the record of poor indexes in", "shard", () => CountShards(replica => replica.HasPoorIndex)),
+            (FeatureLevels.SearchCopies, "the record of what was missed by", "search-only worker", () => state.SearchOnlyWorkerIds.Count),
+        ];
+        foreach (var (sinceLevel, what, noun, countAffected) in safeguards)
+        {
+            if (formatLevel < sinceLevel && sinceLevel <= state.FeatureLevel && countAffected() is > 0 and var count)
+            {
+                yield return $"{what} {Wording.FormatCount(count, noun)}";
+            }
+        }
+
+        int CountShards(Func<Replica, bool> matches) => state.Shards.Values.Count(shard => new ShardReplicas(state, shard).Any(matches));
+    }
+}

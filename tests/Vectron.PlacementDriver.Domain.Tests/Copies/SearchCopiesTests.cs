@@ -1,0 +1,172 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Copies;
+
+/// <summary>Tests when search-only worker 4 is in the route of a shard on workers 1, 2 and 3.</summary>
+public sealed class SearchCopiesTests
+{
+    private TestCluster cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
+
+    private bool IsRouted => ShardRouter.GetRoute(cluster.Current, cluster.Shard(1)).Targets.Any(worker => worker.Id == 4);
+
+    private string? Problem => HealthReport.Of(cluster.Current).Findings.SingleOrDefault(finding => finding.CheckName == "search-only")?.Problem;
+
+    [Fact]
+    public void Worker_ThatJoinsBeforeTheFirstWrite_IsRoutedOnceAReplicaHasReportedNoWrite()
+    {
+        cluster.CreateCollection("docs");
+        Report(index: 0);
+        Start();
+        IsRouted.Should().BeFalse("a write may not have been reported yet");
+
+        Report(index: 0);
+        Report(index: 150);
+
+        IsRouted.Should().BeTrue();
+    }
+
+    [Fact]
+    public void Worker_ThatJoinsAfterTheFirstWrite_IsRoutedOnlyOnceConfirmed()
+    {
+        cluster.CreateCollection("docs");
+        Report(index: 150);
+        Start();
+        Report(index: 160);
+        IsRouted.Should().BeFalse();
+        Problem.Should().Contain("may have missed writes to shard 1");
+
+        cluster.Apply(CreateConfirmation()).IsAccepted.Should().BeTrue();
+
+        IsRouted.Should().BeTrue();
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(4, false)]
+    [InlineData(2, true)]
+    [InlineData(4, true)]
+    public void Restart_AfterTheFirstWrite_TakesTheCopyOutOfTheRoute(int restartedId, bool wasConfirmed)
+    {
+        StartBeforeFirstWrite();
+        if (wasConfirmed)
+        {
+            Start();
+            cluster.Apply(CreateConfirmation());
+        }
+
+        IsRouted.Should().BeTrue();
+        var confirmation = CreateConfirmation();
+
+        Restart(restartedId);
+        Report(index: 0);
+
+        IsRouted.Should().BeFalse();
+        cluster.Apply(confirmation).Reason.Should().Be(RejectionReason.Outdated);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void Restart_BeforeTheFirstWrite_DoesNoHarm(int restartedId)
+    {
+        Start();
+        cluster.CreateCollection("docs");
+        Report(index: 0);
+
+        Restart(restartedId);
+        Report(index: 0);
+        Report(index: 150);
+        SendSearchOnlyHeartbeat();
+
+        IsRouted.Should().BeTrue();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Upgrade_KeepsTheWorkerInTheRoute_UnlessAReplicaHasRestarted(bool hasRestarted)
+    {
+        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.SearchCopies - 1);
+        StartBeforeFirstWrite();
+        if (hasRestarted)
+        {
+            Restart(2);
+        }
+
+        IsRouted.Should().BeTrue();
+
+        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.SearchCopies));
+
+        IsRouted.Should().Be(!hasRestarted);
+    }
+
+    [Fact]
+    public void Backfill_ExemptsALateWorker_ButNotADrainingOne()
+    {
+        cluster.CreateCollection("docs");
+        Report(index: 150);
+        Start(WorkerCapability.Backfill);
+        Restart(2);
+        (IsRouted, Problem).Should().Be((true, null));
+
+        cluster.Apply(new DrainWorker(4)).IsAccepted.Should().BeTrue();
+
+        IsRouted.Should().BeFalse();
+    }
+
+    [Fact]
+    public void Doctor_NamesTheWorker_UntilAScrubHasCheckedIt()
+    {
+        StartBeforeFirstWrite();
+        Problem.Should().StartWith("no scrub has checked search-only worker 4");
+
+        cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3, 4], [])]));
+
+        Problem.Should().BeNull();
+    }
+
+    private void StartBeforeFirstWrite()
+    {
+        Start();
+        cluster.CreateCollection("docs");
+        Report(index: 150);
+        SendSearchOnlyHeartbeat();
+    }
+
+    private void Start(params string[] capabilities)
+    {
+        cluster.UnixMs += 1_000;
+        cluster.Register(4, "", [WorkerCapability.SearchOnly, .. capabilities]);
+        SendSearchOnlyHeartbeat();
+    }
+
+    private void Restart(int workerId)
+    {
+        if (workerId == 4)
+        {
+            Start();
+            return;
+        }
+
+        cluster.UnixMs += 1_000;
+        cluster.Register(workerId);
+    }
+
+    private void SendSearchOnlyHeartbeat() => cluster.Apply(TestCluster.Heartbeat(4) with { RunningShards = [.. cluster.Current.Shards.Keys] });
+
+    private void Report(ulong index)
+    {
+        for (ulong id = 1; id <= 3; id++)
+        {
+            MoveScenario.SendHeartbeat(cluster, id, cluster.Shard(1).Epoch, index);
+        }
+    }
+
+    private ConfirmCopies CreateConfirmation() => new(4, cluster.Current.Revision, [new CheckedShard(1, cluster.Shard(1).Epoch)]);
+}
