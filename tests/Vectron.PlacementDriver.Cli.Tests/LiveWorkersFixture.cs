@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Serving;
+using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
@@ -35,13 +36,13 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
 
     private string Address => cluster.Nodes[0].Addresses.Grpc;
 
-    public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 3, string distance = "cosine")
+    public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 4, string distance = "cosine", int dimension = 4, WorkerKind kind = WorkerKind.Today)
     {
         var fixture = new LiveWorkersFixture(await ProcessCluster.StartAsync(
             1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}"));
         await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == featureLevel);
-        await fixture.Workers.AddAsync(3);
-        fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", distance: distance);
+        await fixture.Workers.AddAsync(3, kind);
+        fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", dimension, distance);
         return fixture;
     }
 
@@ -76,8 +77,10 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         return [.. Workers.All.Where(worker => addresses.Contains(worker.Address)).Select(worker => worker.Id)];
     }
 
-    public async Task<CopyDescription[]> GetCopiesAsync() =>
-        [.. (await Client.Admin.DescribeCopiesAsync(new DescribeCopiesRequest { Collection = "docs" })).Value.Shards.SelectMany(shard => shard.Copies)];
+    public async Task<ShardCopies[]> GetShardsAsync() =>
+        [.. (await Client.Admin.DescribeCopiesAsync(new DescribeCopiesRequest { Collection = "docs" })).Value.Shards];
+
+    public async Task<CopyDescription[]> GetCopiesAsync() => [.. (await GetShardsAsync()).SelectMany(shard => shard.Copies)];
 
     /// <summary>Stops a worker, runs an action, and starts the worker again.</summary>
     public async Task RunWhileStoppedAsync(LiveWorker worker, Action action)

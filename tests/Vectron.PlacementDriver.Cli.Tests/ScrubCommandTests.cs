@@ -170,14 +170,18 @@ public sealed class ScrubCommandTests
     {
         await using var fixture = await LiveWorkersFixture.StartAsync(distance: distance);
         await fixture.Workers.AddSearchOnlyAsync();
+        await fixture.Workers.SendHeartbeatsAsync();
         fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
+        await fixture.Workers.SendHeartbeatsAsync();
         await fixture.Workers.AddSearchOnlyAsync();
         fixture.Docs.Write(100);
-        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4, 5);
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
+        (await fixture.RunAsync("doctor")).Output.Should().Contain("no scrub has checked search-only worker 4").And.Contain("may have missed writes to 2 shards");
 
         (await fixture.ScrubAsync()).Should().Be((7, "5:lacking"));
 
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
+        (await fixture.RunAsync("doctor")).Output.Should().NotContain("search-only worker 4");
     }
 
     [Fact]

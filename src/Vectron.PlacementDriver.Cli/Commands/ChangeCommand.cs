@@ -134,6 +134,12 @@ internal sealed record ChangeCommand
             responses.Add(await DryRunAsync(session, request, cancellationToken));
         }
 
+        // The driver's own notes may already describe the risk.
+        if (DescribeRisk is not null && await DescribeRisk(session, cancellationToken) is { } risk && !responses.Any(response => response.Notes.Contains(risk)))
+        {
+            Confirmation.Warn(session, risk + ".", shouldPrompt: false);
+        }
+
         return DryRunReport.Of(responses, GetDryRunNotes is null ? [] : await GetDryRunNotes(session, cancellationToken));
     }
 

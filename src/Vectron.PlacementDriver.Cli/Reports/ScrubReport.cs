@@ -12,11 +12,14 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="Copies">The result for each copy, ordered by shard id.</param>
 /// <param name="MarkFailure">Why the driver failed to mark some incomplete copies; null if there was no
 /// failure.</param>
-internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyResult> Copies, string? MarkFailure) : Report
+/// <param name="RecordFailure">Why the driver failed to record the scrub and the state of the indexes; null if there was no failure.</param>
+/// <param name="EmptyShardIds">The shards in which no vector was found, although they may have been written to.</param>
+internal sealed record ScrubReport(
+    bool DryRun, int Shards, ImmutableArray<CopyResult> Copies, string? MarkFailure, string? RecordFailure, ImmutableArray<ulong> EmptyShardIds) : Report
 {
     private const int MaxFindingsShown = 10;
 
-    /// <summary>Whether every copy was checked and has every sampled vector.</summary>
+    /// <summary>Whether every copy was checked, has every sampled vector, and has a good index.</summary>
     public bool Clean => Copies.All(copy => copy.Status == CopyStatus.Ok);
 
     /// <inheritdoc/>
@@ -26,7 +29,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#");
+        var table = Display.CreateTable("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#");
         foreach (var copies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(copies => copies.Key))
         {
             table.AddTextRow(
@@ -45,6 +48,9 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         }
     }
 
+    /// <summary>Names the <see cref="EmptyShardIds"/>, of which there must be at least one.</summary>
+    public string DescribeEmptyShards() => EmptyShardIds is [var only] ? $"shard {only}" : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
+
     private IEnumerable<string> DescribeFindings()
     {
         var findings = Copies.Where(copy => copy.Status != CopyStatus.Ok).OrderBy(copy => copy.Status).ToArray();
@@ -62,9 +68,14 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
                 : "The copies that lack vectors are marked. Routes avoid them as long as their shards have a better replica.";
         }
 
-        foreach (var advice in GetRepairAdvice())
+        foreach (var advice in GetRepairAdvice().Concat(GetIndexAdvice()))
         {
             yield return advice;
+        }
+
+        if (!EmptyShardIds.IsEmpty)
+        {
+            yield return $"Nothing was compared in {DescribeEmptyShards()}: no replica returned a vector. If there should be vectors, every replica has lost them or its index.";
         }
 
         if (Clean)
@@ -75,6 +86,20 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
             {
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run 'vectron-pd worker confirm {worker}'.";
             }
+        }
+    }
+
+    private IEnumerable<string> GetIndexAdvice()
+    {
+        if (Copies.Any(copy => copy.Status == CopyStatus.PoorIndex))
+        {
+            yield return (DryRun || RecordFailure is not null ? "Gateways may still search the replicas with a poor index." : "Routes avoid a replica with a poor index as long as its shard has a better one.")
+                + " Its vectors are not lost. Repair the index as docs/vectron-workers.md describes, then scrub again.";
+        }
+
+        if (RecordFailure is not null)
+        {
+            yield return $"The driver could not record this scrub: {RecordFailure}";
         }
     }
 

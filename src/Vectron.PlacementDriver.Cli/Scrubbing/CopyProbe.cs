@@ -28,17 +28,24 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <summary>The number of sampled vectors that were checked in this copy.</summary>
     public int Sampled { get; set; }
 
-    /// <summary>Whether any search of the copy has returned an id.</summary>
-    public bool HasReturnedSearchResults { get; private set; }
+    /// <summary>The ids that this replica's searches contributed to the sample.</summary>
+    public HashSet<string> FoundIds { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether the absence of a vector from this replica is evidence that the vector was deleted.</summary>
+    public bool HasVote { get; set; }
+
+    /// <summary>How well the replica's searches find the vectors that it stores.</summary>
+    public SearchRecall Recall { get; set; }
+
+    // An unfinished check leaves the driver's record as it is.
+    private bool HasPoorIndex => Failure is null ? Recall.IsPoor(copy.PoorIndex) : copy.PoorIndex;
 
     /// <summary>Searches the copy. The search is linearizable unless the worker is search-only.</summary>
     /// <returns>The ids, nearest first; empty after a <see cref="Failure"/>.</returns>
     public async Task<IReadOnlyList<string>> SearchAsync(IEnumerable<float> query, int k, CancellationToken cancellationToken)
     {
         var request = new SearchRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Vector = { query }, K = k, Linearizable = !copy.SearchOnly };
-        var ids = (await TryCallAsync("Search", (client, options) => client.SearchAsync(request, options), cancellationToken))?.Ids ?? [];
-        HasReturnedSearchResults |= ids.Count > 0;
-        return ids;
+        return (await TryCallAsync("Search", (client, options) => client.SearchAsync(request, options), cancellationToken))?.Ids ?? [];
     }
 
     /// <summary>Reads a vector from a replica with a linearizable read.</summary>
@@ -58,13 +65,20 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         copy.WorkerId,
         copy.GrpcAddress,
         copy.SearchOnly,
-        Missing.HasAny ? CopyStatus.Lacking : Stale.HasAny ? CopyStatus.Stale : Failure is null ? CopyStatus.Ok : CopyStatus.Unchecked,
+        Missing.HasAny ? CopyStatus.Lacking
+            : Stale.HasAny ? CopyStatus.Stale
+            : Failure is not null ? CopyStatus.Unchecked
+            : HasPoorIndex ? CopyStatus.PoorIndex
+            : CopyStatus.Ok,
         Sampled,
         Missing.Count,
         Stale.Count,
         [.. Missing.HasAny ? Missing.Examples : Stale.Examples],
         Failure,
-        copy.Marked);
+        copy.Marked,
+        Recall.Sought,
+        Recall.Found,
+        HasPoorIndex);
 
     private async Task<T?> TryCallAsync<T>(
         string method, Func<WorkerService.WorkerServiceClient, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)

@@ -17,6 +17,9 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="Failure">Why the check could not be completed; null if the check completed.</param>
 /// <param name="Marked">Whether the driver has marked the copy as lacking vectors, after this or an earlier
 /// scrub.</param>
+/// <param name="Sought">The number of stored vectors that the replica was searched for.</param>
+/// <param name="Found">The number of those vectors that its searches found.</param>
+/// <param name="PoorIndex">Whether the replica's searches miss too many vectors.</param>
 internal sealed record CopyResult(
     ulong ShardId,
     ulong WorkerId,
@@ -28,7 +31,10 @@ internal sealed record CopyResult(
     int Stale,
     ImmutableArray<string> Examples,
     string? Failure,
-    bool Marked)
+    bool Marked,
+    int Sought,
+    int Found,
+    bool PoorIndex)
 {
     /// <summary>Describes the result in one line.</summary>
     public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
@@ -36,6 +42,7 @@ internal sealed record CopyResult(
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Stale => $"holds {Stale} vector(s) that other replicas have deleted or changed, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
+        CopyStatus.PoorIndex => $"has a poor index: its searches found {Found} of {Sought} vectors that it stores",
         _ => $"has every sampled vector ({Sampled} in total)",
     };
 }

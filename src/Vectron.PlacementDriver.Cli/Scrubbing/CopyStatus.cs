@@ -14,4 +14,7 @@ internal enum CopyStatus
 
     /// <summary>The copy could not be read.</summary>
     Unchecked,
+
+    /// <summary>The copy stores every sampled vector, but its searches miss many of them.</summary>
+    PoorIndex,
 }

@@ -15,7 +15,7 @@ internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout)
     /// <summary>The command-line option that controls the sample size.</summary>
     public static Option<int> SearchesOption { get; } = new("--searches")
     {
-        Description = "Random searches per replica; each search samples up to 100 vectors",
+        Description = "Searches per replica; each search samples up to 100 vectors",
         DefaultValueFactory = _ => 2,
     };
 

@@ -22,7 +22,7 @@ internal static class SearchOnlyCheck
     public static async Task RunAsync(
         CopyProbe copy, IReadOnlyList<CopyProbe> replicas, IReadOnlyList<Vector> sample, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => replica.Missing.Count + replica.Stale.Count) is not { } referenceReplica)
+        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => (replica.Missing.Count + replica.Stale.Count, replica.Recall.IsPoor(wasPoor: false))) is not { } referenceReplica)
         {
             copy.RecordFailure("no replica could be read for comparison");
             return;

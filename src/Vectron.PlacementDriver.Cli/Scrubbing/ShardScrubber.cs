@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Compares the copies of one shard by sampling. Workers cannot list their vector ids, so each replica is searched with
-/// random vectors, and every id found is then read from every replica.
+/// Compares the copies of one shard: collects a sample of ids, reads each from every replica, and then checks that
+/// searches find these vectors.
 /// </summary>
 internal static class ShardScrubber
 {
@@ -18,62 +18,54 @@ internal static class ShardScrubber
     private const int ConfirmationReads = 16;
 
     // A search-only worker is checked for a limited number of sampled vectors. The limit is this constant times the
-    // number of random searches.
+    // number of sampling searches.
     private const int SearchOnlyVectorsPerSearch = 16;
+
+    // The values of this many sampled vectors are kept as queries.
+    private const int MaxKeptVectors = 2_000;
 
     /// <summary>Checks the copies, and records the findings in their probes.</summary>
     public static async Task RunAsync(
-        IReadOnlyList<CopyProbe> probes, ShardCopies shard, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
+        IReadOnlyList<CopyProbe> probes, ShardCopies shard, string distance, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         CopyProbe[] replicas = [.. probes.Where(probe => !probe.Copy.SearchOnly)];
+        string[] sample = [.. shard.MissingVectorIds.Union(await VectorSample.CollectAsync(replicas, shard.Dimension, options.Searches, cancellationToken), StringComparer.Ordinal)];
+        await Task.WhenAll(replicas.Select(async replica => replica.HasVote = await HasVoteAsync(replica, sample, cancellationToken)));
+
         var existingVectors = new List<Vector>();
-        var sample = await SampleAsync(replicas, shard.Dimension, options.Searches, cancellationToken);
-        foreach (var id in shard.MissingVectorIds.Union(sample, StringComparer.Ordinal))
+        foreach (var id in sample)
         {
-            if (await CompareVectorAsync(replicas, id, cancellationToken) is { } vector && existingVectors.Count < SearchOnlyVectorsPerSearch * options.Searches)
+            if (await CompareVectorAsync(replicas, id, cancellationToken) is { } vector && existingVectors.Count < MaxKeptVectors)
             {
                 existingVectors.Add(vector);
             }
         }
 
-        foreach (var replica in replicas.Where(replica => existingVectors.Count > 0 && !replica.Missing.HasAny))
+        foreach (var replica in replicas)
         {
-            await CheckIndexAsync(replica, existingVectors[0], cancellationToken);
+            await new IndexCheck(replica, replicas, distance).RunAsync(existingVectors, cancellationToken);
         }
 
         foreach (var copy in probes.Where(probe => probe.Copy.SearchOnly))
         {
-            await SearchOnlyCheck.RunAsync(copy, replicas, existingVectors, time, cancellationToken);
+            await SearchOnlyCheck.RunAsync(copy, replicas, [.. existingVectors.Take(SearchOnlyVectorsPerSearch * options.Searches)], time, cancellationToken);
         }
     }
 
-    private static async Task<string[]> SampleAsync(CopyProbe[] replicas, int dimension, int searches, CancellationToken cancellationToken)
+    // Only proven replicas vote. One that holds none of the sample has lost its store, so its absences mean nothing.
+    // One that does not answer keeps its vote, which leaves close votes undecided.
+    private static async Task<bool> HasVoteAsync(CopyProbe replica, string[] sample, CancellationToken cancellationToken)
     {
-        var ids = new HashSet<string>(StringComparer.Ordinal);
-        for (var i = 0; i < searches; i++)
+        foreach (var id in replica.Copy.Proven ? replica.FoundIds.Concat(sample) : [])
         {
-            var found = await Task.WhenAll(replicas.Select(replica => replica.SearchAsync(CreateRandomQuery(dimension), MaxResults, cancellationToken)));
-            ids.UnionWith(found.SelectMany(resultIds => resultIds));
+            if (await replica.GetAsync(id, cancellationToken) is not null || replica.Failure is not null)
+            {
+                return true;
+            }
         }
 
-        string[] sample = [.. ids];
-        Random.Shared.Shuffle(sample);
-        return sample;
+        return false;
     }
-
-    // GetVector reads the worker's vector store, but searches use its index. When a worker's vectors are restored
-    // from another replica (a refill), the index is not copied. So check the index separately.
-    private static async Task CheckIndexAsync(CopyProbe replica, Vector storedVector, CancellationToken cancellationToken)
-    {
-        if (!replica.HasReturnedSearchResults
-            && await replica.SearchAsync(storedVector.Vector_, MaxResults, cancellationToken) is []
-            && await replica.GetAsync(storedVector.Id, cancellationToken) is not null)
-        {
-            replica.RecordFailure($"its searches find nothing, although it holds '{storedVector.Id}'");
-        }
-    }
-
-    private static IEnumerable<float> CreateRandomQuery(int dimension) => Enumerable.Range(0, dimension).Select(_ => (2 * Random.Shared.NextSingle()) - 1);
 
     // Returns the vector that the replicas should hold; null if it was deleted.
     private static async Task<Vector?> CompareVectorAsync(CopyProbe[] replicas, string id, CancellationToken cancellationToken)
@@ -89,7 +81,7 @@ internal static class ShardScrubber
             mismatches.Add(id);
         }
 
-        foreach (var replica in replicas.Where(replica => replica.Failure is null))
+        foreach (var replica in replicas.Where(replica => replica.Failure is null && comparison.Expected is not null))
         {
             replica.Sampled++;
         }

@@ -4,10 +4,9 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>Compares the vectors that a shard's replicas return for one id.</summary>
 /// <remarks>
-/// If only some replicas hold a vector, either the other replicas missed a write, or the holders missed a delete. The
-/// vector is considered to exist if a majority of the replicas hold it. Otherwise, a vote among the proven
-/// replicas (those known to be complete) decides. If no replica is proven, one holder is enough for the vector to
-/// exist.
+/// If only some replicas hold a vector, either the others missed a write, or the holders missed a delete. A deletion
+/// cannot be observed, only an absence. So the vector counts as deleted only if a majority of the replicas with a vote
+/// (see <see cref="CopyProbe.HasVote"/>) lacks it, and no majority of all replicas holds it. In a tie it exists.
 /// </remarks>
 /// <param name="Expected">The vector that every replica should hold; null if the vector should not exist.</param>
 /// <param name="Lacking">The replicas that lack the vector.</param>
@@ -20,16 +19,13 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
         var reads = await Task.WhenAll(replicas.Select(async replica => (Replica: replica, Vector: await replica.GetAsync(id, cancellationToken))));
         var responses = reads.Where(response => response.Replica.Failure is null).ToArray();
         var holders = responses.Where(response => response.Vector is not null).ToArray();
-        var provenCount = replicas.Count(replica => replica.Copy.Proven);
-        var votesFor = holders.Count(holder => holder.Replica.Copy.Proven);
-        var votesAgainst = responses.Count(response => response.Replica.Copy.Proven) - votesFor;
-        var exists = provenCount == 0
-            || 2 * holders.Length > replicas.Count
-            || 2 * votesFor > provenCount
-            || (2 * votesFor == provenCount && 2 * holders.Length == replicas.Count);
-        if (!exists && 2 * votesAgainst < provenCount)
+        var voterCount = replicas.Count(replica => replica.HasVote);
+        var votesFor = holders.Count(holder => holder.Replica.HasVote);
+        var votesAgainst = responses.Count(response => response.Replica.HasVote) - votesFor;
+        var exists = 2 * holders.Length > replicas.Count || 2 * votesFor >= voterCount;
+        if (!exists && 2 * votesAgainst <= voterCount)
         {
-            // Undecided: the result depends on proven replicas that did not answer.
+            // Undecided: the result depends on voters that did not answer.
             return new VectorComparison(null, [], []);
         }
 

@@ -28,6 +28,9 @@ public sealed class LiveCollection
     /// <summary>The collection's name.</summary>
     public string Name => status.Name;
 
+    /// <summary>The range of the components of new vectors.</summary>
+    public (float Min, float Max) ValueRange { get; set; } = (-1, 1);
+
     /// <summary>The ids of the vectors that were written and not deleted.</summary>
     public string[] VectorIds
     {
@@ -86,7 +89,7 @@ public sealed class LiveCollection
     {
         // Scramble the counter, because ids that differ only in their last characters have similar hashes.
         var id = string.Create(CultureInfo.InvariantCulture, $"{SplitMix.Of((ulong)++writeCount):x16}");
-        var vector = new StoredVector(id, [.. Enumerable.Range(0, status.Dimension).Select(_ => (random.NextSingle() * 2) - 1)]);
+        var vector = new StoredVector(id, [.. Enumerable.Range(0, status.Dimension).Select(_ => (random.NextSingle() * (ValueRange.Max - ValueRange.Min)) + ValueRange.Min)]);
         if (!groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), vector)))
         {
             return null;

@@ -129,6 +129,18 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Sets the share of the stored vectors that searches can find. A real worker's index can lose most vectors in a
+    /// restart, while its store keeps them all.
+    /// </summary>
+    public void SetIndexedPercent(int percent)
+    {
+        lock (gate)
+        {
+            endpoint.IndexedPercent = percent;
+        }
+    }
+
     /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
     public string[] GetVectorIds(string collection) => WithLock(() => worker.RunningShards
         .Where(shardId => worker.FindAssignment(shardId)!.Collection == collection)

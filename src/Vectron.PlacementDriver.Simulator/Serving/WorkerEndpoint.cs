@@ -25,6 +25,9 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     /// <summary>The number of calls received.</summary>
     public int CallCount { get; private set; }
 
+    /// <summary>The share of the stored vectors that the index holds.</summary>
+    public int IndexedPercent { get; set; } = 100;
+
     public override Task<SearchResponse> Search(SearchRequest request, ServerCallContext context)
     {
         lock (gate)
@@ -115,6 +118,11 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         Require(!request.Linearizable || groups.CanServe(shardId, worker.Id), StatusCode.Unknown, $"the read from shard {shardId} timed out");
         var shard = worker.FindAssignment(shardId)!;
         Require(request.Vector.Count == shard.Dimension, StatusCode.Unknown, $"the query has dimension {request.Vector.Count}, but the index has dimension {shard.Dimension}");
+        if (IndexedPercent < 100)
+        {
+            index = [.. index!.Where(vector => (int)(SplitMix.Of(KeyHash.Of(vector.Id) + worker.Id) % 100) < IndexedPercent)];
+        }
+
         return VectorSearch.FindNearest(index!, [.. request.Vector], shard.Distance, worker.Id);
     }
 }

@@ -46,17 +46,23 @@ internal static class PlacementCommand
         var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
         return new Command("set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
         {
-            collection, factor, required, allowedZones, forbiddenZones, clear, force, ChangeCommand.DryRun,
+            collection, factor, required, allowedZones, forbiddenZones, clear, force, ChangeCommand.DryRun, Confirmation.Yes,
         }.WithReport(async (session, cancellationToken) =>
         {
             var name = session.GetRequired(collection);
             var rules = await GetRulesAsync(session, name, cancellationToken);
             var clearedRules = session.Get(clear) ?? [];
+            var lowersFactor = session.Get(factor) < rules.ReplicationFactor;
             rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;
             UpdateRule(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
             UpdateRule(rules.UseZones, session.Get(allowedZones), clearedRules.Contains(UseZoneRule));
             UpdateRule(rules.AvoidZones, session.Get(forbiddenZones), clearedRules.Contains(AvoidZoneRule));
             var request = new SetPlacementRequest { Collection = name, Rules = rules, Force = session.Get(force), RequireEnoughWorkers = !session.Get(force) };
+            if (lowersFactor && await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken) is { } risk)
+            {
+                Confirmation.Warn(session, risk + ".", shouldPrompt: !session.Get(ChangeCommand.DryRun));
+            }
+
             if (session.Get(ChangeCommand.DryRun))
             {
                 var dryRun = await ChangeCommand.DryRunAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);

@@ -20,7 +20,7 @@ internal static class ScrubCommand
         {
             var options = ScrubOptions.Of(session);
             var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = session.GetRequired(collection) }, cancellationToken);
-            return await Scrubber.RunAsync(session.Admin, listing.Shards, options, session.Get(ChangeCommand.DryRun), cancellationToken);
+            return await Scrubber.RunAsync(session.Client, listing.Shards, options, session.Get(ChangeCommand.DryRun), cancellationToken);
         });
     }
 }

@@ -19,17 +19,19 @@ internal static class MovesCommand
         var shard = CreateShardArgument();
         var from = new Option<ulong>("--from") { Description = "The source worker", Required = true };
         var to = new Option<ulong>("--to") { Description = "The target worker", Required = true };
+        DryRunRequest BuildRequest(Session session) => new()
+        {
+            MoveReplica = new MoveReplicaRequest
+            {
+                ShardId = session.GetRequired(shard),
+                SourceWorkerId = Display.Format(session.Get(from)),
+                TargetWorkerId = Display.Format(session.Get(to)),
+            },
+        };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
-            {
-                MoveReplica = new MoveReplicaRequest
-                {
-                    ShardId = session.GetRequired(shard),
-                    SourceWorkerId = Display.Format(session.Get(from)),
-                    TargetWorkerId = Display.Format(session.Get(to)),
-                },
-            }),
+            BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
+            DescribeRisk = (session, cancellationToken) => DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
             Execute = async (session, change, cancellationToken) =>
             {
                 var (id, source, target) = (session.GetRequired(shard), session.Get(from), session.Get(to));

@@ -15,13 +15,15 @@ internal static class ConfirmCommand
 {
     private const string SamplingCaveat = "Sampling is not a proof: a few missing vectors can go unnoticed";
 
+    private static readonly Option<bool> AllowEmpty = new("--allow-empty") { Description = "Accept shards in which no replica returns a vector, because you know that they are empty" };
+
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var id = WorkerCommand.CreateIdArgument();
         return new Command("confirm", "Scrubs a worker's shards, then marks its current copies as complete")
         {
-            id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun, Confirmation.Yes,
+            id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, AllowEmpty, ChangeCommand.DryRun, Confirmation.Yes,
         }.WithAction((session, cancellationToken) => RunAsync(session, session.GetRequired(id), cancellationToken));
     }
 
@@ -36,11 +38,11 @@ internal static class ConfirmCommand
             return ExitCode.Done;
         }
 
-        var scrubReport = await Scrubber.RunAsync(session.Admin, ExcludeOtherSearchOnlyCopies(listing, workerId), options, dryRun, cancellationToken);
-        if (scrubReport.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == workerId && copy.Status != CopyStatus.Ok)) is { } failedCopy)
+        var scrubReport = await Scrubber.RunAsync(session.Client, ExcludeOtherSearchOnlyCopies(listing, workerId), options, dryRun, cancellationToken);
+        if (FindObstacle(scrubReport, workerId, session.Get(AllowEmpty)) is { } obstacle)
         {
             CommandOutput.Show(scrubReport, session.IsJsonOutput);
-            CommandOutput.WriteError($"worker {workerId} is not confirmed: {failedCopy.Describe()}");
+            CommandOutput.WriteError($"worker {workerId} is not confirmed: {obstacle}");
             return ExitCode.Refused;
         }
 
@@ -64,6 +66,12 @@ internal static class ConfirmCommand
             session.IsJsonOutput);
         return ExitCode.Done;
     }
+
+    private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty) =>
+        report.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == workerId && copy.Status != CopyStatus.Ok))?.Describe()
+        ?? (allowsEmpty || report.EmptyShardIds.IsEmpty
+            ? null
+            : $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. If no vectors are expected there, add {AllowEmpty.Name}");
 
     private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string scrubSummary, CancellationToken cancellationToken)
     {

@@ -16,9 +16,11 @@ internal static class DrainCommand
     public static Command Build()
     {
         var worker = new Argument<string>("worker") { Description = "The worker's id" };
+        DryRunRequest BuildRequest(Session session) => new() { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } }),
+            BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
+            DescribeRisk = (session, cancellationToken) => DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
             Execute = async (session, change, cancellationToken) =>
             {
                 var id = change.DrainWorker.WorkerId;

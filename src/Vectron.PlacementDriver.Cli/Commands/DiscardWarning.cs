@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Words the warnings of commands that give up copies. They ask for a scrub if the remaining copies may be incomplete.</summary>
+internal static class DiscardWarning
+{
+    private const string Consequence = "the copy that is given up may be the only one with all vectors";
+
+    /// <summary>Describes the risk of moving replicas off a worker; null if there is none, or if the driver will refuse the change.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="change">A drain or a manual move.</param>
+    /// <param name="cancellationToken">Cancels the calls.</param>
+    public static async Task<string?> DescribeMoveAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var request = new DescribeCopiesRequest { WorkerId = change.DrainWorker?.WorkerId ?? change.MoveReplica.SourceWorkerId };
+        try
+        {
+            var shards = await TryListAsync(session, request, cancellationToken);
+            var advice = AskForScrub(shards?.Where(shard => (change.MoveReplica is null || shard.ShardId == change.MoveReplica.ShardId)
+                && shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == request.WorkerId.TrimStart('0'))));
+            return advice is null || await IsRefusedAsync(session, change, cancellationToken) ? null : advice;
+        }
+        catch (PlacementDriverException refusal) when (refusal.StatusCode is StatusCode.InvalidArgument or StatusCode.NotFound)
+        {
+            // The change itself reports the bad id.
+            return null;
+        }
+    }
+
+    /// <summary>Describes what a lower replication factor discards; null if it discards nothing, or if the driver will refuse it.</summary>
+    public static async Task<string?> DescribeLowerFactorAsync(Session session, SetPlacementRequest change, CancellationToken cancellationToken)
+    {
+        var factor = change.Rules.ReplicationFactor;
+        var shards = await TryListAsync(session, new DescribeCopiesRequest { Collection = change.Collection }, cancellationToken);
+        var surplus = shards?.Sum(CountSurplus);
+        if (surplus == 0 || await IsRefusedAsync(session, new DryRunRequest { SetPlacement = change }, cancellationToken))
+        {
+            return null;
+        }
+
+        var advice = AskForScrub(shards?.Where(shard => CountSurplus(shard) > 0));
+        return $"Lowering the replication factor of '{change.Collection}' to {factor} deletes {surplus switch { null => "copies", 1 => "1 copy", _ => $"{surplus} copies" }} of its shards. "
+            + "They cannot come back: a worker never rejoins a shard that it has left, and workers without full_snapshots cannot fill a new replica"
+            + (advice is null ? "" : $". {advice}");
+
+        int CountSurplus(ShardCopies shard) => Math.Max(0, shard.Copies.Count(copy => !copy.SearchOnly) - factor);
+    }
+
+    private static string? AskForScrub(IEnumerable<ShardCopies>? shards) =>
+        shards?.Where(shard => !shard.KnownComplete).Select(shard => shard.Collection).Distinct(StringComparer.Ordinal).ToArray() switch
+        {
+            null => $"This version of the driver cannot tell whether replicas are complete, so {Consequence}. Upgrade it and run 'vectron-pd scrub' first",
+            [] => null,
+            [var name] => $"The driver cannot know that the replicas of '{name}' are complete, so {Consequence}. Run 'vectron-pd scrub' for that collection first",
+            var names => $"The driver cannot know that the replicas of {names.Length} collections, such as '{names[0]}', are complete, so {Consequence}. Run 'vectron-pd scrub' for them first",
+        };
+
+    // Null if the driver is too old to list copies.
+    private static async Task<ImmutableArray<ShardCopies>?> TryListAsync(Session session, DescribeCopiesRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await CopyListing.ReadAsync(session.Admin, request, cancellationToken)).Shards;
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            return null;
+        }
+    }
+
+    // Nobody should be asked to agree to a change that then fails.
+    private static async Task<bool> IsRefusedAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ChangeCommand.DryRunAsync(session, new DryRunRequest(change) { SkipPlan = true }, cancellationToken);
+            return false;
+        }
+        catch (PlacementDriverException failure)
+        {
+            return failure.StatusCode is StatusCode.FailedPrecondition or StatusCode.InvalidArgument or StatusCode.NotFound;
+        }
+    }
+}
