@@ -62,6 +62,7 @@ public static class FuzzTargets
         new("members", () => [RemoveHeaderLine(EncodeSampleMemberList())], ReadMembers),
         new("snapshot-header", () => [SnapshotFileHeader.Create(7, 2, 100, new string('a', 64)).Encode()], ReadSnapshotHeader),
         new("log-seal", () => [EncodeSampleSeal()], ReadSeal),
+        new("log-frame", () => [LogFrameTarget.CreateSeed()], LogFrameTarget.Read),
         new("settings", () => [Encoding.UTF8.GetBytes("""{"PlacementDriver":{"NodeId":"2","InitialMembers":"1:a:1,2:b:2,3:[::1]:3","UnhealthyAfter":"1h30m","GrpcAddr":"localhost:6001","MaxQueue":5}}""")], ReadSettings),
         new("tokens", () => [Encoding.UTF8.GetBytes($"# comment\nworker w1 {new string('a', 64)}\noperator op {new string('0', 64)}\n")], ReadTokens),
         new("requests", () => EncodeWithTypePrefix(SampleRequests), ReadRequest),

@@ -66,8 +66,8 @@ internal static class LogRecords
     /// <param name="records">The records.</param>
     /// <param name="position">The byte position of the records in the log.</param>
     /// <param name="log">Receives the decoded entries and votes.</param>
-    /// <exception cref="DataDirectoryException">The records were written by a newer version, or conflict with earlier
-    /// records.</exception>
+    /// <exception cref="DataDirectoryException">The records are incomplete, were written by a newer version, or conflict
+    /// with earlier records.</exception>
     public static void Read(ReadOnlyMemory<byte> records, long position, LogContent log)
     {
         for (var offset = 0; offset < records.Length;)
@@ -85,6 +85,7 @@ internal static class LogRecords
 
     private static int ReadStart(ReadOnlySpan<byte> bytes, LogContent log)
     {
+        RequireLength(bytes, StartRecordSize - VoteRecordSize);
         if (bytes[1] > FormatVersion)
         {
             throw new DataDirectoryException("the log was written by a newer version of the program: start that version instead");
@@ -101,6 +102,7 @@ internal static class LogRecords
 
     private static int ReadVote(ReadOnlySpan<byte> bytes, LogContent log)
     {
+        RequireLength(bytes, VoteRecordSize);
         log.Vote = new LogVote(
             BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
             bytes[9] == 0 ? null : new ClusterMemberId(bytes.Slice(10, MemberIdSize)));
@@ -110,9 +112,11 @@ internal static class LogRecords
     private static int ReadEntry(ReadOnlyMemory<byte> record, long position, LogContent log)
     {
         var bytes = record.Span;
+        RequireLength(bytes, EntryHeaderSize);
         var index = BinaryPrimitives.ReadInt64LittleEndian(bytes[2..]);
         var length = BinaryPrimitives.ReadInt32LittleEndian(bytes[22..]);
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[10..]);
+        RequireLength(bytes[EntryHeaderSize..], length);
         if (index > log.LastIndex + 1)
         {
             throw DataDirectoryException.CreateForDamage($"entry {index} follows entry {log.LastIndex}");
@@ -133,5 +137,13 @@ internal static class LogRecords
             Position = position + EntryHeaderSize,
         });
         return EntryHeaderSize + length;
+    }
+
+    private static void RequireLength(ReadOnlySpan<byte> bytes, int length)
+    {
+        if (length < 0 || length > bytes.Length)
+        {
+            throw DataDirectoryException.CreateForDamage($"a record needs {length} bytes, but its frame has {bytes.Length} left");
+        }
     }
 }
