@@ -1,0 +1,162 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
+
+/// <summary>The true state of the shard's Raft group. It behaves as the groups of real workers were seen to.</summary>
+/// <remarks>
+/// Writes, elections and membership changes each take a log entry, but workers report only the index of the last write.
+/// The log is compacted at every 100th entry, down to its last 50. A member that lacks older entries gets a snapshot.
+/// </remarks>
+internal sealed record ModelGroup
+{
+    public const ulong ShardId = 1;
+
+    private const ulong EntriesBetweenSnapshots = 100;
+    private const ulong EntriesKept = 50;
+
+    public required bool HasFullSnapshots { get; init; }
+
+    /// <summary>All workers, including those that are not members.</summary>
+    public ImmutableArray<ModelWorker> Workers { get; init; }
+
+    public ImmutableSortedSet<ulong> Members { get; private set; } = [];
+
+    /// <summary>The leader; 0 while the group has no majority.</summary>
+    public ulong LeaderId { get; private set; }
+
+    public ulong LastIndex { get; private set; }
+
+    public ulong ConfigChangeId { get; private set; }
+
+    /// <summary>The log indexes of each batch of writes.</summary>
+    public ImmutableArray<WriteBatch> Writes { get; private set; } = [];
+
+    private ulong SnapshotIndex => LastIndex <= EntriesBetweenSnapshots ? 0 : LastIndex - ((LastIndex - 1) % EntriesBetweenSnapshots);
+
+    public ModelGroup Copy() => this with { Workers = [.. Workers.Select(worker => worker with { })] };
+
+    /// <summary>Returns the worker with this id, or null if its disk is lost.</summary>
+    public ModelWorker? Find(ulong id) => Workers.FirstOrDefault(worker => worker.Id == id && !worker.HasLostDisk);
+
+    /// <summary>Whether a worker holds all vectors, or can still get the missing ones from the group.</summary>
+    public bool IsComplete(ulong id) => Find(id) is { HasGap: false } worker && !WouldSkipWrites(worker);
+
+    /// <summary>Whether a worker has received at least one write.</summary>
+    public bool HoldsVectors(ulong id) => !Writes.IsEmpty && Find(id)?.LogIndex >= Writes[0].FirstIndex;
+
+    public void Bootstrap(ImmutableArray<ulong> members) =>
+        (Members, LastIndex, ConfigChangeId) = ([.. members], (ulong)members.Length, (ulong)members.Length);
+
+    /// <summary>Writes vectors, unless the group has no leader.</summary>
+    public void Write(ulong count)
+    {
+        if (LeaderId != 0)
+        {
+            Writes = Writes.Add(new WriteBatch(LastIndex + 1, LastIndex + count));
+            Append(count);
+        }
+    }
+
+    /// <summary>Holds elections, unless the group has no majority. The next running member wins the last one.</summary>
+    public void HoldElections(ulong count)
+    {
+        if (LeaderId != 0)
+        {
+            LeaderId = Members.Where(IsRunning).MinBy(id => (id <= LeaderId, id));
+            Append(count);
+        }
+    }
+
+    /// <summary>Elects a leader if one is needed and possible. The leader then brings all running members up to date.</summary>
+    public void Replicate()
+    {
+        if (Members.Count(IsRunning) <= Members.Count / 2)
+        {
+            LeaderId = 0;
+            return;
+        }
+
+        if (!IsRunning(LeaderId))
+        {
+            LeaderId = Members.Where(IsRunning).MaxBy(id => Find(id)!.LogIndex);
+            LastIndex++;
+        }
+
+        foreach (var worker in Workers)
+        {
+            if (worker.LogIndex < LastIndex && worker.RunsShard && Members.Contains(worker.Id))
+            {
+                CatchUp(worker);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Does what the leader does with its list: it adds missing members and then removes extra ones. A leader that is
+    /// not in the list only hands over the leadership.
+    /// </summary>
+    public void Reconcile(ImmutableArray<ulong> replicas)
+    {
+        if (!replicas.Contains(LeaderId))
+        {
+            if (replicas.FirstOrDefault(id => Members.Contains(id) && IsRunning(id)) is var successorId and not 0)
+            {
+                LeaderId = successorId;
+                Append(1);
+            }
+        }
+        else if (!Members.SetEquals(replicas))
+        {
+            foreach (var id in replicas.Except(Members).Concat(Members.Except(replicas)).TakeWhile(_ => LeaderId != 0))
+            {
+                Members = Members.Contains(id) ? Members.Remove(id) : Members.Add(id);
+                ConfigChangeId = LastIndex + 1;
+                Append(1);
+            }
+        }
+    }
+
+    public RecordHeartbeat CreateHeartbeat(ModelWorker worker) => !worker.RunsShard
+        ? TestCluster.Heartbeat(worker.Id)
+        : TestCluster.Heartbeat(worker.Id) with
+        {
+            RunningShards = [ShardId],
+            Leaders = [new ShardLeaderReport(ShardId, Members.Contains(worker.Id) ? LeaderId : 0)],
+            Memberships = worker.Id == LeaderId ? [new ShardMembershipReport(ShardId, ConfigChangeId, [.. Members])] : [],
+            Progress = [new ShardProgressReport(ShardId, worker.ReportedIndex, worker.Epoch)],
+        };
+
+    private bool IsRunning(ulong id) => Find(id) is { RunsShard: true };
+
+    // Running members receive the entries one by one, so they never need a snapshot.
+    private void Append(ulong count)
+    {
+        foreach (var worker in Workers.Where(worker => worker.RunsShard && Members.Contains(worker.Id) && worker.LogIndex == LastIndex))
+        {
+            ReceiveEntries(worker, LastIndex + count);
+        }
+
+        LastIndex += count;
+        Replicate();
+    }
+
+    private void CatchUp(ModelWorker worker)
+    {
+        worker.HasGap |= WouldSkipWrites(worker);
+        ReceiveEntries(worker, LastIndex);
+    }
+
+    // A replica reports the index of the last write even if it got only an empty snapshot.
+    private void ReceiveEntries(ModelWorker worker, ulong lastIndex)
+    {
+        worker.ReportedIndex = !Writes.IsEmpty && Writes[^1].LastIndex > worker.LogIndex ? Writes[^1].LastIndex : worker.ReportedIndex;
+        worker.LogIndex = lastIndex;
+    }
+
+    private bool WouldSkipWrites(ModelWorker worker) => !HasFullSnapshots
+        && worker.LogIndex + EntriesKept < SnapshotIndex
+        && Writes.Any(batch => batch.LastIndex > worker.LogIndex && batch.FirstIndex <= SnapshotIndex);
+
+    internal readonly record struct WriteBatch(ulong FirstIndex, ulong LastIndex);
+}

@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
+
+/// <summary>The true state of one worker and its replica. The driver sees only the worker's heartbeats.</summary>
+internal sealed record ModelWorker
+{
+    /// <summary>The number in the worker's addresses. It stays the same when a new disk gives the worker a new id.</summary>
+    public required int Number { get; init; }
+
+    public ulong Id { get; set; }
+
+    public bool IsUp { get; set; }
+
+    public bool HasLostDisk { get; set; }
+
+    /// <summary>Whether the process has started its replica. It does so when it receives its first list.</summary>
+    public bool RunsShard { get; set; }
+
+    /// <summary>The shard epoch in the last list that the process received.</summary>
+    public ulong Epoch { get; set; }
+
+    /// <summary>The index of the last entry on the worker's disk.</summary>
+    public ulong LogIndex { get; set; }
+
+    /// <summary>The index of the last write that the process applied; 0 after a restart.</summary>
+    public ulong ReportedIndex { get; set; }
+
+    /// <summary>Whether the replica skipped writes by installing a snapshot without vectors. It never gets them.</summary>
+    public bool HasGap { get; set; }
+
+    /// <summary>A heartbeat that has not reached the driver yet. The worker sends no other until it is answered.</summary>
+    public RecordHeartbeat? DelayedHeartbeat { get; set; }
+
+    /// <summary>When the driver last received a heartbeat from this worker.</summary>
+    public long HeardUnixMs { get; set; }
+
+    /// <summary>Ends the process, which loses everything that is not on its disk.</summary>
+    public void Stop() => (IsUp, RunsShard, Epoch, ReportedIndex, DelayedHeartbeat) = (false, false, 0, 0, null);
+}

@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
+
+/// <summary>Judges the driver's membership changes by what the workers really hold and which of them really run.</summary>
+internal sealed record SafetyRules
+{
+    /// <summary>The first rule that the driver broke; null for none.</summary>
+    public ViolationKind? Violation { get; private set; }
+
+    /// <summary>Whether a complete copy was removed, and its replacement has not received the shard's data yet.</summary>
+    public bool AwaitsReplacement { get; private set; }
+
+    /// <summary>Checks a decision of the driver, before the group carries it out.</summary>
+    public void CheckChange(Shard before, Shard after, ModelGroup group)
+    {
+        if (before.Replicas == after.Replicas)
+        {
+            return;
+        }
+
+        // The driver cannot know that a worker died after its latest report. But it can wait for a report that is newer
+        // than the move, so only such a report excuses it.
+        bool IsAlive(ulong id) => group.Find(id) is { } worker && (worker.IsUp || worker.HeardUnixMs > before.Move!.StartedUnixMs);
+        if (HasMajority(before.Replicas, id => group.Find(id) is { IsUp: true }) && !HasMajority(after.Replicas, IsAlive))
+        {
+            Violation ??= ViolationKind.MajorityLost;
+        }
+
+        if (before.Replicas.Except(after.Replicas).Any(id => group.IsComplete(id) && group.HoldsVectors(id))
+            && after.Replicas.Count(group.IsComplete) < after.ReplicationFactor)
+        {
+            CheckRemovalOfNeededCopy(after, group);
+        }
+    }
+
+    /// <summary>Checks the copy that replaces a removed complete one, once it has received the shard's data.</summary>
+    public void CheckReplacement(Shard shard, ModelGroup group)
+    {
+        if (AwaitsReplacement && shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && group.Find(move.TargetId) is { LogIndex: > 0 } target)
+        {
+            AwaitsReplacement = false;
+            Violation ??= target.HasGap ? ViolationKind.CompleteCopyRemoved : null;
+        }
+    }
+
+    // A move with a target gives the copy up for that target. Any other move gives it up for the remaining members. A
+    // member whose disk is lost does not count, because it is about to be replaced.
+    private void CheckRemovalOfNeededCopy(Shard after, ModelGroup group)
+    {
+        var targetId = after.Move!.TargetId;
+        AwaitsReplacement |= !after.Replicas.Contains(targetId);
+        if (after.Replicas.Any(id => (targetId == 0 || id == targetId) && group.Find(id) is not null && !group.IsComplete(id)))
+        {
+            Violation ??= ViolationKind.CompleteCopyRemoved;
+        }
+    }
+
+    private static bool HasMajority(ImmutableArray<ulong> members, Func<ulong, bool> isAlive) => members.Count(isAlive) > members.Length / 2;
+}

@@ -1,0 +1,11 @@
+namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
+
+/// <summary>What the driver must never do.</summary>
+internal enum ViolationKind
+{
+    /// <summary>A copy that held all vectors was removed in favour of one that does not.</summary>
+    CompleteCopyRemoved,
+
+    /// <summary>A membership change left the group without the majority that it had.</summary>
+    MajorityLost,
+}

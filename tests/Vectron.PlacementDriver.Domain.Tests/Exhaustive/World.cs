@@ -1,0 +1,151 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
+
+/// <summary>The real state machine and planners, connected to a model of the workers of one shard.</summary>
+internal sealed class World
+{
+    public const string CollectionName = "docs";
+
+    /// <summary>The longest timeout of the driver. Ages above it make no difference to decisions.</summary>
+    public const long LongestTimeoutMs = 20_000;
+
+    public const long HeartbeatIntervalMs = 5_000;
+
+    // Short timeouts keep the runs short. They are in the same order as the defaults.
+    private static readonly ClusterSettings Settings = new()
+    {
+        ShardsPerCollection = 1,
+        CatchUpWaitMs = 5_000,
+        UnhealthyAfterMs = 10_000,
+        MovePatienceMs = 15_000,
+        CatchUpIdleMs = 15_000,
+        DownAfterMs = LongestTimeoutMs,
+    };
+
+    private readonly PlacementStateMachine machine = new();
+
+    private World(PlacementSnapshot state, ModelGroup group, SafetyRules rules, long unixMs)
+    {
+        machine.Restore(state);
+        (Group, Rules, UnixMs) = (group, rules, unixMs);
+    }
+
+    public PlacementSnapshot State => machine.Current;
+
+    public Shard Shard => State.Shards[ModelGroup.ShardId];
+
+    public ModelGroup Group { get; }
+
+    public SafetyRules Rules { get; }
+
+    public long UnixMs { get; private set; }
+
+    /// <summary>Starts the workers and creates a collection with one shard. The shard has no leader yet.</summary>
+    public static World Create(int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor)
+    {
+        var world = new World(
+            PlacementSnapshot.Empty with { FeatureLevel = featureLevel, Settings = Settings with { ReplicationFactor = replicationFactor } },
+            new ModelGroup
+            {
+                HasFullSnapshots = hasFullSnapshots,
+                Workers = [.. Enumerable.Range(1, workerCount).Select(number => new ModelWorker { Number = number })],
+            },
+            new SafetyRules(),
+            unixMs: 1_000_000);
+        foreach (var worker in world.Group.Workers)
+        {
+            world.Start(worker);
+        }
+
+        world.UnixMs += HeartbeatIntervalMs;
+        world.Apply([.. world.Group.Workers.Select(world.Group.CreateHeartbeat)]);
+        world.Apply(new CreateCollection(CollectionName, 4, Distance.Cosine));
+        world.Group.Bootstrap(world.Shard.Replicas);
+        return world;
+    }
+
+    public World Copy() => new(State, Group.Copy(), Rules with { }, UnixMs);
+
+    /// <summary>Applies commands as one log entry.</summary>
+    public ImmutableArray<CommandOutcome> Apply(params ImmutableArray<Command> commands) => machine.Apply(
+        new CommandBatch(UnixMs, ImmutableArray.CreateRange(commands, command => new Proposal(Guid.Empty, command))), State.AppliedIndex + 1);
+
+    /// <summary>Starts a worker's process, which registers. After a disk loss, the driver gives it a new id.</summary>
+    public void Start(ModelWorker worker)
+    {
+        if (worker.HasLostDisk)
+        {
+            (worker.HasLostDisk, worker.LogIndex, worker.HasGap) = (false, 0, false);
+        }
+
+        worker.Id = Apply(TestCluster.Registration(worker.Number, "", Group.HasFullSnapshots ? [WorkerCapability.FullSnapshots] : []))[0].Id;
+        worker.IsUp = true;
+    }
+
+    /// <summary>Lets one heartbeat interval pass: workers report and obey their lists, and the driver runs its tasks.</summary>
+    public void Tick()
+    {
+        UnixMs += HeartbeatIntervalMs;
+        ImmutableArray<ModelWorker> senders = [.. Group.Workers.Where(worker => worker is { IsUp: true, DelayedHeartbeat: null })];
+        if (!senders.IsEmpty)
+        {
+            Deliver(senders);
+        }
+
+        if (LivenessCheck.FindSilent(State, UnixMs, 0) is { IsEmpty: false } silentWorkers)
+        {
+            Apply(new MarkWorkersUnhealthy(silentWorkers));
+        }
+
+        if (LivenessCheck.FindDown(State, UnixMs, 0) is { IsEmpty: false } downWorkers)
+        {
+            Apply(new MarkWorkersDown(downWorkers));
+        }
+
+        if (MoveTimeouts.FindShardsToReview(State, UnixMs) is { IsEmpty: false } shardIds)
+        {
+            Apply(new ReviewMoves(shardIds));
+        }
+
+        // A shard has one move at a time.
+        if (Shard.Move is null && MovePlanner.Plan(State) is { IsEmpty: false } moves)
+        {
+            Apply(new StartMoves(moves));
+        }
+    }
+
+    /// <summary>Delivers one heartbeat of each of the workers to the driver, and the answers to the workers.</summary>
+    public void Deliver(params ImmutableArray<ModelWorker> senders)
+    {
+        var before = Shard;
+        Apply(ImmutableArray.CreateRange<ModelWorker, Command>(senders, worker => worker.DelayedHeartbeat ?? Group.CreateHeartbeat(worker)));
+        var after = Shard;
+        foreach (var worker in senders)
+        {
+            (worker.DelayedHeartbeat, worker.HeardUnixMs) = (null, UnixMs);
+
+            // Without this shard the list is empty, and workers ignore an empty list.
+            if (State.Workers[worker.Id].Shards.Contains(after.Id))
+            {
+                (worker.RunsShard, worker.Epoch) = (true, after.Epoch);
+            }
+        }
+
+        Rules.CheckChange(before, after, Group);
+        Group.Replicate();
+        if (senders.Any(worker => worker.Id == Group.LeaderId))
+        {
+            Group.Reconcile(after.Replicas);
+        }
+
+        Rules.CheckReplacement(after, Group);
+    }
+}

@@ -1,0 +1,106 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
+
+/// <summary>Something that clients, operators or faults do to a <see cref="World"/>. It takes no time.</summary>
+internal sealed record WorldEvent(string Name, Action<World> Apply)
+{
+    // A few writes fit into the entries that a compacted log keeps. Many writes, or the elections, compact the log.
+    private const ulong FewWrites = 20;
+    private const ulong ManyWrites = 120;
+    private const ulong Elections = 100;
+
+    public static WorldEvent WriteFew { get; } = new($"{FewWrites} writes", world => world.Group.Write(FewWrites));
+
+    public static WorldEvent WriteMany { get; } = new($"{ManyWrites} writes", world => world.Group.Write(ManyWrites));
+
+    public static WorldEvent HoldElections { get; } = new($"{Elections} elections", world => world.Group.HoldElections(Elections));
+
+    /// <summary>Lists the events that can happen next. Of workers in the same situation, only the first is tried.</summary>
+    public static IEnumerable<WorldEvent> ListPossible(World world) =>
+    [
+        WriteFew, WriteMany, HoldElections, SetFactor(1), SetFactor(3), SetFactor(5),
+        .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker)).SelectMany(worker => ListPossible(world, worker)),
+    ];
+
+    private static IEnumerable<WorldEvent> ListPossible(World world, ModelWorker subject)
+    {
+        // The event is applied to a copy of the world, so it must look up its worker again.
+        WorldEvent Event(string text, Action<World, ModelWorker> apply) =>
+            new($"worker {subject.Id} {text}", copy => apply(copy, copy.Group.Workers[subject.Number - 1]));
+
+        if (!subject.IsUp)
+        {
+            yield return Event(subject.HasLostDisk ? "starts with a new disk" : "starts", (copy, worker) => copy.Start(worker));
+        }
+        else if (subject.DelayedHeartbeat is not null)
+        {
+            yield return Event("gets its heartbeat through", (copy, worker) => copy.Deliver(worker));
+        }
+
+        // A fault of an idle worker only takes a possible target away. Faults of the chosen target are tried.
+        if (subject.HasLostDisk || !world.Shard.IsHost(subject.Id))
+        {
+            yield break;
+        }
+
+        yield return Event("loses its disk", LoseDisk);
+        yield return Event("is drained", (copy, worker) => copy.Apply(new DrainWorker(worker.Id)));
+        if (!subject.IsUp)
+        {
+            yield break;
+        }
+
+        yield return Event("stops", Stop);
+        yield return Event("restarts", (copy, worker) => Restart(copy, worker));
+        yield return Event($"restarts and misses {WriteMany.Name}", (copy, worker) => Restart(copy, worker, WriteMany));
+        yield return Event($"restarts and misses {WriteFew.Name} and {HoldElections.Name}", (copy, worker) => Restart(copy, worker, WriteFew, HoldElections));
+        if (subject.DelayedHeartbeat is null)
+        {
+            yield return Event("has its heartbeat delayed", (copy, worker) => worker.DelayedHeartbeat = copy.Group.CreateHeartbeat(worker));
+        }
+
+        // An operator confirms a copy only after a scrub has found all vectors in it.
+        if (subject.RunsShard && world.Group.Members.Contains(subject.Id) && world.Group.LeaderId != 0 && world.Group.IsComplete(subject.Id))
+        {
+            yield return Event("is confirmed", (copy, worker) =>
+                copy.Apply(new ConfirmCopies(worker.Id, copy.State.Revision, [new CheckedShard(ModelGroup.ShardId, copy.Shard.Epoch)])));
+        }
+    }
+
+    private static object DescribeSituation(World world, ModelWorker worker) => (
+        worker with { Number = 0, Id = 0 },
+        worker.Id == world.Group.LeaderId,
+        world.Shard.IsHost(worker.Id),
+        worker.Id == world.Shard.Move?.SourceId,
+        worker.Id == world.Shard.Move?.TargetId,
+        world.Shard.BootstrapMembers.Contains(worker.Id),
+        world.State.FindWorker(worker.Id)?.IsDraining,
+        world.State.FindWorker(worker.Id)?.RegisteredUnixMs);
+
+    private static WorldEvent SetFactor(int factor) => new($"factor {factor}", world =>
+        world.Apply(new SetCollectionPlacement(World.CollectionName, factor, CollectionPlacement.Anywhere, Forced: true)));
+
+    private static void Stop(World world, ModelWorker worker)
+    {
+        worker.Stop();
+        world.Group.Replicate();
+    }
+
+    private static void Restart(World world, ModelWorker worker, params WorldEvent[] missedEvents)
+    {
+        Stop(world, worker);
+        Array.ForEach(missedEvents, missed => missed.Apply(world));
+        world.Start(worker);
+    }
+
+    // A wiped worker cannot start under its old id. So until an operator declares the loss, it is a stopped worker.
+    private static void LoseDisk(World world, ModelWorker worker)
+    {
+        worker.HasLostDisk = true;
+        Stop(world, worker);
+        world.Apply(new DeclareDiskLost(worker.Id));
+    }
+}
