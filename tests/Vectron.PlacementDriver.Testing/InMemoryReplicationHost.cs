@@ -3,6 +3,8 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 
@@ -167,7 +169,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
             if (BufferedHeartbeats.Evaluate(current, command, key, clock.NowUnixMs) is { } worker)
             {
                 BufferedHeartbeats.Record(worker);
-                return new CommittedCommand(CommandOutcome.Accepted(worker.Id), current);
+                return new CommittedCommand(SteadyHeartbeat.GetOutcome(current, worker), current);
             }
 
             if (BufferedHeartbeats.BuildPrerequisiteCommand(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } pendingHeartbeats)
@@ -175,7 +177,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
                 ApplyEntry(pendingHeartbeats, key: null);
             }
 
-            return ApplyEntry(command, key);
+            return ApplyEntry(command is MarkWorkersSuspect report ? BufferedHeartbeats.RemoveHeardWorkers(report) : command, key);
         }
     }
 

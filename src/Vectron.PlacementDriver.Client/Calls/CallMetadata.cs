@@ -8,6 +8,7 @@ internal static class CallMetadata
 {
     private const string ConsistencyHeader = "consistency";
     private const string LocalConsistency = "local";
+    private const string LinearizableConsistency = "linearizable";
     private const string IdempotencyHeader = "idempotency-key";
     private const string AppliedIndexTrailer = "vectron-applied-index";
     private const string RoleTrailer = "vectron-role";
@@ -17,12 +18,8 @@ internal static class CallMetadata
 
     public static Metadata CreateHeaders(Consistency consistency, string idempotencyKey)
     {
-        var headers = new Metadata();
-        if (consistency == Consistency.Local)
-        {
-            headers.Add(ConsistencyHeader, LocalConsistency);
-        }
-
+        // Without this header, a node that runs with -stale-routes may give stale answers.
+        var headers = new Metadata { { ConsistencyHeader, consistency == Consistency.Local ? LocalConsistency : LinearizableConsistency } };
         if (idempotencyKey.Length > 0)
         {
             headers.Add(IdempotencyHeader, idempotencyKey);

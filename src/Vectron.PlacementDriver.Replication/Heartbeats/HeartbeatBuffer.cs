@@ -77,6 +77,20 @@ public sealed class HeartbeatBuffer
     public ImmutableArray<SilentWorker> FilterStillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
         silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } stored && HasUnwrittenHeartbeat(stored, worker));
 
+    /// <summary>Replaces the time of a worker's last heartbeat if this buffer holds a later one.</summary>
+    public SilentWorker WithLatestHeartbeat(SilentWorker silent) =>
+        buffered.TryGetValue(silent.WorkerId, out var worker) && worker.LastHeartbeatUnixMs > silent.LastHeartbeatUnixMs
+            ? silent with { LastHeartbeatUnixMs = worker.LastHeartbeatUnixMs }
+            : silent;
+
+    /// <summary>
+    /// Removes from a report of suspects the workers that have sent a later heartbeat. The state machine cannot do that,
+    /// because it does not see buffered heartbeats.
+    /// </summary>
+    public MarkWorkersSuspect RemoveHeardWorkers(MarkWorkersSuspect report) => report.Workers.IsDefault
+        ? report
+        : new(report.Workers.RemoveAll(silent => WithLatestHeartbeat(silent) != silent));
+
     /// <summary>
     /// Builds a command for the heartbeats that are due to be written, starting with the workers whose stored
     /// heartbeat time is oldest. Returns null if none is due.

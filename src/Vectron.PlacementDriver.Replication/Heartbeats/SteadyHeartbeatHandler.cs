@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
@@ -84,7 +85,7 @@ internal sealed class SteadyHeartbeatHandler
 
         Observer?.Invoke(command);
         ReplicationMetrics.SteadyHeartbeats.Add(1);
-        return new CommittedCommand(CommandOutcome.Accepted(evaluated.Id), confirmedState);
+        return new CommittedCommand(SteadyHeartbeat.GetOutcome(confirmedState, evaluated), confirmedState);
     }
 
     /// <summary>Answers the steady heartbeats in a follower's batch and appends the other proposals.</summary>
@@ -115,7 +116,7 @@ internal sealed class SteadyHeartbeatHandler
 
     /// <summary>
     /// Appends proposals. If a proposal re-registers a known worker, that worker's latest buffered heartbeat is
-    /// appended first.
+    /// appended first. A report of suspects loses the workers that this leader has heard from since.
     /// </summary>
     public async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AppendAsync(
         ImmutableArray<Proposal> proposals, AppendProposals append, CancellationToken cancellationToken)
@@ -125,6 +126,14 @@ internal sealed class SteadyHeartbeatHandler
             foreach (var proposal in proposals)
             {
                 observer(proposal.Command);
+            }
+        }
+
+        for (var i = 0; i < proposals.Length; i++)
+        {
+            if (proposals[i].Command is MarkWorkersSuspect report)
+            {
+                proposals = proposals.SetItem(i, proposals[i] with { Command = buffer.RemoveHeardWorkers(report) });
             }
         }
 
@@ -187,7 +196,7 @@ internal sealed class SteadyHeartbeatHandler
             if (steadyWorkers[i] is { } worker && TryRecord(worker, confirmedState))
             {
                 Observer?.Invoke(proposals[i].Command);
-                outcomes[i] = CommandOutcome.Accepted(worker.Id);
+                outcomes[i] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
             }
             else
             {

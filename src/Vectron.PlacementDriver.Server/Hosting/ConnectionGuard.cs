@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using PlacementService = Vectron.PlacementDriver.Protocol.V1.PlacementService;
 
@@ -85,6 +86,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         {
             GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood, time);
             refusalLog.Flood(connection.RemoteEndPoint);
+            connection.Features.Get<HeartbeatConnection>()?.Disregard();
             connection.Abort(new ConnectionAbortedException("the connection sends a flood of HTTP/2 frames that belong to no call"));
             return;
         }

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 
@@ -52,6 +53,8 @@ internal static class Listeners
         {
             AddMiddleware(kind, listener);
             listener.Use(next => connection => guard.ServeAsync(connection, next));
+            var closedConnections = kestrel.ApplicationServices.GetRequiredService<ClosedConnectionMonitor>();
+            listener.Use(next => connection => closedConnections.ServeAsync(connection, next));
         });
         Listen(kestrel, options.RaftListen, ListenerKind.Peers, HttpProtocols.Http2, AddMiddleware);
         if (httpAddress is { } http)

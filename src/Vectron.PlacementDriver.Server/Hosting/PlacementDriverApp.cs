@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Page;
 using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
@@ -58,6 +59,7 @@ internal static class PlacementDriverApp
         MapListener(
             ListenerKind.Clients,
             endpoints => endpoints.MapPlacementRpc(),
+            HeartbeatConnection.NoteHeartbeatAsync,
             app.Services.GetRequiredService<LoadSheddingMiddleware>().InvokeAsync,
             ConnectionGuard.AddFrameBudgetForCallAsync);
         MapListener(ListenerKind.Peers, mapPeers, Listeners.RemoveBodySizeLimit);

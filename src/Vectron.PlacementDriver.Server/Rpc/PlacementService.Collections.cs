@@ -15,14 +15,8 @@ internal sealed partial class PlacementService
     }
 
     /// <inheritdoc/>
-    public override async Task<ListCollectionsResponse> ListCollections(
-        ListCollectionsRequest request, ServerCallContext context)
-    {
-        var snapshot = await calls.ReadAsync(context);
-        var response = new ListCollectionsResponse();
-        response.Collections.AddRange(snapshot.Collections.Keys);
-        return response;
-    }
+    public override Task<ListCollectionsResponse> ListCollections(ListCollectionsRequest request, ServerCallContext context) =>
+        calls.ReadRoutesAsync(context, snapshot => new ListCollectionsResponse { Collections = { snapshot.Collections.Keys } });
 
     /// <inheritdoc/>
     public override async Task<DeleteCollectionResponse> DeleteCollection(
@@ -34,13 +28,10 @@ internal sealed partial class PlacementService
     }
 
     /// <inheritdoc/>
-    public override async Task<GetCollectionStatusResponse> GetCollectionStatus(
+    public override Task<GetCollectionStatusResponse> GetCollectionStatus(
         GetCollectionStatusRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Name);
-        var snapshot = await calls.ReadAsync(context);
-        return snapshot.Collections.TryGetValue(name, out var collection)
-            ? CollectionDescription.Of(snapshot, collection)
-            : throw CollectionRequests.CreateNotFoundError(name);
+        return calls.ReadRoutesAsync(context, snapshot => statusCache.GetStatus(snapshot, RequireCollection(snapshot, name)));
     }
 }

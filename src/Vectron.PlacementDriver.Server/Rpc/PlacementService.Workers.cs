@@ -44,6 +44,8 @@ internal sealed partial class PlacementService
             return RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
+        context.GetHttpContext().Features.Get<HeartbeatConnection>()?.RecordAnswer(worker.Id, outcome.HeartbeatUnixMs ?? worker.LastHeartbeatUnixMs);
+
         // A worker is normally refused if it runs a shard that was never assigned to it. There are two exceptions: the
         // cluster is frozen, or the worker reports a state newer than the driver's. In both cases the driver's state
         // may be outdated, and the shard may really belong to the worker. So the worker gets an empty assignment list

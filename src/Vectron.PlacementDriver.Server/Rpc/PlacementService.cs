@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Rpc.Rerankers;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Contract = Vectron.PlacementDriver.Protocol.V1;
@@ -11,5 +12,6 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// proposes a command through the replication layer, and builds the response. The class has one file per topic.
 /// </summary>
 internal sealed partial class PlacementService(
-    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignmentCache, RerankerRoundRobin rerankerPicker, WorkerAddressChecker addressChecker, TimeProvider time, ILogger<PlacementService> logger)
+    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignmentCache, CollectionStatusCache statusCache,
+    RerankerRoundRobin rerankerPicker, WorkerAddressChecker addressChecker, TimeProvider time, ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

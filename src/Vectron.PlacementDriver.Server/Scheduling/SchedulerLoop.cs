@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
@@ -88,9 +89,9 @@ internal sealed partial class SchedulerLoop(
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
         }
-        else if (command is not RecordSteadyBeats)
+        else if (command is not (RecordSteadyBeats or MarkWorkersSuspect))
         {
-            // RecordSteadyBeats (a batch of heartbeats) is not logged, because it is proposed too often.
+            // These two commands can be proposed too often to be logged.
             Log.CarriedOut(logger, command.GetType().Name);
         }
     }

@@ -100,6 +100,9 @@ internal sealed record PlacementDriverOptions
     /// <summary>How long a graceful stop may take.</summary>
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(8);
 
+    /// <summary>How long a node without a leader answers requests for routes from its own state; zero for not at all.</summary>
+    public TimeSpan StaleRoutes { get; init; }
+
     /// <summary>The directory for scheduled backups; null for none.</summary>
     public string? BackupDirectory { get; init; }
 

@@ -197,7 +197,9 @@ public sealed class VirtualDriver : IDisposable
             RebalanceRequest rebalance => GetCompletedResult(service.Rebalance(rebalance, context)),
             CreateCollectionRequest create => GetCompletedResult(service.CreateCollection(create, context)),
             DeleteCollectionRequest delete => GetCompletedResult(service.DeleteCollection(delete, context)),
-            GetCollectionStatusRequest status => GetCompletedResult(service.GetCollectionStatus(status, context)),
+
+            // The response is preserialized, so it must be parsed as a client would.
+            GetCollectionStatusRequest status => GetCollectionStatusResponse.Parser.ParseFrom(GetCompletedResult(service.GetCollectionStatus(status, context)).ToByteArray()),
             GetWorkerRequest worker => GetCompletedResult(service.GetWorker(worker, context)),
             ListCollectionsRequest names => GetCompletedResult(service.ListCollections(names, context)),
             ListWorkersForCollectionRequest holders => GetCompletedResult(service.ListWorkersForCollection(holders, context)),

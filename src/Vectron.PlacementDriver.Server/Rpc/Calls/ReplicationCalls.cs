@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key. Reports
 /// the applied index in a response trailer.
 /// </summary>
-internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvider time, ILogger<ReplicationCalls> logger)
+internal sealed class ReplicationCalls(IReplicationHost replication, StaleReads staleReads, TimeProvider time, ILogger<ReplicationCalls> logger)
 {
     private readonly SharedDeadline sharedDeadline = new(DefaultDeadline, time);
     private readonly CallWarnings warnings = new(time, logger);
@@ -29,6 +29,29 @@ internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvide
             : await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
         AppliedIndexTrailer.Set(call, snapshot);
         return snapshot;
+    }
+
+    /// <summary>Answers one of the reads that gateways route by. These may be <see cref="StaleReads">stale</see>.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="answer">Builds the response from a state, or throws an <see cref="RpcException"/>.</param>
+    public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer)
+        where TResponse : class
+    {
+        if (staleReads.IsEnabled && !RpcMetadata.HasConsistency(call))
+        {
+            if (await staleReads.TryConfirmAsync(GetDeadlineToken(call)) is { } snapshot)
+            {
+                AppliedIndexTrailer.Set(call, snapshot);
+                return answer(snapshot);
+            }
+
+            if (staleReads.TryAnswer(call, answer) is { } staleResponse)
+            {
+                return staleResponse;
+            }
+        }
+
+        return answer(await ReadAsync(call));
     }
 
     /// <summary>

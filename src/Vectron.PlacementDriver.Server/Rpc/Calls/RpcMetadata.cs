@@ -27,6 +27,9 @@ internal static class RpcMetadata
     /// <summary>Trailer: the role of the node that answered, in lower case.</summary>
     public const string Role = "vectron-role";
 
+    /// <summary>Trailer of a stale answer: the milliseconds since the node last knew that it was up to date.</summary>
+    public const string Stale = "vectron-stale";
+
     /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> if the write may have been applied.</summary>
     public const string Outcome = "vectron-outcome";
 
@@ -44,6 +47,9 @@ internal static class RpcMetadata
         var other => throw RpcStatus.InvalidArgument(
             $"metadata {Consistency} is {QuotedText.Of(other)}: must be {Local} or {Linearizable}"),
     };
+
+    /// <summary>Whether the caller named a consistency, instead of leaving the choice to the node.</summary>
+    public static bool HasConsistency(ServerCallContext call) => GetSingleHeader(call, Consistency) is not null;
 
     /// <summary>The caller's idempotency key, or null.</summary>
     public static string? GetIdempotencyKey(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);

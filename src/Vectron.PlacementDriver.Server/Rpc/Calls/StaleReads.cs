@@ -1,0 +1,112 @@
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>
+/// Implements <c>-stale-routes</c>: without a leader, gateways' reads are answered from this node's own state, for a limited
+/// time after that state was last known to be up to date. Only a linearizable read shows that, so an idle node makes one
+/// periodically.
+/// </summary>
+internal sealed class StaleReads : BackgroundService
+{
+    private const long Never = long.MinValue;
+
+    private static readonly TimeSpan ConfirmationInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly IReplicationHost replication;
+    private readonly TimeProvider time;
+    private readonly TimeSpan maxAge;
+    private long confirmedTimestamp = Never;
+    private long answerCount;
+
+    public StaleReads(IReplicationHost replication, PlacementDriverOptions options, IMeterFactory meters, TimeProvider time)
+    {
+        (this.replication, this.time, maxAge) = (replication, time, options.StaleRoutes);
+        meters.Create(ServerMetrics.MeterName).CreateObservableCounter(
+            "vectron.pd.rpc.stale_answers", () => Volatile.Read(ref answerCount), "{call}", "Calls answered with stale routes for lack of a leader.");
+    }
+
+    /// <summary>Whether stale answers are turned on.</summary>
+    public bool IsEnabled => maxAge > TimeSpan.Zero;
+
+    /// <summary>The time since the state was last known to be up to date; the maximum if it never was.</summary>
+    public TimeSpan Age => Volatile.Read(ref confirmedTimestamp) is var timestamp and not Never ? time.GetElapsedTime(timestamp) : TimeSpan.MaxValue;
+
+    /// <summary>Makes a linearizable read that does not wait for an election.</summary>
+    /// <returns>Null if no leader confirmed the read.</returns>
+    public async ValueTask<PlacementSnapshot?> TryConfirmAsync(CancellationToken cancellationToken)
+    {
+        if (replication.Role is not (RaftRole.Leader or RaftRole.Follower))
+        {
+            return null;
+        }
+
+        try
+        {
+            // The state is up to date as of the read's start, however long the read takes.
+            var startTimestamp = time.GetTimestamp();
+            var snapshot = await replication.ReadAsync(deadline: time.GetUtcNow().UtcDateTime, cancellationToken);
+            Volatile.Write(ref confirmedTimestamp, startTimestamp);
+            return snapshot;
+        }
+        catch (ReplicationException exception) when (exception.Kind == ReplicationFailure.Unavailable)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Answers a call from this node's own state, and marks the answer as stale.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="answer">Builds the response, or throws an <see cref="RpcException"/>.</param>
+    /// <returns>
+    /// Null if the state is too old or cannot be trusted. Also null if the answer is an error, because a newer state may
+    /// have what this one lacks.
+    /// </returns>
+    public TResponse? TryAnswer<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer)
+        where TResponse : class
+    {
+        var age = Age;
+        if (age > maxAge || replication.Role == RaftRole.Stopped)
+        {
+            return null;
+        }
+
+        try
+        {
+            var snapshot = replication.Current;
+            var response = answer(snapshot);
+            AppliedIndexTrailer.Set(call, snapshot);
+            call.ResponseTrailers.Add(RpcMetadata.Stale, ((long)age.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+            Interlocked.Increment(ref answerCount);
+            return response;
+        }
+        catch (RpcException)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (IsEnabled && !stoppingToken.IsCancellationRequested)
+        {
+            try
+            {
+                await TryConfirmAsync(stoppingToken);
+            }
+            catch (Exception exception) when (exception is OperationCanceledException or InvalidOperationException)
+            {
+                // Replication has stopped or failed, so the process is about to end.
+            }
+
+            await Task.Delay(ConfirmationInterval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

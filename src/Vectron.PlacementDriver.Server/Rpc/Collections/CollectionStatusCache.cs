@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Collections;
+
+/// <summary>
+/// Keeps the serialized response to GetCollectionStatus until a log entry may have changed it. The cache sees each entry
+/// before any read does, so it never returns an outdated route. It is cleared when it outgrows its limit.
+/// </summary>
+internal sealed class CollectionStatusCache
+{
+    private const long DefaultMaxBytes = 64 * 1024 * 1024;
+
+    // The approximate memory that a response needs in addition to its serialized bytes.
+    private const int OverheadBytesPerResponse = 1_024;
+    private const int OverheadBytesPerShard = 80;
+
+    private readonly ConcurrentDictionary<string, Entry> entries = new(StringComparer.Ordinal);
+    private readonly Lock sync = new();
+    private readonly long maxBytes;
+    private PlacementSnapshot latestState = PlacementSnapshot.Empty;
+
+    /// <summary>Subscribes to this node's state changes.</summary>
+    /// <param name="replication">The source of the state changes.</param>
+    /// <param name="maxBytes">The limit of <see cref="Bytes"/>.</param>
+    public CollectionStatusCache(IReplicationHost replication, long maxBytes = DefaultMaxBytes)
+    {
+        this.maxBytes = maxBytes;
+        replication.Observe(Invalidate);
+    }
+
+    /// <summary>The approximate memory that the cached responses use.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Returns the response for a collection. It may be <see cref="GetCollectionStatusResponse.Preserialize">preserialized</see>.</summary>
+    /// <param name="snapshot">The state that the call has read.</param>
+    /// <param name="collection">A collection of that state.</param>
+    public GetCollectionStatusResponse GetStatus(PlacementSnapshot snapshot, Collection collection)
+    {
+        if (entries.TryGetValue(collection.Name, out var cached) && cached.AppliedIndex <= snapshot.AppliedIndex)
+        {
+            return cached.Response;
+        }
+
+        // A change of a worker invalidates only the shards that it hosts, and a leader may have left its shard.
+        var response = CollectionDescription.Of(snapshot, collection);
+        if (collection.Routes.ShardIds.Any(id => snapshot.Shards[id] is { LeaderId: not 0 } shard && !shard.Replicas.Contains(shard.LeaderId)))
+        {
+            return response;
+        }
+
+        var serialized = response.Preserialize();
+        var bytes = serialized.CalculateSize() + OverheadBytesPerResponse + (OverheadBytesPerShard * response.Shards.Count);
+        Store(snapshot, collection.Name, new Entry(serialized, snapshot.AppliedIndex, bytes));
+        return serialized;
+    }
+
+    private void Store(PlacementSnapshot snapshot, string name, Entry entry)
+    {
+        lock (sync)
+        {
+            // A response from an earlier state may have missed its invalidation.
+            if (!ReferenceEquals(snapshot, latestState) || entry.Bytes > maxBytes)
+            {
+                return;
+            }
+
+            if (Bytes + entry.Bytes > maxBytes)
+            {
+                Clear();
+            }
+
+            Bytes += entries.TryAdd(name, entry) ? entry.Bytes : 0;
+        }
+    }
+
+    private void Invalidate(PlacementSnapshot state, StateChanges? changes)
+    {
+        lock (sync)
+        {
+            if (changes is not { Settings: null } || state.FeatureLevel != latestState.FeatureLevel || state.Freeze != latestState.Freeze)
+            {
+                Clear();
+            }
+            else if (Bytes > 0)
+            {
+                foreach (var (before, after) in changes.Collections)
+                {
+                    Remove((before ?? after)!.Name);
+                }
+
+                foreach (var shard in RouteChanges.FindAffectedShardIds(state, changes).Select(state.FindShard).OfType<Shard>())
+                {
+                    Remove(shard.Collection);
+                }
+            }
+
+            latestState = state;
+        }
+    }
+
+    private void Remove(string name) => Bytes -= entries.TryRemove(name, out var entry) ? entry.Bytes : 0;
+
+    private void Clear()
+    {
+        entries.Clear();
+        Bytes = 0;
+    }
+
+    private sealed record Entry(GetCollectionStatusResponse Response, long AppliedIndex, long Bytes);
+}

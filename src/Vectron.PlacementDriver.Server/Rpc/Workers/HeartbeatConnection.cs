@@ -1,0 +1,71 @@
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Contract = Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Workers;
+
+/// <summary>
+/// The heartbeats that one client connection has carried. They determine whether the end of the connection suggests that
+/// a worker has crashed.
+/// </summary>
+internal sealed class HeartbeatConnection
+{
+    // A worker that connects anew for each heartbeat closes each connection too.
+    private const int MinHeartbeats = 2;
+
+    private static readonly string HeartbeatPath = $"/{Contract.PlacementService.Descriptor.FullName}/Heartbeat";
+
+    private readonly Lock sync = new();
+    private SilentWorker lastHeartbeat;
+    private long heartbeatCount;
+    private bool isDisregarded;
+    private volatile bool isLastHeartbeatAnswered;
+
+    /// <summary>
+    /// Middleware that notes the start of each heartbeat. It must run before anything that can refuse the call.
+    /// </summary>
+    public static Task NoteHeartbeatAsync(HttpContext context, RequestDelegate next)
+    {
+        if (context.Request.Path.Value == HeartbeatPath && context.Features.Get<HeartbeatConnection>() is { } connection)
+        {
+            connection.isLastHeartbeatAnswered = false;
+        }
+
+        return next(context);
+    }
+
+    /// <summary>Records a heartbeat that the cluster has accepted.</summary>
+    /// <param name="workerId">The sender.</param>
+    /// <param name="unixMs">The time that the leader gave the heartbeat.</param>
+    public void RecordAnswer(ulong workerId, long unixMs)
+    {
+        lock (sync)
+        {
+            // A connection that several workers share belongs to a proxy.
+            isDisregarded |= heartbeatCount > 0 && workerId != lastHeartbeat.WorkerId;
+            lastHeartbeat = new SilentWorker(workerId, Math.Max(unixMs, lastHeartbeat.LastHeartbeatUnixMs));
+            heartbeatCount++;
+            isLastHeartbeatAnswered = true;
+        }
+    }
+
+    /// <summary>Records that the end of this connection will say nothing about a worker, because the node closes it.</summary>
+    public void Disregard()
+    {
+        lock (sync)
+        {
+            isDisregarded = true;
+        }
+    }
+
+    /// <summary>
+    /// Returns the worker that may have crashed now that the connection has ended; null for none. A worker whose last
+    /// heartbeat failed is not among them: it closes the connection itself, to try another node.
+    /// </summary>
+    public SilentWorker? FindLostWorker()
+    {
+        lock (sync)
+        {
+            return heartbeatCount >= MinHeartbeats && isLastHeartbeatAnswered && !isDisregarded ? lastHeartbeat : null;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Scheduling;
+
+/// <summary>
+/// On the leader: finds workers that have been silent for <c>suspect_after_ms</c>. This covers the failures that close
+/// no connection, such as a loss of power.
+/// </summary>
+internal sealed class SuspectMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    private readonly ObservationPeriod observationPeriod = new(replication, time);
+
+    /// <inheritdoc/>
+    public Command? GetNextCommand()
+    {
+        var state = replication.Current;
+        if (!observationPeriod.TryCheck(CheckInterval) || state.FeatureLevel < FeatureLevels.SuspectWorkers)
+        {
+            return null;
+        }
+
+        // The stored time of a heartbeat may lag by more than the timeout, so the buffered time decides.
+        var cutoffUnixMs = observationPeriod.NowUnixMs - state.Settings.GetSuspectAfterMs();
+        var silent = LivenessCheck.FindSuspect(state, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs)
+            .Select(replication.BufferedHeartbeats.WithLatestHeartbeat)
+            .Where(worker => worker.LastHeartbeatUnixMs <= cutoffUnixMs)
+            .Take(MarkWorkersSuspect.MaxWorkers)
+            .ToImmutableArray();
+        return silent.IsEmpty ? null : new MarkWorkersSuspect(silent);
+    }
+}

@@ -1,0 +1,165 @@
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.Rpc;
+
+public sealed class StaleRoutesTests : IAsyncLifetime
+{
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(20);
+
+    private readonly FakeTimeProvider time = new();
+    private readonly InMemoryReplicationHost replication;
+    private RunningServer server = null!;
+
+    public StaleRoutesTests() => replication = new InMemoryReplicationHost(time);
+
+    private PlacementService.PlacementServiceClient Client => server.Placement;
+
+    public async Task InitializeAsync()
+    {
+        await StartAsync(MaxAge);
+        await Eventually.TrueAsync(() => replication.Current.Identity is not null);
+        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "w:1", RaftAddress = "w:2" });
+        await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        (await ReadRoutesAsync()).Should().AllBe("current");
+    }
+
+    public async Task DisposeAsync() => await server.DisposeAsync();
+
+    [Theory]
+    [InlineData(RaftRole.Candidate)]
+    [InlineData(RaftRole.Follower)]
+    [InlineData(RaftRole.Leader)]
+    public async Task RouteCalls_WithoutAMajority_AreStaleUntilTheLimit(RaftRole role)
+    {
+        LoseMajority(role);
+
+        time.Advance(MaxAge);
+        (await ReadRoutesAsync()).Should().AllBe("stale by 20000");
+
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        (await ReadRoutesAsync()).Should().AllBe("Unavailable");
+        using var http = new HttpClient();
+        (await http.GetStringAsync(new Uri(server.Http, "/metrics"))).Should().MatchRegex(@"\nvectron_pd_rpc_stale_answers_total\S* 4\s");
+    }
+
+    [Fact]
+    public async Task IdleNode_ConfirmsThatItIsUpToDate()
+    {
+        // A new node, which gets no calls. Only its periodic read can confirm its state.
+        await RestartAsync(MaxAge);
+        var staleReads = server.Services.GetRequiredService<StaleReads>();
+        time.Advance(2 * MaxAge);
+
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(100));
+            return staleReads.Age < MaxAge;
+        });
+    }
+
+    [Fact]
+    public async Task OtherCalls_WithoutAMajority_AreRefused()
+    {
+        LoseMajority();
+
+        string[] answers =
+        [
+            await DescribeAsync(Client.ListWorkersAsync(new ListWorkersRequest())),
+            await DescribeAsync(Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" })),
+            await DescribeAsync(Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "docs" })),
+        ];
+
+        answers.Should().AllBe("Unavailable");
+    }
+
+    [Fact]
+    public async Task RouteCalls_ThatAskForLinearizability_AreNeverStale()
+    {
+        LoseMajority();
+        await using var library = new PlacementDriverClient(
+            new PlacementDriverClientOptions { Addresses = [server.Grpc.Authority], CallTimeout = TimeSpan.FromMilliseconds(500) });
+
+        (await ReadRoutesAsync(headers: new Metadata { { "consistency", "linearizable" } })).Should().AllBe("Unavailable");
+        await FluentActions.Awaiting(() => library.ListCollectionsAsync(new ListCollectionsRequest())).Should().ThrowAsync<PlacementDriverException>();
+    }
+
+    [Fact]
+    public async Task RouteCalls_ForACollectionThatTheStaleStateLacks_NeverSayNotFound()
+    {
+        (await ReadRoutesAsync("other")).Should().Equal("NotFound", "NotFound", "NotFound", "current");
+
+        LoseMajority();
+
+        (await ReadRoutesAsync("other")).Should().Equal("Unavailable", "Unavailable", "Unavailable", "stale by 0");
+    }
+
+    [Fact]
+    public async Task RouteCalls_OnARemovedOrDivergedNode_AreRefused()
+    {
+        LoseMajority(RaftRole.Stopped);
+
+        (await ReadRoutesAsync()).Should().AllBe("Unavailable");
+    }
+
+    [Fact]
+    public async Task RouteCalls_OnANodeThatStartedWithoutAMajority_AreRefused()
+    {
+        LoseMajority();
+        await RestartAsync(MaxAge);
+
+        (await ReadRoutesAsync()).Should().AllBe("Unavailable");
+    }
+
+    [Fact]
+    public async Task RouteCalls_ByDefault_AreNeverStale()
+    {
+        await RestartAsync(TimeSpan.Zero);
+        (await ReadRoutesAsync()).Should().AllBe("current");
+
+        LoseMajority();
+
+        (await ReadRoutesAsync()).Should().AllBe("Unavailable");
+    }
+
+    private static async Task<string> DescribeAsync<T>(AsyncUnaryCall<T> call)
+    {
+        try
+        {
+            await call;
+            return call.GetTrailers().GetValue("vectron-stale") is { } age ? $"stale by {age}" : "current";
+        }
+        catch (RpcException failure)
+        {
+            return failure.StatusCode.ToString();
+        }
+    }
+
+    private Task<string[]> ReadRoutesAsync(string collection = "docs", Metadata? headers = null) => Task.WhenAll(
+        DescribeAsync(Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection }, headers)),
+        DescribeAsync(Client.GetWorkerAsync(new GetWorkerRequest { Collection = collection }, headers)),
+        DescribeAsync(Client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = collection }, headers)),
+        DescribeAsync(Client.ListCollectionsAsync(new ListCollectionsRequest(), headers)));
+
+    private void LoseMajority(RaftRole role = RaftRole.Candidate)
+    {
+        replication.FailWith(new ReplicationException(ReplicationFailure.Unavailable, "no majority"));
+        replication.UpdateStatus(status => status with { Role = role });
+    }
+
+    private async Task StartAsync(TimeSpan maxAge) =>
+        server = await RunningServer.StartAsync(replication, time, mapPeerEndpoints: null, options => options with { StaleRoutes = maxAge });
+
+    private async Task RestartAsync(TimeSpan maxAge)
+    {
+        await server.DisposeAsync();
+        await StartAsync(maxAge);
+    }
+}
