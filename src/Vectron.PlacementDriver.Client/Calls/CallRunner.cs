@@ -20,7 +20,7 @@ internal sealed class CallRunner : IDisposable
         this.time = time;
         var secureConnections = options.Security is null ? null : new ConnectionSecurity(options.Security, time);
         secureConnections?.ValidateFiles();
-        nodes = new NodeRing(options.Addresses, address => new DriverNode(address, options, secureConnections));
+        nodes = new NodeRing(options.Addresses, address => new DriverNode(address, options, secureConnections, time));
         retryPipeline = new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {

@@ -1,7 +1,9 @@
 using System.Net.Sockets;
+using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
@@ -10,31 +12,20 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// </summary>
 internal sealed class DriverNode : IDisposable
 {
+    // During an outage every call is refused, and the nodes must not be flooded with TLS handshakes.
+    private static readonly TimeSpan MinReconnectInterval = TimeSpan.FromSeconds(5);
+
     private readonly GrpcChannel channel;
 
-    public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? security)
+    public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? security, TimeProvider time)
     {
         Address = address;
-        var handler = new SocketsHttpHandler
-        {
-            ConnectCallback = ConnectAsync,
-            ConnectTimeout = options.ConnectTimeout,
-            EnableMultipleHttp2Connections = true,
-            KeepAlivePingDelay = options.KeepAlivePingDelay,
-            KeepAlivePingTimeout = options.KeepAlivePingTimeout,
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
-            PooledConnectionIdleTimeout = System.Threading.Timeout.InfiniteTimeSpan,
-
-            // HTTP_PROXY is meant for traffic that leaves the network, and such proxies do not carry HTTP/2 without TLS.
-            UseProxy = false,
-        };
-        security?.ConfigureTls(handler);
         channel = GrpcChannel.ForAddress(NodeAddress.ToUri(address, security is not null), new GrpcChannelOptions
         {
             DisposeHttpClient = true,
             // A collection's shards or a worker's assignment list may exceed gRPC's default message size limit.
             MaxReceiveMessageSize = null,
-            HttpHandler = handler,
+            HttpHandler = new ReconnectingHandler(() => CreateHandler(options, security), MayBeFromWrongServer, MinReconnectInterval, time),
             Credentials = security?.Credentials,
         });
         Placement = new PlacementService.PlacementServiceClient(channel);
@@ -72,6 +63,30 @@ internal sealed class DriverNode : IDisposable
     public WatchService.WatchServiceClient Watch { get; }
 
     public void Dispose() => channel.Dispose();
+
+    // A node that does not serve answers UNAVAILABLE, and a follower that was mistaken for the leader answers
+    // FAILED_PRECONDITION. The other statuses come from an unrelated server.
+    private static bool MayBeFromWrongServer(StatusCode status) => status
+        is StatusCode.Unavailable or StatusCode.FailedPrecondition or StatusCode.Unimplemented or StatusCode.Unauthenticated or StatusCode.PermissionDenied;
+
+    private static SocketsHttpHandler CreateHandler(PlacementDriverClientOptions options, ConnectionSecurity? security)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            ConnectCallback = ConnectAsync,
+            ConnectTimeout = options.ConnectTimeout,
+            EnableMultipleHttp2Connections = true,
+            KeepAlivePingDelay = options.KeepAlivePingDelay,
+            KeepAlivePingTimeout = options.KeepAlivePingTimeout,
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
+            PooledConnectionIdleTimeout = System.Threading.Timeout.InfiniteTimeSpan,
+
+            // HTTP_PROXY is meant for traffic that leaves the network, and such proxies do not carry HTTP/2 without TLS.
+            UseProxy = false,
+        };
+        security?.ConfigureTls(handler);
+        return handler;
+    }
 
     // Setting a connect callback turns off the gRPC channel's own connection management. Otherwise, the channel would
     // back off for up to two minutes after failures, even if the node is available again.

@@ -1,16 +1,35 @@
 using System.Net;
 using System.Net.Sockets;
+using Grpc.Core;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>Opens connections to peers.</summary>
 internal static class PeerConnection
 {
+    private static readonly TimeSpan MinReconnectInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>Creates a gRPC channel with the settings for peers.</summary>
     public static GrpcChannel Open(
         ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls,
-        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null)
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null) => GrpcChannel.ForAddress(
+        configureTls is null ? $"http://{address}" : $"https://{address}",
+        new GrpcChannelOptions
+        {
+            MaxReceiveMessageSize = null,
+            MaxSendMessageSize = null,
+            MaxRetryAttempts = 1,
+            DisposeHttpClient = true,
+
+            // Another node refuses the call with FAILED_PRECONDITION, and an unrelated server may use any status.
+            HttpHandler = new ReconnectingHandler(
+                () => CreateHandler(nodeId, timings, configureTls, dial), status => status != StatusCode.OK, MinReconnectInterval, TimeProvider.System),
+        });
+
+    private static SocketsHttpHandler CreateHandler(
+        ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial)
     {
         var handler = new SocketsHttpHandler
         {
@@ -27,16 +46,7 @@ internal static class PeerConnection
             UseProxy = false,
         };
         configureTls?.Invoke(handler, nodeId);
-        return GrpcChannel.ForAddress(
-            configureTls is null ? $"http://{address}" : $"https://{address}",
-            new GrpcChannelOptions
-            {
-                MaxReceiveMessageSize = null,
-                MaxSendMessageSize = null,
-                MaxRetryAttempts = 1,
-                DisposeHttpClient = true,
-                HttpHandler = handler,
-            });
+        return handler;
     }
 
     // When a connect callback is set, the gRPC library lets HttpClient manage the connections. This avoids the

@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using Grpc.Core;
+using Vectron.PlacementDriver.Client.Calls;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Client.Tests;
+
+/// <summary>
+/// After an answer that may come from the wrong server, the client opens a new connection, and so resolves the name again.
+/// </summary>
+public sealed class ReconnectionTests
+{
+    private readonly ManualTimeProvider time = new();
+
+    [Theory]
+    [InlineData(StatusCode.Unimplemented, 60, 2)]
+    [InlineData(StatusCode.Unavailable, 60, 2)]
+    [InlineData(StatusCode.FailedPrecondition, 60, 2)]
+    [InlineData(StatusCode.Unavailable, 1, 1)]
+    [InlineData(StatusCode.NotFound, 60, 1)]
+    [InlineData(StatusCode.ResourceExhausted, 60, 1)]
+    public async Task RefusedCalls_OpenAtMostOneNewConnectionPerInterval(StatusCode status, int connectionAgeInSeconds, int connectionCount)
+    {
+        var connections = new ConcurrentBag<string>();
+        await using var server = await FakeDriverNode.StartAsync((_, context) =>
+        {
+            connections.Add(context.Peer);
+            throw new RpcException(new Status(status, "refused by the test"));
+        });
+        using var node = new DriverNode(server.Address, new PlacementDriverClientOptions { ConnectTimeout = TimeSpan.FromMinutes(1) }, security: null, time);
+        time.Advance(TimeSpan.FromSeconds(connectionAgeInSeconds));
+
+        for (var i = 0; i < 4; i++)
+        {
+            var call = () => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
+            (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(status);
+        }
+
+        connections.Distinct().Should().HaveCount(connectionCount);
+    }
+
+    [Fact]
+    public async Task CallInFlight_WhenTheConnectionIsReplaced_Finishes()
+    {
+        var (arrived, released) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var server = await FakeDriverNode.StartAsync(async (request, _) =>
+        {
+            if (request is not ListCollectionsRequest)
+            {
+                throw new RpcException(new Status(StatusCode.Unavailable, "refused by the test"));
+            }
+
+            arrived.SetResult();
+            await released.Task;
+            return new ListCollectionsResponse { Collections = { "docs" } };
+        });
+        using var node = new DriverNode(server.Address, new PlacementDriverClientOptions { ConnectTimeout = TimeSpan.FromMinutes(1) }, security: null, time);
+        using var inFlight = node.Placement.ListCollectionsAsync(new ListCollectionsRequest());
+        await arrived.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        time.Advance(TimeSpan.FromMinutes(1));
+
+        await FluentActions.Awaiting(() => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync).Should().ThrowAsync<RpcException>();
+        released.SetResult();
+
+        (await inFlight).Collections.Should().Equal("docs");
+    }
+
+    private sealed class ManualTimeProvider : TimeProvider
+    {
+        private long timestamp;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => timestamp;
+
+        public void Advance(TimeSpan duration) => timestamp += duration.Ticks;
+    }
+}

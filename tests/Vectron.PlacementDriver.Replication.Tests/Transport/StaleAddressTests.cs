@@ -1,0 +1,51 @@
+using System.Net;
+using System.Net.Sockets;
+using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Tests.Transport;
+
+/// <summary>While DNS is stale, a node's name may lead to another node that has taken over its IP address.</summary>
+public sealed class StaleAddressTests
+{
+    [Fact]
+    public async Task Calls_ThatReachedTheWrongNode_SucceedOnceTheNameIsRight()
+    {
+        await using var cluster = await TestCluster.StartAsync(3);
+        var (caller, wanted, wrong) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        var resolvedPort = wrong.Options.Address.Port;
+        using var channel = PeerConnection.Open(wanted.Options.NodeId, wanted.Options.Address, TestCluster.Timings, configureTls: null, async (_, cancellationToken) =>
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(IPAddress.Loopback, resolvedPort, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        });
+        var client = new PeerService.PeerServiceClient(channel);
+        (await AskAsync()).Should().Contain("correct the addresses");
+
+        resolvedPort = wanted.Options.Address.Port;
+
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (await AskAsync() is { } refusal)
+        {
+            timeout.IsCancellationRequested.Should().BeFalse("the call should reach the right node instead of failing with: {0}", refusal);
+            _ = await timer.WaitForNextTickAsync();
+        }
+
+        async Task<string?> AskAsync()
+        {
+            try
+            {
+                _ = await client.AskTermAsync(new AskTermRequest(), wanted.CreateHeadersFrom(caller));
+                return null;
+            }
+            catch (RpcException failure)
+            {
+                return failure.Status.Detail;
+            }
+        }
+    }
+}
