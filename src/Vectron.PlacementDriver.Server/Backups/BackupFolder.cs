@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Domain;
@@ -9,10 +10,12 @@ namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
 /// Manages the scheduled backup files of one node. The folder may also hold other nodes' backups and unrelated files,
-/// so only files with this node's name pattern are touched. File names start with the time, so a directory listing
-/// shows the newest backup last.
+/// so only files with this node's name pattern are touched.
 /// </summary>
-internal sealed partial class BackupFolder(string path, ulong nodeId)
+/// <param name="path">The folder.</param>
+/// <param name="nodeId">This node's id.</param>
+/// <param name="createFile">Creates a file for writing; null to use the file system directly.</param>
+internal sealed partial class BackupFolder(string path, ulong nodeId, Func<string, Stream>? createFile = null)
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const string UnfinishedSuffix = ".unfinished";
@@ -21,9 +24,15 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     // The cluster's identity is on the second line of a backup. The first two lines are much shorter than this limit.
     private const int MaxHeaderBytes = 1 << 20;
 
-    /// <summary>Returns the time of this node's newest backup of a cluster; null if there is no backup.</summary>
-    public DateTimeOffset? FindNewestBackupTime(ClusterIdentity cluster) =>
-        Directory.Exists(path) ? ListBackups(cluster).Max(backup => (DateTimeOffset?)backup.Time) : null;
+    // The last line of a backup, which has the checksum, is shorter than this limit.
+    private const int MaxFooterBytes = 256;
+
+    /// <summary>
+    /// Returns the time of this node's newest backup of a state's history; null if there is none. Backups with a time
+    /// in the future do not count, because their age is unknown.
+    /// </summary>
+    public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now) =>
+        ListBackups(state, now).Where(backup => backup.Time <= now).Select(backup => (DateTimeOffset?)backup.Time).FirstOrDefault();
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
@@ -44,7 +53,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         File.Delete(temporaryPath);
         try
         {
-            using (var output = new FileStream(temporaryPath, CreatePrivateFileOptions()))
+            using (var output = createFile?.Invoke(temporaryPath) ?? new FileStream(temporaryPath, CreatePrivateFileOptions()))
             {
                 SnapshotCodec.Write(state, output);
                 output.Flush();
@@ -61,22 +70,55 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         }
     }
 
-    /// <summary>
-    /// Deletes this node's oldest backups of a cluster. Backups with a higher log index than the new backup are kept,
-    /// and do not count towards the limit. They show that the cluster was reset to older data, and may be the only
-    /// record of the lost changes.
-    /// </summary>
+    /// <summary>Deletes this node's oldest backups of a state's history.</summary>
     /// <param name="state">The state that was just saved.</param>
+    /// <param name="now">The time at which it was saved.</param>
     /// <param name="savedPath">The backup that was just saved. It is never deleted.</param>
     /// <param name="retainedCount">How many backups to keep, including the new backup.</param>
-    public void DeleteOldBackups(PlacementSnapshot state, string savedPath, int retainedCount)
+    public void DeleteOldBackups(PlacementSnapshot state, DateTimeOffset now, string savedPath, int retainedCount) =>
+        ListDeletableFiles(state, now).Where(file => file != savedPath).Skip(retainedCount - 1).ToList().ForEach(File.Delete);
+
+    /// <summary>
+    /// Makes room for a backup: deletes the files that <see cref="DeleteOldBackups"/> would delete after it. The newest
+    /// intact backup is never deleted.
+    /// </summary>
+    /// <returns>The number of deleted files.</returns>
+    public int MakeRoom(PlacementSnapshot state, DateTimeOffset now, int retainedCount)
     {
-        var cluster = state.Identity!;
-        var older = ListBackups(cluster).Where(backup => backup.Path != savedPath && backup.Index <= state.AppliedIndex);
-        foreach (var backup in older.Where(backup => BelongsTo(backup.Path, cluster)).Skip(retainedCount - 1))
+        var files = ListDeletableFiles(state, now);
+        var surplus = files.Skip(retainedCount - 1).ToList();
+        if (surplus.Count > 0 && files.Find(IsIntact) is { } newestIntact)
         {
-            File.Delete(backup.Path);
+            _ = surplus.Remove(newestIntact);
         }
+
+        surplus.ForEach(File.Delete);
+        return surplus.Count;
+    }
+
+    private List<string> ListDeletableFiles(PlacementSnapshot state, DateTimeOffset now) =>
+        [.. ListBackups(state, now).Select(backup => backup.Path).Where(file => BelongsTo(file, state.Identity!))];
+
+    // Whether the last line has the SHA-256 of all lines before it.
+    private static bool IsIntact(string file)
+    {
+        using var input = File.OpenRead(file);
+        var buffer = new byte[BufferBytes];
+        var tail = buffer.AsSpan(0, (int)Math.Min(input.Length, MaxFooterBytes));
+        input.Position = input.Length - tail.Length;
+        input.ReadExactly(tail);
+        var footer = tail[(tail.TrimEnd((byte)'\n').LastIndexOf((byte)'\n') + 1)..].ToArray();
+
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        input.Position = 0;
+        for (long remaining; (remaining = input.Length - footer.Length - input.Position) > 0;)
+        {
+            var part = buffer.AsSpan(0, (int)Math.Min(remaining, buffer.Length));
+            input.ReadExactly(part);
+            hash.AppendData(part);
+        }
+
+        return Encoding.UTF8.GetString(footer).Contains($"\"{Convert.ToHexStringLower(hash.GetCurrentHash())}\"}}}}", StringComparison.Ordinal);
     }
 
     // Only compares hashes. Loading the state from the file would double the node's memory use.
@@ -126,22 +168,25 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     private string GetOwnerName(ClusterIdentity cluster) =>
         string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
 
-    // Returns the newest backup first. Sorts by log index rather than by time, because the clock may have been set back.
-    private IEnumerable<(string Path, DateTimeOffset Time, long Index)> ListBackups(ClusterIdentity cluster)
+    // Returns the newest backup first. Sorts by log index rather than by time, because the clock may have been wrong.
+    // Omits backups with a higher index than the state's. They show that the cluster was reset to older data, and may
+    // be the only record of the lost changes.
+    private IEnumerable<(string Path, DateTimeOffset Time, long Index)> ListBackups(PlacementSnapshot state, DateTimeOffset now)
     {
         var backups = new List<(string Path, DateTimeOffset Time, long Index)>();
-        foreach (var file in Directory.EnumerateFiles(path))
+        foreach (var file in Directory.Exists(path) ? Directory.EnumerateFiles(path) : [])
         {
             var match = FileNameRegex().Match(Path.GetFileName(file));
-            if (match.Groups["owner"].Value == GetOwnerName(cluster)
+            if (match.Groups["owner"].Value == GetOwnerName(state.Identity!)
                 && DateTimeOffset.TryParseExact(match.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-                && long.TryParse(match.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
+                && long.TryParse(match.Groups["index"].Value, CultureInfo.InvariantCulture, out var index)
+                && index <= state.AppliedIndex)
             {
                 backups.Add((file, time, index));
             }
         }
 
-        return backups.OrderByDescending(backup => backup.Index).ThenByDescending(backup => backup.Time);
+        return backups.OrderByDescending(backup => backup.Index).ThenBy(backup => backup.Time > now).ThenByDescending(backup => backup.Time);
     }
 
     [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)\.jsonl\z")]

@@ -13,6 +13,14 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed partial class BackupSchedule : BackgroundService
 {
+    // A backup is reported as hanging after MinHangTimeout plus one second for this many shards.
+    private const int ShardsPerSecond = 5_000;
+
+    // The Linux error numbers ENOSPC and EDQUOT.
+    private const int NoSpaceLeft = 28;
+    private const int QuotaExceeded = 122;
+
+    private static readonly TimeSpan MinHangTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
 
@@ -30,10 +38,11 @@ internal sealed partial class BackupSchedule : BackgroundService
     private long ageOriginUnixMs;
 
     public BackupSchedule(
-        PlacementDriverOptions options, IReplicationHost replication, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger)
+        PlacementDriverOptions options, IReplicationHost replication, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger,
+        Func<string, Stream>? createFile = null)
     {
         (this.options, this.replication, this.time, this.notices, this.logger) = (options, replication, time, notices, logger);
-        folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId) : null;
+        folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId, createFile) : null;
         SetAgeOrigin(time.GetUtcNow());
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
         _ = meter.CreateObservableGauge(
@@ -52,7 +61,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        if (folder is null || (lastFailureTimestamp is { } failureTimestamp && time.GetElapsedTime(failureTimestamp) < RetryDelay) || replication.Current.Identity is not { } cluster)
+        if (folder is null || (lastFailureTimestamp is { } failureTimestamp && time.GetElapsedTime(failureTimestamp) < RetryDelay) || replication.Current.Identity is null)
         {
             return;
         }
@@ -67,10 +76,10 @@ internal sealed partial class BackupSchedule : BackgroundService
 
         try
         {
-            if (IsBackupDue(folder, cluster))
+            if (IsBackupDue())
             {
                 var state = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
-                await Task.Run(() => Save(folder, state), cancellationToken).WaitAsync(cancellationToken);
+                await RunAndReportHangAsync(() => SaveIfDue(folder, state), MinHangTimeout + TimeSpan.FromSeconds(state.Shards.Count / ShardsPerSecond), cancellationToken);
             }
         }
         catch (ReplicationException)
@@ -81,7 +90,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             lastFailureTimestamp = time.GetTimestamp();
-            Log.Failed(logger, options.BackupDirectory!, failure.Message);
+            Log.Failed(logger, options.BackupDirectory!, IsVolumeFull(failure) ? $"{failure.Message}. Enlarge the volume, or lower -backup-keep" : failure.Message);
             _ = notices.Add($"a scheduled backup to {options.BackupDirectory} failed within the last hour; see the node's log for the reason");
         }
     }
@@ -96,29 +105,69 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
-    // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
-    // would either prevent backups, or create so many that all the older backups would be deleted.
-    private bool IsBackupDue(BackupFolder backups, ClusterIdentity cluster)
+    private static bool IsVolumeFull(Exception failure) => failure is IOException { HResult: NoSpaceLeft or QuotaExceeded };
+
+    // A call to a lost network mount may never return and cannot be cancelled. It blocks only one thread, because no
+    // other backup starts meanwhile.
+    private async Task RunAndReportHangAsync(Action useFolder, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        newestBackupTime ??= backups.FindNewestBackupTime(cluster);
-        if (newestBackupTime is not { } lastBackupTime)
+        using var timer = new PeriodicTimer(timeout, time);
+        var work = Task.Factory.StartNew(useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        for (var isReported = false; await Task.WhenAny(work, timer.WaitForNextTickAsync(cancellationToken).AsTask()) != work; isReported = true)
         {
-            return true;
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!isReported)
+            {
+                Log.Hangs(logger, options.BackupDirectory!, (long)timeout.TotalSeconds);
+            }
+
+            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
         }
 
-        SetAgeOrigin(lastBackupTime);
-        var now = time.GetUtcNow();
-        return now - lastBackupTime >= options.BackupInterval || now < lastBackupTime;
+        await work;
     }
 
-    private void Save(BackupFolder backups, PlacementSnapshot state)
+    private bool IsBackupDue() =>
+        newestBackupTime is not { } newest || time.GetUtcNow() - newest is var age && (age >= options.BackupInterval || age < TimeSpan.Zero);
+
+    private void SaveIfDue(BackupFolder backups, PlacementSnapshot state)
     {
+        // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
+        // would either prevent backups, or create so many that all the older backups would be deleted.
         var now = time.GetUtcNow();
-        var file = backups.Save(state, now);
-        newestBackupTime = now;
-        SetAgeOrigin(now);
-        Log.Saved(logger, file, state.Revision);
-        backups.DeleteOldBackups(state, file, options.BackupKeep);
+        if (newestBackupTime is null && backups.FindNewestBackupTime(state, now) is { } found)
+        {
+            newestBackupTime = found;
+            SetAgeOrigin(found);
+        }
+
+        if (IsBackupDue())
+        {
+            var file = Save(backups, state, now);
+            newestBackupTime = now;
+            SetAgeOrigin(now);
+            Log.Saved(logger, file, state.Revision);
+            backups.DeleteOldBackups(state, now, file, options.BackupKeep);
+        }
+    }
+
+    private string Save(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now)
+    {
+        try
+        {
+            return backups.Save(state, now);
+        }
+        catch (IOException failure) when (IsVolumeFull(failure))
+        {
+            var deletedCount = backups.MakeRoom(state, now, options.BackupKeep);
+            if (deletedCount == 0)
+            {
+                throw;
+            }
+
+            Log.MadeRoom(logger, options.BackupDirectory!, deletedCount);
+            return backups.Save(state, now);
+        }
     }
 
     private void SetAgeOrigin(DateTimeOffset origin) => Volatile.Write(ref ageOriginUnixMs, origin.ToUnixTimeMilliseconds());
@@ -130,5 +179,11 @@ internal sealed partial class BackupSchedule : BackgroundService
 
         [LoggerMessage(3501, LogLevel.Error, "A scheduled backup to {Directory} failed: {Reason}")]
         public static partial void Failed(ILogger logger, string directory, string reason);
+
+        [LoggerMessage(3504, LogLevel.Error, "A scheduled backup to {Directory} has not finished after {Seconds} s. No other is started until it ends: check the volume")]
+        public static partial void Hangs(ILogger logger, string directory, long seconds);
+
+        [LoggerMessage(3505, LogLevel.Warning, "{Directory} is full. Old backups were deleted before the new one was written: {Count}")]
+        public static partial void MadeRoom(ILogger logger, string directory, int count);
     }
 }

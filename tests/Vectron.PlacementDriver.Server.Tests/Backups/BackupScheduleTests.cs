@@ -16,7 +16,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Backups;
 
-public sealed class BackupScheduleTests : IDisposable
+public sealed partial class BackupScheduleTests : IDisposable
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
@@ -26,6 +26,7 @@ public sealed class BackupScheduleTests : IDisposable
     private readonly RecordingLogger<BackupSchedule> log = new();
     private readonly OperatorNotices notices;
     private readonly InMemoryReplicationHost replication;
+    private Func<string, Stream>? createFile;
 
     public BackupScheduleTests()
     {
@@ -190,9 +191,9 @@ public sealed class BackupScheduleTests : IDisposable
 
     private BackupSchedule CreateSchedule(InMemoryReplicationHost cluster, string flags = "")
     {
-        var (options, errors) = TestSettingsReader.Read($"-backup-keep 3 {flags}".Trim());
+        var (options, errors) = TestSettingsReader.Read(flags.Contains("-backup-keep", StringComparison.Ordinal) ? flags : $"-backup-keep 3 {flags}".Trim());
         errors.Should().BeEmpty();
-        return new BackupSchedule(options with { BackupDirectory = BackupDirectory }, cluster, time, notices, services.GetRequiredService<IMeterFactory>(), log);
+        return new BackupSchedule(options with { BackupDirectory = BackupDirectory }, cluster, time, notices, services.GetRequiredService<IMeterFactory>(), log, createFile);
     }
 
     // Takes backups an hour apart, each with one more worker.
