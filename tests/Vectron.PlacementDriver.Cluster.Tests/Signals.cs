@@ -6,7 +6,10 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 /// <summary>Sends signals to processes that a test has started.</summary>
 internal static partial class Signals
 {
+    public const int HangUp = 1;
     public const int Kill = 9;
+    public const int User1 = 10;
+    public const int User2 = 12;
     public const int Terminate = 15;
     public const int Continue = 18;
     public const int Stop = 19;

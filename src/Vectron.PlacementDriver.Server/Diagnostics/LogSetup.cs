@@ -1,5 +1,6 @@
 using System.Globalization;
 using Serilog;
+using Serilog.Configuration;
 using Serilog.Events;
 using Serilog.Formatting.Compact;
 using Vectron.PlacementDriver.Server.Security;
@@ -15,7 +16,13 @@ internal static class LogSetup
     // Log sources whose Information-level messages matter to developers, not to operators.
     private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
 
-    /// <summary>Configures the logger.</summary>
+    /// <summary>Registers the logger and its queue. Serilog's static logger is not used, so each node in a process has its own queue.</summary>
+    public static IServiceCollection AddConsoleLog(this IServiceCollection services, PlacementDriverOptions options) => services
+        .AddSingleton(_ => new LogQueue(sink => WriteToConsole(sink, options.LogFormat)))
+        .AddSerilog((provider, logging) => Configure(logging.WriteTo.Sink(provider.GetRequiredService<LogQueue>()), options), preserveStaticLogger: true)
+        .AddHostedService<LogLossReporter>();
+
+    /// <summary>Configures which lines are logged.</summary>
     public static void Configure(LoggerConfiguration logging, PlacementDriverOptions options)
     {
         var level = options.LogThreshold switch
@@ -47,13 +54,17 @@ internal static class LogSetup
 
         // The framework logs an error once a second while a node is not ready. The node itself logs the reason.
         logging.MinimumLevel.Override("Microsoft.Extensions.Diagnostics.HealthChecks", LogEventLevel.Fatal);
-        if (options.LogFormat == LogFormat.Text || (options.LogFormat == LogFormat.Auto && !Console.IsOutputRedirected))
+    }
+
+    private static void WriteToConsole(LoggerSinkConfiguration sink, LogFormat format)
+    {
+        if (format == LogFormat.Text || (format == LogFormat.Auto && !Console.IsOutputRedirected))
         {
-            logging.WriteTo.Console(outputTemplate: OutputTemplate, formatProvider: CultureInfo.InvariantCulture);
+            sink.Console(outputTemplate: OutputTemplate, formatProvider: CultureInfo.InvariantCulture);
         }
         else
         {
-            logging.WriteTo.Console(new RenderedCompactJsonFormatter());
+            sink.Console(new RenderedCompactJsonFormatter());
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Text.Json;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Offline;
 using Vectron.PlacementDriver.Server.Security;
@@ -105,6 +106,7 @@ internal static partial class EntryPoint
 
     private static async Task<ServerExitCode> ServeAsync(PlacementDriverOptions options, string[] warnings, TextWriter error)
     {
+        using var ignoredSignals = new IgnoredSignals();
         try
         {
             GoDriverData.ThrowIfPresent(options);
@@ -118,6 +120,7 @@ internal static partial class EntryPoint
                 ReplicationWiring.MapPeers))
             {
                 var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
+                ignoredSignals.Logger = logger;
                 Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
                 await app.RunAsync();
             }
@@ -130,7 +133,10 @@ internal static partial class EntryPoint
         {
             var exitCode = GetExitCode(exception);
             var text = exitCode == ServerExitCode.Unexpected ? exception.ToString() : exception.Message;
-            await error.WriteLineAsync($"{ProgramName}: {text}");
+
+            // Standard error often shares its pipe with the log, and the process must exit even if nobody reads that pipe.
+            await Task.Run(() => error.WriteLine($"{ProgramName}: {text}"))
+                .WaitAsync(LogQueue.FlushTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return exitCode;
         }
     }

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Serilog;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
@@ -30,7 +29,7 @@ internal static class PlacementDriverApp
         var credentials = Credentials.Open(options);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Configuration.AddTelemetryVariables();
-        builder.Services.AddSerilog(logging => LogSetup.Configure(logging, options));
+        builder.Services.AddConsoleLog(options);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => ConfigureListeners(kestrel, options, credentials));
         builder.Services.AddOptions<SocketTransportOptions>().Configure<HttpPort>((transport, port) => Listeners.Configure(transport, options, port));
         builder.Services

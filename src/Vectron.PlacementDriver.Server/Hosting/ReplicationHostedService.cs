@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -6,7 +7,9 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// Starts replication once the listeners are up, and transfers leadership before the listeners stop. Ends the process
 /// if the log or the state machine fails.
 /// </summary>
-internal sealed partial class ReplicationHostedService(ReplicationHost replication, ILoggerFactory loggerFactory) : IHostedLifecycleService
+internal sealed partial class ReplicationHostedService(
+    ReplicationHost replication, LogQueue logQueue, ILoggerFactory loggerFactory)
+    : IHostedLifecycleService
 {
     // Keep the log category name from the first release, because operators filter by it.
     private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Hosting.ReplicaLife");
@@ -37,7 +40,7 @@ internal sealed partial class ReplicationHostedService(ReplicationHost replicati
     private async Task ExitOnFailureAsync()
     {
         Log.Broken(logger, await replication.Failure);
-        await global::Serilog.Log.CloseAndFlushAsync();
+        logQueue.Dispose();
         Environment.Exit((int)ServerExitCode.Broken);
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -6,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// Ends the program on signals: the first SIGTERM, SIGINT or SIGQUIT starts a graceful stop. A second signal ends the
 /// process at once, with exit code <see cref="ServerExitCode.Interrupted"/>.
 /// </summary>
-internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, ILogger<SignalLifetime> logger)
+internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, LogQueue logQueue, ILogger<SignalLifetime> logger)
     : IHostLifetime, IDisposable
 {
     private readonly List<PosixSignalRegistration> registrations = [];
@@ -37,6 +38,7 @@ internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, 
         else
         {
             Log.Interrupted(logger, context.Signal);
+            logQueue.Dispose();
             Environment.Exit((int)ServerExitCode.Interrupted);
         }
     }

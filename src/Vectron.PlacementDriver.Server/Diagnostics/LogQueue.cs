@@ -1,0 +1,87 @@
+using Serilog;
+using Serilog.Configuration;
+using Serilog.Core;
+using Serilog.Events;
+using Serilog.Sinks.Async;
+using Vectron.PlacementDriver.Server.Security;
+
+namespace Vectron.PlacementDriver.Server.Diagnostics;
+
+/// <summary>
+/// Writes log lines on a thread of its own, so that an output that nobody reads cannot block the node. Lines that do
+/// not fit into the queue, or that the output refuses, are dropped and counted.
+/// </summary>
+internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncLogEventSinkMonitor, IDisposable
+{
+    /// <summary>How long an exiting process waits for its output to be read.</summary>
+    public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly Logger output;
+    private IAsyncLogEventSinkInspector? inspector;
+    private long droppedAuditLines;
+    private long droppedOtherLines;
+    private bool hasUnreportedLoss;
+    private bool isDisposed;
+
+    /// <summary>Creates the queue and starts its thread.</summary>
+    /// <param name="writeTo">Configures the output.</param>
+    /// <param name="capacity">The number of lines that may wait.</param>
+    public LogQueue(Action<LoggerSinkConfiguration> writeTo, int capacity = 10_000) => output = new LoggerConfiguration()
+        .MinimumLevel.Verbose()
+        .WriteTo.Fallible(sink => sink.Async(writeTo, capacity, blockWhenFull: false, monitor: this), this)
+        .CreateLogger();
+
+    /// <summary>Raised for each dropped line. Handlers must not log.</summary>
+    public event Action? LineDropped;
+
+    /// <summary>Raised after a loss, before the first line for which the queue has ample room. Handlers may log.</summary>
+    public event Action? Recovered;
+
+    /// <summary>The number of audit lines that were dropped.</summary>
+    public long DroppedAuditLines => Interlocked.Read(ref droppedAuditLines);
+
+    /// <summary>The number of other lines that were dropped.</summary>
+    public long DroppedOtherLines => Interlocked.Read(ref droppedOtherLines);
+
+    /// <inheritdoc/>
+    public void Emit(LogEvent logEvent)
+    {
+        if (Volatile.Read(ref hasUnreportedLoss) && !IsFrom(logEvent, typeof(LogLossReporter).FullName)
+            && inspector is { } queue && queue.Count <= queue.BufferSize / 2 && Interlocked.Exchange(ref hasUnreportedLoss, false))
+        {
+            Recovered?.Invoke();
+        }
+
+        output.Write(logEvent);
+    }
+
+    /// <summary>Writes the waiting lines, but gives up after <see cref="FlushTimeout"/>.</summary>
+    public void Dispose()
+    {
+        if (!Interlocked.Exchange(ref isDisposed, true))
+        {
+            // Disposing of the logger waits for the output without a limit.
+            var flush = new Thread(() => output.Dispose()) { IsBackground = true };
+            flush.Start();
+            _ = flush.Join(FlushTimeout);
+        }
+    }
+
+    void ILoggingFailureListener.OnLoggingFailed(
+        object sender, LoggingFailureKind kind, string message, IReadOnlyCollection<LogEvent>? events, Exception? exception)
+    {
+        foreach (var logEvent in events ?? [])
+        {
+            _ = Interlocked.Increment(ref IsFrom(logEvent, AuditLog.Category) ? ref droppedAuditLines : ref droppedOtherLines);
+            Volatile.Write(ref hasUnreportedLoss, true);
+            LineDropped?.Invoke();
+        }
+    }
+
+    void IAsyncLogEventSinkMonitor.StartMonitoring(IAsyncLogEventSinkInspector inspector) => this.inspector = inspector;
+
+    void IAsyncLogEventSinkMonitor.StopMonitoring(IAsyncLogEventSinkInspector inspector) => this.inspector = null;
+
+    private static bool IsFrom(LogEvent logEvent, string? category) =>
+        logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) is ScalarValue { Value: string source } && source == category;
+}

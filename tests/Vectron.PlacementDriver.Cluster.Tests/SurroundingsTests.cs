@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Cluster.Tests;
+
+/// <summary>A node survives signals that are meant for other servers, and a log that nobody reads.</summary>
+[Trait("Category", "Long")]
+public sealed partial class SurroundingsTests
+{
+    [Fact]
+    public async Task ReloadSignals_AreLoggedAndIgnored()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(1);
+        var node = cluster.Nodes[0];
+
+        // Under nohup, the node inherits an ignored SIGHUP and never sees it. So only the other signals must be logged.
+        node.SendSignal(Signals.HangUp);
+        node.SendSignal(Signals.User1);
+        node.SendSignal(Signals.User2);
+
+        await node.WaitForOutputAsync("SIGUSR1");
+        await node.WaitForOutputAsync("SIGUSR2");
+        await cluster.EnrollWorkerAsync();
+        node.SendSignal(Signals.Terminate);
+        (await node.WaitForExitAsync()).Should().Be(0);
+    }
+
+    [Fact]
+    public async Task Node_WhoseOutputIsNotRead_ServesReportsTheLossAndStops()
+    {
+        var (grpc, raft, web) = ($"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}");
+        var directory = Directory.CreateTempSubdirectory("vectron-pd-stuck-").FullName;
+        string[] arguments = [TestedPrograms.Server, "-grpc-addr", grpc, "-raft-addr", raft, "-http-addr", web, "-data-dir", directory, "-log-level", "debug"];
+        using var process = Process.Start(new ProcessStartInfo(TestedPrograms.GetLauncher(TestedPrograms.Server), arguments) { RedirectStandardOutput = true })!;
+        try
+        {
+            using var http = new HttpClient { BaseAddress = new Uri($"http://{web}") };
+            using var channel = GrpcChannel.ForAddress($"http://{grpc}");
+            await Eventually.TrueAsync(async () => (await http.GetAsync(new Uri("/readyz", UriKind.Relative))).IsSuccessStatusCode, () => "the node should be ready");
+            var (placement, options) = (new PlacementService.PlacementServiceClient(channel), new CallOptions(deadline: DateTime.UtcNow + Eventually.Limit));
+
+            // At the debug level, every call logs several lines.
+            while (!DroppedLinesRegex().IsMatch(await http.GetStringAsync(new Uri("/metrics", UriKind.Relative))))
+            {
+                await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => placement.ListWorkersAsync(new ListWorkersRequest(), options).ResponseAsync));
+            }
+
+            (await placement.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" }, options)).WorkerId.Should().Be("1");
+            (await new ClusterService.ClusterServiceClient(channel).GetClusterStatusAsync(new GetClusterStatusRequest(), options))
+                .ToString().Should().Contain("log lines were dropped");
+            Signals.Send(process.Id, Signals.Terminate);
+            await process.WaitForExitAsync().WaitAsync(Eventually.Limit);
+            process.ExitCode.Should().Be(0);
+        }
+        finally
+        {
+            process.Kill();
+            await process.WaitForExitAsync();
+            Directory.Delete(directory, recursive: true);
+        }
+    }
+
+    [GeneratedRegex("""vectron_pd_log_lines_dropped_total\{[^}]*kind="other"[^}]*\} [1-9]""")]
+    private static partial Regex DroppedLinesRegex();
+}
