@@ -11,7 +11,8 @@ x-logging: &logging
 
 x-node: &node
   image: vectron-placementdriver
-  build: .
+  # Only pd1 builds the image, because parallel builds of one tag can fail. No registry has it.
+  pull_policy: never
   restart: unless-stopped
   # Longer than -shutdown-timeout, so that running calls finish and leadership is handed over.
   stop_grace_period: 20s
@@ -47,6 +48,7 @@ x-settings: &settings
 services:
   pd1:
     <<: *node
+    build: .
     environment:
       <<: *settings
       VECTRON_PD_NODE_ID: "1"
@@ -88,6 +90,7 @@ services:
   # send a heartbeat every second, five times as often as real ones, so that changes are quick enough to watch.
   demo:
     image: vectron-placementdriver
+    pull_policy: never
     profiles: [demo]
     logging: *logging
     entrypoint: [vectron-simulator]

@@ -30,6 +30,25 @@ public sealed partial class DeploymentManualTests
         }
     }
 
+    // With parallel pods, the controller's own rolling update stops a ready pod while another pod is down.
+    [Fact]
+    public void KubernetesManifest_ReplacesPodsOnlyThroughTheDisruptionBudget()
+    {
+        var manual = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docs", "hosts.md"));
+
+        manual.Split("```yaml")[2].Split("```")[0].Should().ContainAll("updateStrategy: {type: OnDelete}", "kind: PodDisruptionBudget", "maxUnavailable: 1");
+        manual.Should().Contain("/eviction").And.NotContain("kubectl rollout", "that command needs a rolling update");
+    }
+
+    [Fact]
+    public void RepositoryComposeFile_BuildsItsImageInOneServiceOnly()
+    {
+        var compose = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docker-compose.yml")).Split("\nservices:");
+
+        compose[0].Should().NotContain("build:", "all nodes inherit these settings");
+        compose[1].Split("build:").Should().HaveCount(2);
+    }
+
     [GeneratedRegex("""(VECTRON_\w+)(?:, value)?: "([^"]*)""")]
     private static partial Regex EnvironmentVariableRegex();
 
