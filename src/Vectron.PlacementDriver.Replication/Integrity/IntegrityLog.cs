@@ -30,4 +30,7 @@ internal static partial class IntegrityLog
         "The leader's snapshot of index {Index} is from a later term than this node's log, which ends at {LastIndex}. That is normal after a " +
         "long absence. The replaced state is kept in {Path} in case the other nodes have lost writes. To read it, run 'vectron-placementdriver salvage'")]
     public static partial void HistoryKeptAside(ILogger logger, long index, long lastIndex, string path);
+
+    [LoggerMessage(2414, LogLevel.Warning, "The replaced state in {Path} was deleted: it has expired, or there is no room for more")]
+    public static partial void ReplacedStateDeleted(ILogger logger, string path);
 }

@@ -17,19 +17,24 @@ internal sealed class LogHistoryGuard
     private const string ConflictFileKind = "vectron-conflict";
     private const int ConflictFileVersion = 1;
 
+    // Backups must leave room for the snapshots and the log of a working node.
+    private const int ReservedSnapshotCount = 4;
+    private const long ReservedLogBytes = 64 << 20;
+
     private readonly DataDirectory directory;
     private readonly SnapshotStore snapshots;
     private readonly RaftEngine engine;
     private readonly ElectionControl elections;
     private readonly AppendGate gate;
+    private readonly TimeProvider time;
     private readonly ILogger logger;
 
     /// <summary>Creates an instance and subscribes it to the events of <paramref name="gate"/>.</summary>
     public LogHistoryGuard(
-        DataDirectory directory, SnapshotStore snapshots, RaftEngine engine, ElectionControl elections, AppendGate gate, ILogger logger)
+        DataDirectory directory, SnapshotStore snapshots, RaftEngine engine, ElectionControl elections, AppendGate gate, TimeProvider time, ILogger logger)
     {
         (this.directory, this.snapshots, this.engine) = (directory, snapshots, engine);
-        (this.elections, this.gate, this.logger) = (elections, gate, logger);
+        (this.elections, this.gate, this.time, this.logger) = (elections, gate, time, logger);
         gate.ConflictFound += RecordConflict;
         gate.ReplacingHistory += BackUpHistory;
     }
@@ -94,6 +99,12 @@ internal sealed class LogHistoryGuard
             var backupPath = DataDirectoryBackups.Create(directory, snapshots, engine.AuditTrail.LastCommittedEntryIndex);
             // Tell the operator where the backup is.
             IntegrityLog.HistoryKeptAside(logger, header.SnapshotIndex, engine.AuditTrail.LastEntryIndex, backupPath);
+            var isDiskShort = !snapshots.HasRoomFor((ReservedSnapshotCount * header.Length) + ReservedLogBytes);
+            foreach (var surplusPath in DataDirectoryBackups.FindSurplus(backupPath, time.GetUtcNow(), isDiskShort))
+            {
+                DurableFile.DeleteDirectory(surplusPath);
+                IntegrityLog.ReplacedStateDeleted(logger, surplusPath);
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -38,7 +38,11 @@ public static class OfflineDirectory
                 await Task.Run(() => CopyDirectory(directory, copyPath, cancellationToken), cancellationToken);
             }
 
-            return await ReplayAsync(tempDirectory, identity, index, withUncommitted, onEntryApplied, cancellationToken);
+            // A quarantine keeps the node from serving this state, not the operator from reading it.
+            var quarantinePath = Path.Combine(copyPath, DataDirectory.QuarantineFileName);
+            var isQuarantined = File.Exists(quarantinePath);
+            File.Delete(quarantinePath);
+            return await ReplayAsync(tempDirectory, identity, index, withUncommitted, onEntryApplied, cancellationToken) with { IsQuarantined = isQuarantined };
         }
         catch (DataDirectoryException e) when (e.Message.Contains(copyPath, StringComparison.Ordinal))
         {

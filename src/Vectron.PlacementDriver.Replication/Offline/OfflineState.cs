@@ -19,4 +19,8 @@ public sealed record OfflineState(
     long OldestIndex,
     long CommitIndex,
     long LastIndex,
-    PlacementSnapshot State);
+    PlacementSnapshot State)
+{
+    /// <summary>Whether the node had stopped serving because its state differed from the majority's.</summary>
+    public bool IsQuarantined { get; init; }
+}

@@ -79,7 +79,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         appendGate = new AppendGate(Engine, logger) { Conflict = conflict };
         snapshotReceiver = new SnapshotReceiver(Engine, appendGate, Snapshots, options.MaxSnapshotBytes, logger);
         elections = new ElectionControl(Engine);
-        History = new LogHistoryGuard(Directory, Snapshots, Engine, elections, appendGate, logger);
+        History = new LogHistoryGuard(Directory, Snapshots, Engine, elections, appendGate, time, logger);
         PeerServer = new PeerServer(
             Engine, elections, Local, new CallGuard(Local, logger), appendGate, snapshotReceiver, PeerHandlers, new UnknownCallerReporter(Local, time, logger));
         HelloClient = new PeerHelloClient(Local, options.Timings, time);

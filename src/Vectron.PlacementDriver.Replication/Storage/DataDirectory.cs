@@ -8,6 +8,9 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 internal sealed class DataDirectory : IDisposable
 {
+    /// <summary>The file that keeps a node whose state differs from the majority's from starting.</summary>
+    public const string QuarantineFileName = "verdict.json";
+
     private const int FileVersion = 1;
 
     // The marker file has this version when the log is in the segment format, which the driver's first release cannot
@@ -67,7 +70,7 @@ internal sealed class DataDirectory : IDisposable
 
     private string MarkerPath => System.IO.Path.Combine(Path, "marker.json");
 
-    private string QuarantinePath => System.IO.Path.Combine(Path, "verdict.json");
+    private string QuarantinePath => System.IO.Path.Combine(Path, QuarantineFileName);
 
     private string ClusterUidPath => System.IO.Path.Combine(Path, "cluster.json");
 

@@ -13,8 +13,14 @@ internal static class DataDirectoryBackups
     /// <summary>The folder in the data directory that holds the backups.</summary>
     public const string FolderName = "replaced";
 
-    /// <summary>The number of backups to keep. The oldest is deleted first.</summary>
-    public const int MaxBackups = 2;
+    /// <summary>The largest number of backups.</summary>
+    public const int MaxBackups = 16;
+
+    /// <summary>The number of backups that are kept whatever their age and size.</summary>
+    public const int MinBackups = 2;
+
+    /// <summary>How long an operator has to notice that a backup is needed.</summary>
+    public static readonly TimeSpan RetentionTime = TimeSpan.FromDays(7);
 
     /// <summary>Backs up the data directory. Nothing may be appended to the log during this call.</summary>
     /// <returns>The backup's folder, which is named after the commit index.</returns>
@@ -37,12 +43,21 @@ internal static class DataDirectoryBackups
 
         DurableFile.SynchronizeDirectory(backupsFolder);
         DurableFile.SynchronizeDirectory(directory.Path);
-        foreach (var oldBackup in Directory.GetDirectories(backupsFolder).Where(other => other != backupPath).OrderDescending(StringComparer.Ordinal).Skip(MaxBackups - 1))
-        {
-            DurableFile.DeleteDirectory(oldBackup);
-        }
-
         return backupPath;
+    }
+
+    /// <summary>
+    /// Returns the backups to delete. Most backups come from routine catch-ups, and the node cannot tell them from one
+    /// that has lost writes. So if there are too many recent backups, later ones never push out earlier ones.
+    /// </summary>
+    /// <param name="newestPath">The backup that was just created. It is always kept.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="isDiskShort">Whether to keep only <see cref="MinBackups"/>.</param>
+    public static List<string> FindSurplus(string newestPath, DateTimeOffset now, bool isDiskShort)
+    {
+        var older = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!).Where(path => path != newestPath).Order(StringComparer.Ordinal).ToList();
+        var expired = older.SkipLast(MinBackups - 1).Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime).ToList();
+        return [.. expired, .. older.Except(expired).Skip((isDiskShort ? MinBackups : MaxBackups) - 1)];
     }
 
     // First copy the files that record where the log ends, then the log, then the snapshot. This order keeps the backup

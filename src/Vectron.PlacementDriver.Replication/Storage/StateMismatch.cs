@@ -8,6 +8,7 @@ internal sealed record StateMismatch(long Index, string Found, string Expected)
 {
     /// <summary>Returns a message that tells the operator what happened and what to do.</summary>
     public string Describe() =>
-        $"this node's state after log entry {Index} has the hash {Found}, but the majority has {Expected}: stop this node, keep a " +
-        "copy of its data directory for a bug report, empty the directory and readmit the node";
+        $"this node's state after log entry {Index} has the hash {Found}, but the majority has {Expected}: stop this node and keep a " +
+        "copy of its data directory, which may hold writes that the others lack. Check that with 'vectron-placementdriver salvage' and " +
+        "'diff'. Only then empty the directory and readmit the node";
 }

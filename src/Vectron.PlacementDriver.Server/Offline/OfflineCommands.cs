@@ -138,6 +138,12 @@ internal static class OfflineCommands
             SnapshotCodec.Write(loaded.State, target);
         }
 
+        if (loaded.IsQuarantined)
+        {
+            await error.WriteLineAsync(
+                $"warning: the state of node {loaded.NodeId} differed from the majority's. Before you restore it, compare it with a backup of the cluster, using '{DiffCommand}'");
+        }
+
         var state = loaded.State;
         await error.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture,

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Tests.Storage;
 using static Vectron.PlacementDriver.Replication.Tests.Nodes.StandaloneFollower;
@@ -86,17 +87,35 @@ public sealed class HistoryConflictTests
     }
 
     [Fact]
-    public async Task Backups_AfterManySnapshots_AreLimitedToTheNewestTwo()
+    public async Task Backups_OfLaterCatchUps_DeleteOnlyExpiredOnes()
     {
         await using var follower = await StartWithCommittedEntriesAsync();
-
         for (var term = 3; term <= 6; term++)
         {
             _ = await InstallSnapshotAsync(follower, 10 * term, term);
         }
 
-        GetBackupFolders(follower).Select(backupFolder => Path.GetFileName(backupFolder).TrimStart('0')).Should().BeEquivalentTo("40", "50");
-        GetBackupFolders(follower).Should().OnlyContain(backupFolder => Directory.GetFiles(Path.Combine(backupFolder, "snapshots")).Length == 1);
+        var expired = GetBackupFolders(follower).Single(backupFolder => backupFolder.EndsWith("040", StringComparison.Ordinal));
+        Directory.SetLastWriteTimeUtc(expired, DateTime.UtcNow - DataDirectoryBackups.RetentionTime - TimeSpan.FromHours(1));
+        _ = await InstallSnapshotAsync(follower, 70, 7);
+
+        GetBackupFolders(follower).Select(backupFolder => Path.GetFileName(backupFolder).TrimStart('0')).Should().BeEquivalentTo("3", "30", "50", "60");
+        follower.Node.Log.HasLineContaining("Warning", expired, "deleted").Should().BeTrue();
+    }
+
+    [Theory]
+    [InlineData(16, 0, false, "")]
+    [InlineData(18, 0, false, "25 26")] // The earliest and the newest stay.
+    [InlineData(4, 0, true, "11 12")]
+    [InlineData(4, 8, false, "10 11")] // The newest two stay at any age.
+    public void Backups_AreLimitedByCountAgeAndFreeSpace(int count, int ageInDays, bool isDiskShort, string surplus)
+    {
+        using var root = new TestFolder();
+        var paths = Enumerable.Range(10, count).Select(index => Directory.CreateDirectory(Path.Combine(root.Path, $"{index}")).FullName).ToArray();
+
+        var found = DataDirectoryBackups.FindSurplus(paths[^1], DateTimeOffset.UtcNow.AddDays(ageInDays), isDiskShort);
+
+        string.Join(' ', found.Select(Path.GetFileName)).Should().Be(surplus);
     }
 
     private static async Task<StandaloneFollower> StartWithCommittedEntriesAsync(int featureLevel = FeatureLevels.Newest)

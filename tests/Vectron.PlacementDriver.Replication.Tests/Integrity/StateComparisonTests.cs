@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Replication.Offline;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
@@ -88,7 +89,13 @@ public sealed class StateComparisonTests : IAsyncLifetime
         _ = await ProposeAsync(CreateRegistration(2));
         await divergedNode.DisposeAsync();
         var start = divergedNode.StartAsync;
-        await start.Should().ThrowAsync<DataDirectoryException>().WithMessage("*verdict.json*");
+        await start.Should().ThrowAsync<DataDirectoryException>().WithMessage("*salvage*verdict.json*");
+
+        var nodeFolder = Path.Combine(folder, $"node-{divergedNode.NodeId}");
+        var salvaged = await OfflineDirectory.ReadAsync(nodeFolder, index: null, withUncommitted: true, CancellationToken.None);
+        salvaged.IsQuarantined.Should().BeTrue();
+        salvaged.State.Workers.Should().NotBeEmpty();
+        File.Exists(Path.Combine(nodeFolder, "verdict.json")).Should().BeTrue("reading must not end the quarantine");
     }
 
     [Fact]
