@@ -141,6 +141,11 @@ internal sealed partial class ProposalBatcher(
         {
             Refuse(batch, "this node is stopping; try another node");
         }
+        catch (ReplicationException stopped)
+        {
+            // The wait for a leader was given up. The last attempt had appended nothing.
+            Refuse(batch, stopped.Message);
+        }
 #pragma warning disable CA1031 // This task is not awaited, so the failure must reach the callers that wait for the batch.
         catch (Exception failure)
 #pragma warning restore CA1031

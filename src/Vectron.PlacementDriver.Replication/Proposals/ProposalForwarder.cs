@@ -38,7 +38,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
                 new ProposeRequest { Proposals = UnsafeByteOperations.UnsafeWrap(request.WrittenMemory) },
                 CallTimeout, linked.Token);
             var outcomes = CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(response.Outcomes.Memory));
-            await node.WaitForApplyAsync(response.Index, cancellationToken);
+            await node.WaitForApplyAsync(response.Index, cancellationToken).AsTask().WaitAsync(leaderMonitor.StoppedToken);
             return (SendResult.Applied, new PendingBatch.AppliedBatch(response.Index, outcomes));
         }
         catch (RpcException exception) when (IsSafeToRetry(exception))

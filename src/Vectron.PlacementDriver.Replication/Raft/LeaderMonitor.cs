@@ -7,14 +7,29 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
 {
     private readonly TimeProvider time = time ?? TimeProvider.System;
+    private readonly CancellationTokenSource stopSource = new(Timeout.InfiniteTimeSpan, time ?? TimeProvider.System);
     private CancellationTokenSource leaderChangedSource = new();
 
     // The time at which the leader was lost. A node starts without a leader.
     private long leaderLostTimestamp = (time ?? TimeProvider.System).GetTimestamp();
     private volatile bool isLeaderKnown;
 
-    /// <summary>Cancelled at the next change of leader.</summary>
+    /// <summary>Cancelled at the next change of leader, and together with <see cref="StoppedToken"/>.</summary>
     public CancellationToken LeaderChangedToken => Volatile.Read(ref leaderChangedSource).Token;
+
+    /// <summary>Cancelled when this node is stopping and no longer waits for anything that a leader must send.</summary>
+    public CancellationToken StoppedToken => stopSource.Token;
+
+    /// <summary>Creates the error for a call that was given up because of <see cref="StoppedToken"/>.</summary>
+    public static ReplicationException CreateStoppedException() =>
+        new(ReplicationFailure.Unavailable, "this node is stopping and does not hear from a leader; try another node");
+
+    /// <summary>Cancels <see cref="StoppedToken"/> after a delay.</summary>
+    public void StopAfter(TimeSpan delay)
+    {
+        _ = stopSource.Token.Register(() => _ = Volatile.Read(ref leaderChangedSource).CancelAsync());
+        stopSource.CancelAfter(delay);
+    }
 
     /// <summary>Whether no leader has been known for longer than the given time.</summary>
     public bool IsLeaderlessFor(TimeSpan duration) => !isLeaderKnown && time.GetElapsedTime(Volatile.Read(ref leaderLostTimestamp)) > duration;
@@ -39,16 +54,25 @@ internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => leaderChangedSource.Dispose();
+    public void Dispose()
+    {
+        stopSource.Dispose();
+        leaderChangedSource.Dispose();
+    }
 
     /// <summary>
     /// Waits for a leader change, but only for a limited time, because the current leader may become reachable again.
     /// </summary>
+    /// <exception cref="ReplicationException"><see cref="StoppedToken"/> is cancelled.</exception>
     public async Task WaitForChangeAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(LeaderChangedToken, cancellationToken);
         await Task.Delay(timeout, time, linked.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
+        if (stopSource.IsCancellationRequested)
+        {
+            throw CreateStoppedException();
+        }
     }
 }

@@ -91,11 +91,15 @@ internal sealed class ReadBarrier
         {
             try
             {
-                await applyTask.AsTask().WaitAsync(ApplyTimeout, time);
+                await applyTask.AsTask().WaitAsync(ApplyTimeout, time, leaderMonitor.StoppedToken);
             }
             catch (TimeoutException)
             {
                 throw new ReplicationException(ReplicationFailure.Unavailable, "this node lags too far behind the leader; try another node");
+            }
+            catch (OperationCanceledException stopped) when (stopped.CancellationToken == leaderMonitor.StoppedToken)
+            {
+                throw LeaderMonitor.CreateStoppedException();
             }
         }
 

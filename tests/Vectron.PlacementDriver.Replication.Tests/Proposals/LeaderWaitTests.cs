@@ -102,6 +102,24 @@ public sealed class LeaderWaitTests : IDisposable
         await write.Should().ThrowAsync<ReplicationException>().WithMessage("no leader");
     }
 
+    [Fact]
+    public async Task Calls_ThatWaitForALeaderWhenTheNodeStops_AreRefused()
+    {
+        var queue = new ProposalQueue(10, time);
+        await using var batcher = StartBatcher(queue);
+        using var write = queue.Enqueue(CreateProposal(), CancellationToken.None);
+        var barrier = new ReadBarrier(node, new ReplicatedPlacement(new StateDigests()), leaderMonitor, () => "no leader", time);
+        var read = barrier.ReadAsync(DateTime.MaxValue, CancellationToken.None).AsTask();
+
+        leaderMonitor.StopAfter(TimeSpan.Zero);
+
+        foreach (var call in new Task[] { read, write.Completion })
+        {
+            (await FluentActions.Awaiting(() => call.WaitAsync(TestWait.Timeout)).Should().ThrowAsync<ReplicationException>().WithMessage("*is stopping*"))
+                .Which.Kind.Should().Be(ReplicationFailure.Unavailable);
+        }
+    }
+
     private static Domain.Proposal CreateProposal(bool isHeartbeat = false) =>
         new(Guid.NewGuid(), isHeartbeat ? new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []) : new RemoveWorker(1));
 
