@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// only a few entries. A snapshot of at least <see cref="LogSizeThresholdBytes"/> counts as large. A large snapshot is
 /// not rewritten until the log has grown by a quarter of the snapshot's size. As a result, the data directory stays
 /// below four times the snapshot size plus 64 MiB, and writing snapshots costs at most four times as much as writing
-/// the log.
+/// the log. While a follower catches up, the leader also keeps the log between its last two snapshots.
 /// </para>
 /// <para>
 /// A restart must replay the log, and that can be slow: just a few entries may place a million shards. So this class
@@ -99,6 +99,13 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>Completes when the snapshot that is being written, if any, is on disk or has failed.</summary>
     public Task PendingSnapshot => Volatile.Read(ref pendingSnapshot);
 
+    /// <summary>
+    /// Returns the index up to which a snapshot may replace the log. Until the followers have reached the snapshot, the
+    /// log is kept from the previous snapshot on.
+    /// </summary>
+    public long GetCompactionIndex(long snapshotIndex) =>
+        snapshots.Retention.IsAwaited(snapshotIndex) ? Math.Min(snapshotIndex, snapshots.PreviousIndex) : snapshotIndex;
+
     /// <summary>Deletes the snapshots below the given index. The log no longer needs them.</summary>
     public void DeleteSnapshotsBelow(long index) => snapshots.DeleteBelow(index);
 
@@ -149,7 +156,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
     private void StartSnapshotIfDue(long index, long term)
     {
-        if (!pendingSnapshot.IsCompleted || !IsSnapshotDue(index))
+        if (!pendingSnapshot.IsCompleted || !IsSnapshotDue(index) || IsSnapshotPostponed())
         {
             return;
         }
@@ -171,13 +178,6 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             return time.GetElapsedTime(Volatile.Read(ref failureTimestamp)) >= SnapshotRetryDelay;
         }
 
-        // A node that is receiving the current snapshot needs the log after it. A new snapshot would delete that part
-        // of the log and force the node to start over, possibly forever if transfers are slow.
-        if (snapshots.IsBeingSent && bytesSinceCapture < LogSizeThresholdBytes + snapshots.CurrentSizeBytes)
-        {
-            return false;
-        }
-
         if (isSnapshotRequested || WouldReplayTakeTooLong())
         {
             return true;
@@ -193,6 +193,12 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             || (index - captureIndex >= snapshotInterval
                 && (snapshotBytes < LogSizeThresholdBytes || bytesSinceCapture >= snapshotBytes / SnapshotGrowthDivisor));
     }
+
+    // A follower that has not reached the current snapshot is receiving that snapshot, or the log before it. A new
+    // snapshot would force the follower to start over, possibly forever if its link is slow.
+    private bool IsSnapshotPostponed() => snapshotProblem.Length == 0
+        && bytesSinceCapture < LogSizeThresholdBytes + snapshots.CurrentSizeBytes
+        && snapshots.Retention.IsAwaited(snapshots.Current?.Index ?? 0);
 
     private bool WouldReplayTakeTooLong()
     {

@@ -14,7 +14,7 @@ internal sealed class SnapshotStore
     private readonly FreeSpaceGuard space;
     private readonly Lock publishLock = new();
     private volatile StoredSnapshot? current;
-    private int activeTransfers;
+    private long previousIndex;
 
     /// <summary>Opens the folder, deletes unfinished snapshots, and finds the newest finished one.</summary>
     public SnapshotStore(string directory, ILogger logger, FreeSpaceGuard? space = null)
@@ -39,6 +39,12 @@ internal sealed class SnapshotStore
 
     /// <summary>The size of the newest snapshot in bytes; 0 when there is none.</summary>
     public long CurrentSizeBytes { get; private set; }
+
+    /// <summary>The index of the snapshot that the newest one replaced; 0 if none was replaced since the start.</summary>
+    public long PreviousIndex => Volatile.Read(ref previousIndex);
+
+    /// <summary>The followers that may need the newest snapshot or the log before it.</summary>
+    public LogRetention Retention { get; } = new();
 
     /// <summary>Whether a folder holds any snapshot.</summary>
     public static bool HasSnapshots(string directory) =>
@@ -84,6 +90,7 @@ internal sealed class SnapshotStore
 
             var path = Path.Combine(directory, SnapshotFile.GetFileName(index, term));
             DurableFile.MoveIntoPlace(unfinishedPath, path);
+            Volatile.Write(ref previousIndex, current?.Index ?? 0);
             current = new StoredSnapshot(path, index, term);
             CurrentSizeBytes = current.SizeBytes;
             StorageLog.SnapshotSaved(logger, index, term, CurrentSizeBytes);
@@ -96,15 +103,6 @@ internal sealed class SnapshotStore
     /// </summary>
     public FileStream? OpenCurrent(long index) =>
         current is { } snapshot && snapshot.Index == index ? SnapshotFile.OpenRead(snapshot.Path) : null;
-
-    /// <summary>Whether a snapshot is being sent to another node.</summary>
-    public bool IsBeingSent => Volatile.Read(ref activeTransfers) > 0;
-
-    /// <summary>Makes <see cref="IsBeingSent"/> true until <see cref="EndSending"/>.</summary>
-    public void BeginSending() => Interlocked.Increment(ref activeTransfers);
-
-    /// <summary>Ends a transfer that <see cref="BeginSending"/> started.</summary>
-    public void EndSending() => Interlocked.Decrement(ref activeTransfers);
 
     /// <summary>Deletes the snapshots below an index.</summary>
     public void DeleteBelow(long index)

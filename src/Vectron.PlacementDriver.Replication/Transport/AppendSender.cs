@@ -44,6 +44,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <inheritdoc cref="FollowerProgress.MatchIndex"/>
     public long MatchIndex => progress.MatchIndex;
 
+    /// <summary>Whether requests get through to the member.</summary>
+    public FollowerLink Link { get; } = new();
+
     /// <summary>The number of unanswered requests.</summary>
     public int RequestsInFlight => Volatile.Read(ref requestsInFlight);
 
@@ -83,7 +86,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                     PrevTerm = nextOffset == 0 ? prevTerm : entries[nextOffset - 1].Term,
                     CommitIndex = commitIndex,
                 };
-                nextOffset += await CopyAsync<TEntry, TList>(entries, nextOffset, request, cancellationToken);
+                await CopyAsync<TEntry, TList>(entries, nextOffset, request, cancellationToken);
+                Link.Trim(request);
+                nextOffset += request.Entries.Count;
                 sendTask = StartRequestAsync(request, cancellationToken);
             }
             finally
@@ -152,6 +157,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                 return;
             }
 
+            Link.Trim(request);
             _ = IgnoreFailureAsync(StartRequestAsync(request, cancellationToken));
         }
         finally
@@ -163,21 +169,18 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <inheritdoc />
     public void Dispose() => sendLock.Dispose();
 
-    /// <summary>Copies entries into a request until it holds about one chunk, and returns how many were copied.</summary>
-    public static async ValueTask<int> CopyAsync<TEntry, TList>(
+    /// <summary>Copies entries into a request until it holds about one chunk.</summary>
+    public static async ValueTask CopyAsync<TEntry, TList>(
         TList entries, int startOffset, AppendEntriesRequest request, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
         where TList : IReadOnlyList<TEntry>
     {
-        var nextOffset = startOffset;
-        for (var size = 0; nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
+        for (var (nextOffset, size) = (startOffset, 0); nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
         {
             var entry = await CopyAsync(entries[nextOffset], cancellationToken);
             request.Entries.Add(entry);
             size += entry.Data.Length + EntryOverheadBytes;
         }
-
-        return nextOffset - startOffset;
     }
 
     private static async ValueTask<LogEntry> CopyAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
@@ -226,10 +229,12 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             progress.RecordSent(endPosition);
             var response = await responseTask;
             ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, peerTag);
+            Link.RecordAnswer(hasCaughtUp: response.Outcome is AppendOutcome.ReplicatedWithLeaderTerm && endPosition.Index >= request.CommitIndex);
             return HandleResponse(response, endPosition, startTimestamp);
         }
-        catch
+        catch (Exception failure)
         {
+            Link.RecordFailure(failure, size);
             progress.RecordFailure(request.Term);
             throw;
         }

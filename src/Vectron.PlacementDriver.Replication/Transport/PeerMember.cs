@@ -30,6 +30,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     private readonly AppendSender? appendSender;
     private readonly SnapshotSender? snapshotSender;
     private readonly RequestCoalescer<long?>? termRequests;
+    private readonly LogRetention retention;
     private readonly PeerStatus status;
     private readonly KeyValuePair<string, object?> peerTag;
     private readonly CancellationTokenSource lifetime = new();
@@ -43,6 +44,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         TimeProvider time, ILogger logger)
     {
         this.engine = engine;
+        retention = snapshots.Retention;
         Identity = identity;
         EndPoint = new DnsEndPoint(identity.Address.Host, identity.Address.Port);
         status = new PeerStatus(identity, logger);
@@ -57,6 +59,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             appendSender.RequestCompleted += Replicator.Wake;
             snapshotSender = new SnapshotSender(identity, Channel, appendSender, snapshots, timings, logger);
             termRequests = new RequestCoalescer<long?>(SendTermRequestAsync);
+            retention.Add(GetRetainedIndex);
         }
     }
 
@@ -222,6 +225,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     {
         if (disposing)
         {
+            retention.Remove(GetRetainedIndex);
             lifetime.Cancel();
             pendingRequestsCancellation.Cancel();
             Replicator?.Dispose();
@@ -231,6 +235,10 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
 
         base.Dispose(disposing);
     }
+
+    // The log is not kept for a member that is down, because it may stay away for good.
+    private long? GetRetainedIndex() =>
+        engine.Leader is { IsRemote: false } && (appendSender!.Link.IsAlive || snapshotSender!.IsSending) ? MatchIndex : null;
 
     private async Task<long?> SendTermRequestAsync()
     {

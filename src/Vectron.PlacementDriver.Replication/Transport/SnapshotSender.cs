@@ -21,7 +21,10 @@ internal sealed class SnapshotSender(
     private static readonly TimeSpan DiskFullRetryDelay = TimeSpan.FromSeconds(5);
 
     private long transferIndex;
-    private Task<InstallSnapshotResponse?>? transfer;
+    private volatile Task<InstallSnapshotResponse?>? transfer;
+
+    /// <summary>Whether a transfer is running.</summary>
+    public bool IsSending => transfer is { IsCompleted: false };
 
     /// <summary>
     /// Runs one replication round. If a probe shows that the member still needs the snapshot, this method returns the
@@ -114,17 +117,9 @@ internal sealed class SnapshotSender(
 
     private async Task<InstallSnapshotResponse> SendAsync(FileStream file, SnapshotHeader header, CancellationToken lifetimeToken)
     {
-        snapshots.BeginSending();
-        try
+        using (file)
         {
-            using (file)
-            {
-                return await channel.InstallSnapshotAsync(header, file, lifetimeToken);
-            }
-        }
-        finally
-        {
-            snapshots.EndSending();
+            return await channel.InstallSnapshotAsync(header, file, lifetimeToken);
         }
     }
 

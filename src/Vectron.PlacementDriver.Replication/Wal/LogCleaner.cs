@@ -12,11 +12,17 @@ internal sealed class LogCleaner(ReplicatedStateMachine stateMachine, ILogger lo
     /// <summary>Completes when all deletions requested so far have been attempted.</summary>
     public Task Completion => completion;
 
+    /// <summary>The index below which snapshots were last scheduled for deletion.</summary>
+    public long SnapshotIndex { get; private set; }
+
     /// <summary>Schedules files for deletion. Not thread-safe.</summary>
     /// <param name="releasedSegments">The segments to delete, oldest first; null for none.</param>
     /// <param name="snapshotIndex">The snapshots below this index are deleted.</param>
-    public void ScheduleDeletion(List<string>? releasedSegments, long snapshotIndex) =>
+    public void ScheduleDeletion(List<string>? releasedSegments, long snapshotIndex)
+    {
+        SnapshotIndex = snapshotIndex;
         completion = completion.ContinueWith(_ => DeleteFiles(releasedSegments ?? [], snapshotIndex), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+    }
 
     private void DeleteFiles(List<string> releasedSegments, long snapshotIndex)
     {

@@ -180,31 +180,33 @@ internal sealed partial class SegmentLog
     private void CompactLog()
     {
         // Skip a snapshot that is still being installed.
-        var index = stateMachine.Snapshot?.Index ?? 0;
-        if (index > applier.AppliedIndex)
+        var snapshotIndex = stateMachine.Snapshot?.Index ?? 0;
+        if (snapshotIndex > applier.AppliedIndex)
         {
             return;
         }
 
-        bool isNewSnapshot;
+        // The base index changes only under the write lock, which the caller holds.
+        var index = snapshotIndex > content.BaseIndex ? stateMachine.GetCompactionIndex(snapshotIndex) : snapshotIndex;
+        bool isCompacted;
         lock (sync)
         {
             content.EvictPayloads(applier.AppliedIndex, segments);
-            isNewSnapshot = index > content.BaseIndex;
-            if (isNewSnapshot)
+            isCompacted = index > content.BaseIndex;
+            if (isCompacted)
             {
                 content.RemoveUpTo(index);
             }
         }
 
-        if (isNewSnapshot && segments.LastSegmentBytes > MinRolloverBytes)
+        if (isCompacted && segments.LastSegmentBytes > MinRolloverBytes)
         {
             segments.StartSegment(nextSegmentStart);
         }
 
-        if (segments.ReleaseUpTo(index) is var releasedSegments && (isNewSnapshot || releasedSegments is not null))
+        if (segments.ReleaseUpTo(index) is var releasedSegments && (snapshotIndex > cleaner.SnapshotIndex || releasedSegments is not null))
         {
-            cleaner.ScheduleDeletion(releasedSegments, index);
+            cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
         }
     }
 

@@ -1,0 +1,61 @@
+using System.Diagnostics;
+using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+
+namespace Vectron.PlacementDriver.Replication.Transport;
+
+/// <summary>
+/// Tracks whether appends get through to a member. A link may be too slow to deliver a full request within the append
+/// timeout. So after a large request has timed out, requests stay small until the member has caught up.
+/// </summary>
+internal sealed class FollowerLink
+{
+    /// <summary>The approximate size limit of a request on a slow link, in bytes.</summary>
+    public const int SmallRequestBytes = 32 << 10;
+
+    // A request that timed out still fills the link, so the next requests may fail too.
+    private static readonly TimeSpan MaxSilenceWhenSlow = TimeSpan.FromSeconds(30);
+
+    private volatile bool isAnswering;
+    private volatile bool isSlow;
+    private long lastAnswerTimestamp;
+
+    /// <summary>Whether the member answered the last request, or has been silent only briefly on a slow link.</summary>
+    public bool IsAlive => isAnswering || (isSlow && Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp)) < MaxSilenceWhenSlow);
+
+    /// <summary>If the link is slow, removes the entries that exceed <see cref="SmallRequestBytes"/>. One entry always stays.</summary>
+    public void Trim(AppendEntriesRequest request)
+    {
+        if (!isSlow)
+        {
+            return;
+        }
+
+        var count = 0;
+        for (var size = 0; count < request.Entries.Count && size < SmallRequestBytes; count++)
+        {
+            size += request.Entries[count].CalculateSize();
+        }
+
+        while (request.Entries.Count > count)
+        {
+            request.Entries.RemoveAt(request.Entries.Count - 1);
+        }
+    }
+
+    /// <summary>Records an answer.</summary>
+    /// <param name="hasCaughtUp">Whether the member has every entry that was committed when the request was sent.</param>
+    public void RecordAnswer(bool hasCaughtUp)
+    {
+        Volatile.Write(ref lastAnswerTimestamp, Stopwatch.GetTimestamp());
+        isAnswering = true;
+        isSlow &= !hasCaughtUp;
+    }
+
+    /// <summary>Records that a request of this size has failed.</summary>
+    public void RecordFailure(Exception failure, int requestBytes)
+    {
+        isSlow |= failure is RpcException { StatusCode: StatusCode.DeadlineExceeded } && requestBytes > SmallRequestBytes;
+        isAnswering &= failure is OperationCanceledException;
+    }
+}
