@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 using Vectron.PlacementDriver.Testing;
 using static Vectron.PlacementDriver.Cli.Tests.DoctorSamples;
 
@@ -9,10 +11,10 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class DoctorCheckTests
 {
     [Fact]
-    public void NodeChecks_OfAHealthyDriver_FindNothing() => NodeChecks.Run(CreateClusterStatus()).Should().BeEmpty();
+    public void NodeChecks_OfAHealthyDriver_FindNothing() => CheckNodes(CreateClusterStatus()).Should().BeEmpty();
 
     [Fact]
-    public void WorkerAddressChecks_OfHealthyWorkers_FindNothing() => WorkerAddressChecks.Run(CreateClusterPicture()).Should().BeEmpty();
+    public void WorkerAddressChecks_OfHealthyWorkers_FindNothing() => CheckWorkerAddresses(CreateClusterPicture()).Should().BeEmpty();
 
     // In the "text-only" variants, the node runs the first release, which describes a problem without giving its kind.
     // In the "waiting" variant, node 3 is waiting for a leader. The finding quotes the node's own text, "for a leader".
@@ -28,6 +30,8 @@ public sealed class DoctorCheckTests
     [InlineData("refused-text-only", "certificate", nameof(DoctorSeverity.Error), "node 3 was refused: its certificate", "replace the node's certificate and key now, and the CA certificate")]
     [InlineData("waiting", "node-waiting", nameof(DoctorSeverity.Error), "node 3 at n3:7001: for a leader", "see its log")]
     [InlineData("leaderless", "leader", nameof(DoctorSeverity.Error), "there is no leader", "check that a majority of the nodes are running")]
+    [InlineData("cut-off", "leader", nameof(DoctorSeverity.Error), "node 3 does not hear from the leader, node 1", "the leader can connect")]
+    [InlineData("disk-slow", "disk-slow", nameof(DoctorSeverity.Warning), "the disk of node 3 at n3:7001 is slow: writes took 260 ms", "a faster disk")]
     [InlineData("clock-ahead", "clock", nameof(DoctorSeverity.Error), "2.1 s off", "chrony")]
     [InlineData("clock-behind", "clock", nameof(DoctorSeverity.Error), "-2.1 s off", "chrony")]
     [InlineData("disk-low", "disk", nameof(DoctorSeverity.Warning), "5 GiB of 100 GiB free", "free up space")]
@@ -35,7 +39,7 @@ public sealed class DoctorCheckTests
     [InlineData("certificate-expires-soon", "certificate", nameof(DoctorSeverity.Warning), "the certificate of node 3 at n3:7001 expires at 2026-01-07 23:59:59Z", "without a restart")]
     [InlineData("certificate-expires-today", "certificate", nameof(DoctorSeverity.Error), "expires at 2026-01-01 23:59:59Z", "replace the node's certificate")]
     [InlineData("certificate-expired", "certificate", nameof(DoctorSeverity.Error), "expired at 2025-12-31 23:59:59Z", "replace the node's certificate")]
-    [InlineData("lag", "lag", nameof(DoctorSeverity.Warning), "node 3 is 10001 log entries behind", "its disk or its network")]
+    [InlineData("lag", "lag", nameof(DoctorSeverity.Warning), "node 3 is 1001 log entries behind", "its disk or its network")]
     [InlineData("loopback", "advertised", nameof(DoctorSeverity.Error), "node 3 tells clients to dial 127.0.0.1:9190", "-advertise-grpc-addr")]
     [InlineData("same-address", "advertised", nameof(DoctorSeverity.Error), "nodes 2 and 3 advertise the same address n2:9190", "its own -advertise-grpc-addr")]
     [InlineData("notice", "noticed", nameof(DoctorSeverity.Error), "two workers register with the same raft address w1:9191", "see the log of node 3")]
@@ -45,7 +49,7 @@ public sealed class DoctorCheckTests
     [InlineData("version", "version", nameof(DoctorSeverity.Warning), "1.0 on node 1, node 2; 1.1 on node 3", "finish the upgrade")]
     public void NodeChecks_DriverWithAProblem_ReportTheProblemAndARemedy(
         string variant, string check, string severity, string expectedProblem, string expectedRemedy) =>
-        ShouldHaveFinding(NodeChecks.Run(CreateClusterStatus(variant)), check, severity, expectedProblem, expectedRemedy);
+        ShouldHaveFinding(CheckNodes(CreateClusterStatus(variant)), check, severity, expectedProblem, expectedRemedy);
 
     [Theory]
     [InlineData(-1, nameof(DoctorSeverity.Error), "anna.pem expired ", "request a new certificate")]
@@ -85,7 +89,7 @@ public sealed class DoctorCheckTests
     [InlineData("certificate-expires-later")]
     [InlineData("one-machine")]
     [InlineData("non-member")]
-    public void NodeChecks_JustWithinTheLimits_FindNothing(string variant) => NodeChecks.Run(CreateClusterStatus(variant)).Should().BeEmpty();
+    public void NodeChecks_JustWithinTheLimits_FindNothing(string variant) => CheckNodes(CreateClusterStatus(variant)).Should().BeEmpty();
 
     [Theory]
     [InlineData("loopback", "advertised", nameof(DoctorSeverity.Error), "worker 4 registered the addresses 127.0.0.1:1 and w4:2", "announce a name")]
@@ -93,15 +97,15 @@ public sealed class DoctorCheckTests
     [InlineData("same-address", "advertised", nameof(DoctorSeverity.Error), "workers 3 and 4 registered the same address w3:1", "its own address")]
     public void WorkerAddressChecks_WorkersWithAProblem_ReportTheProblemAndARemedy(
         string variant, string check, string severity, string expectedProblem, string expectedRemedy) =>
-        ShouldHaveFinding(WorkerAddressChecks.Run(CreateClusterPicture(variant)), check, severity, expectedProblem, expectedRemedy);
+        ShouldHaveFinding(CheckWorkerAddresses(CreateClusterPicture(variant)), check, severity, expectedProblem, expectedRemedy);
 
     [Theory]
     [InlineData("one-machine")]
-    public void WorkerAddressChecks_AllWorkersOnOneMachine_FindNothing(string variant) => WorkerAddressChecks.Run(CreateClusterPicture(variant)).Should().BeEmpty();
+    public void WorkerAddressChecks_AllWorkersOnOneMachine_FindNothing(string variant) => CheckWorkerAddresses(CreateClusterPicture(variant)).Should().BeEmpty();
 
     [Fact]
     public void WorkerAddressChecks_OfAWorkerThatCameBackWithANewDisk_ReportNoAddressConflict() =>
-        WorkerAddressChecks.Run(CreateClusterPicture("replaced")).Should().NotContain(finding => finding.Check == "advertised");
+        CheckWorkerAddresses(CreateClusterPicture("replaced")).Should().NotContain(finding => finding.Check == "advertised");
 
     [Theory]
     [InlineData("w1:9191", "W1:9191", true)]
@@ -117,11 +121,11 @@ public sealed class DoctorCheckTests
         var workers = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
         (workers[0].RaftAddress, workers[1].RaftAddress) = (firstAddress, secondAddress);
 
-        WorkerAddressChecks.Run(picture).Any(finding => finding.What.Contains($"{firstAddress}, also written as {secondAddress}", StringComparison.Ordinal)).Should().Be(areSame);
+        CheckWorkerAddresses(picture).Any(finding => finding.What.Contains($"{firstAddress}, also written as {secondAddress}", StringComparison.Ordinal)).Should().Be(areSame);
     }
 
     [Fact]
-    public void ReportedHealth_ConvertingAFinding_PreservesEveryField()
+    public void DoctorFinding_ConvertingAFinding_PreservesEveryField()
     {
         var reported = new HealthFinding
         {
@@ -134,13 +138,26 @@ public sealed class DoctorCheckTests
             ShardIds = { 7, 8 },
         };
 
-        ReportedHealth.GetFindings(new ClusterHealth { Findings = { reported } }).Should().ContainSingle().Which.Should().BeEquivalentTo(
+        DoctorFinding.Of(reported).Should().BeEquivalentTo(
             new DoctorFinding(DoctorSeverity.Error, "worker-down", "worker 4 is silent", "start it") { Outlook = "Repair starts in 4 min.", WorkerIds = [4], ShardIds = [7, 8] });
     }
 
     [Fact]
-    public void ReportedHealth_OlderNodeSendsNoHealth_WarnsThatHealthIsUnknown() =>
-        ShouldHaveFinding(ReportedHealth.GetFindings(null), "health-unknown", nameof(DoctorSeverity.Warning), "too old", "--address");
+    public void WorkerAddressChecks_ManyFindings_ListTwentyAndCountTheRest()
+    {
+        var findings = AddressCheckers.CheckWorkers([.. Enumerable.Range(1, 50).Select(id => new WorkerAddresses((ulong)id, $"localhost:{id}", $"w{id}:2", IsRetired: false))]);
+
+        (findings.Length, findings.Sum(finding => finding.Count), findings[^1].Severity).Should().Be((21, 50, "error"));
+    }
+
+    private static IEnumerable<DoctorFinding> CheckNodes(GetClusterStatusResponse status) => NodeCheckerList.Run(status).Select(DoctorFinding.Of);
+
+    private static IEnumerable<DoctorFinding> CheckWorkerAddresses(ClusterPicture picture)
+    {
+        var status = CreateClusterStatus();
+        status.Health = new ClusterHealth();
+        return ReportedHealth.Complete(status, picture, scheduling: null).Health.NodeFindings.Select(DoctorFinding.Of);
+    }
 
     private static void ShouldHaveFinding(IEnumerable<DoctorFinding> findings, string check, string severity, string expectedProblem, string expectedRemedy)
     {

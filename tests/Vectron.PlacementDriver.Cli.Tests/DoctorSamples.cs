@@ -15,7 +15,7 @@ internal static class DoctorSamples
 
     public static GetClusterStatusResponse CreateClusterStatus(string variant = "")
     {
-        var status = new GetClusterStatusResponse { LeaderNodeId = 1, ClockUnixMs = Now.ToUnixTimeMilliseconds() };
+        var status = new GetClusterStatusResponse { LeaderNodeId = 1, Counts = new ClusterCounts(), ClockUnixMs = Now.ToUnixTimeMilliseconds() };
         status.Nodes.AddRange(Enumerable.Range(1, 4).Select(CreateNodeStatus).Take(variant is "four" or "non-member" ? 4 : 3));
         var lastNode = status.Nodes[^1];
         switch (variant)
@@ -34,6 +34,8 @@ internal static class DoctorSamples
             case "one-at-lower-level": foreach (var node in status.Nodes) { node.MaxFeatureLevel = node == lastNode ? 1U : 2U; } status.FeatureLevel = 1; break;
             case "waiting": lastNode.WaitingFor = "for a leader"; break;
             case "leaderless": status.LeaderNodeId = 0; break;
+            case "cut-off": (status.LeaderNodeId, status.AnsweringNodeId, status.Nodes[0].Role) = (0, 3, "leader"); break;
+            case "disk-slow": lastNode.SlowDisk = "writes took 260 ms"; break;
             case "clock-ahead": lastNode.ClockOffsetMs = 2_100; break;
             case "clock-behind": lastNode.ClockOffsetMs = -2_100; break;
             case "clock-within-limit": lastNode.ClockOffsetMs = 2_000; break;
@@ -48,8 +50,8 @@ internal static class DoctorSamples
             case "certificate-expires-later": lastNode.CertificateEndUnixMs = (Now + TimeSpan.FromDays(7)).ToUnixTimeMilliseconds(); break;
             case "certificate-expires-today": lastNode.CertificateEndUnixMs = (Now + TimeSpan.FromDays(1)).ToUnixTimeMilliseconds() - 1; break;
             case "certificate-expired": lastNode.CertificateEndUnixMs = Now.ToUnixTimeMilliseconds() - 1; break;
-            case "lag": lastNode.AppliedIndex -= 10_001; break;
-            case "lag-small": lastNode.AppliedIndex -= 10_000; break;
+            case "lag": lastNode.AppliedIndex -= 1_001; break;
+            case "lag-small": lastNode.AppliedIndex -= 1_000; break;
             case "loopback": lastNode.GrpcAddress = "127.0.0.1:9190"; break;
             case "same-address": lastNode.GrpcAddress = "n2:9190"; break;
 

@@ -54,6 +54,10 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 
     private static ulong[] GetIds(JsonElement element, string name) => [.. element.GetProperty(name).EnumerateArray().Select(id => id.GetUInt64())];
 
+    // Skips the findings about the test machine's disk, which may change between two views.
+    private static IEnumerable<JsonElement> GetFindings(JsonElement report) =>
+        report.GetProperty("findings").EnumerateArray().Where(finding => GetString(finding, "check") is not ("disk" or "disk-slow"));
+
     private async Task InjectFaultsAsync()
     {
         await fixture.KillWorkerAsync(DeadWorkerId);
@@ -76,9 +80,7 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
     {
         (await fixture.RunAsync("doctor")).ExitCode.Should().Be(7);
 
-        // Skip the findings about the driver's own node and machine, because only the doctor command reports them.
-        JsonElement[] findings = [.. (await fixture.RunJsonAsync("doctor")).GetProperty("findings").EnumerateArray()
-            .Where(item => GetString(item, "check") is not ("node-redundancy" or "disk" or "disk-slow"))];
+        JsonElement[] findings = [.. GetFindings(await fixture.RunJsonAsync("doctor"))];
         GetIds(GetFinding("shards-under-replicated"), "shardIds").Should().Equal(DamagedShardIds);
         GetIds(GetFinding("shards-no-majority"), "shardIds").Should().Equal(noMajorityShardId);
         GetIds(GetFinding("last-copy"), "shardIds").Should().Equal(lastCopyShardId, noMajorityShardId);
@@ -99,7 +101,7 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
         status.GetProperty("leaderlessShards").GetInt32().Should().Be(leaderlessShardIds.Length);
         status.GetProperty("shardHealth").EnumerateArray().ToDictionary(item => GetString(item, "status"), item => item.GetProperty("count").GetInt32())
             .Should().Equal(ExpectedShardCountsByStatus);
-        status.GetProperty("findings").EnumerateArray().Select(finding => DescribeFinding(finding, "what"))
+        GetFindings(status).Select(finding => DescribeFinding(finding, "what"))
             .Should().Equal(findings.Select(finding => DescribeFinding(finding, "what")));
         (await fixture.RunAsync("status")).Output.Should().Contain("6 (5 up, 1 down)").And.Contain($"{DamagedShardIds.Length} with too few replicas");
     }
@@ -137,7 +139,7 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
         var health = page.GetProperty("health");
 
         health.GetProperty("shards").EnumerateObject().ToDictionary(item => item.Name, item => item.Value.GetInt32()).Should().Equal(ExpectedShardCountsByStatus);
-        health.GetProperty("findings").EnumerateArray().Select(finding => DescribeFinding(finding, "problem"))
+        GetFindings(health).Select(finding => DescribeFinding(finding, "problem"))
             .Should().Equal(findings.Select(finding => DescribeFinding(finding, "what")));
         page.GetProperty("shards").EnumerateArray().Select(shard => GetString(shard, "h")).Should().Equal(expectedByShardId.Values.Select(shard => shard.Status));
         page.GetProperty("workers").EnumerateArray().Select(worker => GetString(worker, "health")).Should().Equal("up", "up", "up", "up", "up", "down");

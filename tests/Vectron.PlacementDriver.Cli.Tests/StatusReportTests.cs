@@ -1,78 +1,95 @@
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using static Vectron.PlacementDriver.Cli.Tests.DoctorSamples;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 public sealed class StatusReportTests
 {
     [Fact]
-    public void Report_WithFindings_KeepsSeveritiesAndListsAProblemOnlyIfItDegradesTheCluster()
+    public void Report_FromACurrentNode_ShowsItsVerdictAndRunsNoChecks()
     {
-        var report = StatusReport.Of(CreateResponse(new ClusterHealth
+        var report = CreateReport(new ClusterHealth { Status = "healthy" }, variant: "down");
+
+        (report.Health, report.Findings.Length).Should().Be(("healthy", 0));
+    }
+
+    [Fact]
+    public void Report_WithFindings_ListsErrorsAndDegradingWarningsAsProblems()
+    {
+        var report = CreateReport(new ClusterHealth
         {
-            Degraded = true,
             Findings =
             {
                 new HealthFinding { Severity = "error", Problem = "shard 1 is at risk" },
                 new HealthFinding { Severity = "warning", Problem = "shard 1 has too few replicas", Degrades = true },
+                new HealthFinding { Severity = "warning", Problem = "no spare worker" },
             },
-        }));
+        });
 
         report.Health.Should().Be("degraded");
-        report.Problems.Should().Equal("shard 1 has too few replicas");
-        report.Findings.Select(finding => finding.Severity).Should().Equal("error", "warning");
+        report.Problems.Should().Equal("shard 1 is at risk", "shard 1 has too few replicas");
+        report.Findings.Select(finding => finding.Severity).Should().Equal("error", "warning", "warning");
     }
 
     [Fact]
-    public void Report_WithOnlyWarnings_IsHealthy()
+    public void Report_WithOnlyRisks_IsHealthy()
     {
-        var report = StatusReport.Of(CreateResponse(new ClusterHealth { Findings = { new HealthFinding { Problem = "no spare worker" } } }));
+        var report = CreateReport(new ClusterHealth { Findings = { new HealthFinding { Severity = "warning", Problem = "no spare worker" } } });
 
         (report.Health, report.Problems.Length, report.Findings.Length).Should().Be(("healthy", 0, 1));
     }
 
     [Fact]
-    public void Report_FromAnOlderNodeVersion_ShowsUnknownHealth()
+    public void Report_FromANodeWithoutNodeCheckers_HasTheNodeFindings()
     {
-        var report = StatusReport.Of(CreateResponse(health: null));
+        var report = CreateReport(new ClusterHealth(), variant: "down");
+
+        report.Health.Should().Be("degraded");
+        report.Findings.Select(finding => finding.Check).Should().Equal("node-down", "node-redundancy");
+    }
+
+    [Fact]
+    public void Report_FromANodeWithoutAnyCheckers_ShowsUnknownHealth()
+    {
+        var report = CreateReport(health: null);
 
         (report.Health, report.ExitCode).Should().Be(("unknown", ExitCode.Done));
         report.Findings.Should().ContainSingle().Which.What.Should().Contain("too old");
     }
 
     [Fact]
-    public void Report_FromAFrozenClusterOfAnOlderVersion_IsDegraded()
+    public void Report_FromAFrozenClusterWithoutAnyCheckers_IsDegraded()
     {
-        var response = CreateResponse(health: null);
-        response.Frozen = "it was restored from a backup";
-        response.Nodes.Add(new NodeStatus { NodeId = 2, Member = true, Problem = "does not answer" });
+        var scheduling = new GetSchedulingResponse { Freeze = new ClusterFreeze { Reason = "it was restored from a backup" } };
 
-        var report = StatusReport.Of(response);
+        var report = StatusReport.Of(ReportedHealth.Complete(CreateClusterStatus(), CreateClusterPicture(), scheduling));
 
         report.Health.Should().Be("degraded");
-        report.Problems.Should().HaveCount(2);
-        report.Problems[0].Should().Contain("frozen").And.Contain("it was restored from a backup");
+        report.Problems.Should().ContainSingle().Which.Should().Contain("frozen").And.Contain("it was restored from a backup");
     }
 
     [Fact]
     public void Report_FromTheLocalStateOfOneNode_WarnsThatStateMayBeOutdated()
     {
-        var localStatus = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
+        var report = StatusReport.Of(ReportedHealth.CompleteLocal(CreateClusterStatus(), readFailure: "no leader is known"));
 
-        var report = StatusReport.Of(localStatus, readFailure: "no leader is known");
-
-        report.Health.Should().Be("unavailable");
+        (report.Health, report.ExitCode).Should().Be(("unavailable", ExitCode.Unreachable));
         report.Problems[0].Should().Contain("may be outdated").And.EndWith("no leader is known");
     }
 
     [Fact]
     public void Report_FromTheFirstRelease_HasFeatureLevel1AndNoPerNodeLevels()
     {
-        var response = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
-
-        StatusReport.Of(response).FeatureLevel.Should().Be(1);
-        MembersReport.Of(response).Nodes[0].MaxFeatureLevel.Should().BeNull();
+        CreateReport(health: null).FeatureLevel.Should().Be(1);
+        MembersReport.Of(CreateClusterStatus()).Nodes[0].MaxFeatureLevel.Should().BeNull();
     }
 
-    private static GetClusterStatusResponse CreateResponse(ClusterHealth? health) => new() { Counts = new ClusterCounts(), Health = health };
+    private static StatusReport CreateReport(ClusterHealth? health, string variant = "")
+    {
+        var status = CreateClusterStatus(variant);
+        status.Health = health;
+        return StatusReport.Of(ReportedHealth.Complete(status, CreateClusterPicture(), new GetSchedulingResponse()));
+    }
 }

@@ -32,17 +32,6 @@ public sealed class WorkersReportTests
             .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty assignment lists");
     }
 
-    [Fact]
-    public void Report_FromAnOlderNodeVersion_ShowsUnknownHealth()
-    {
-        var worker = CreateWorker(1);
-        (worker.Health, worker.State) = ("", "ready");
-
-        var report = WorkersReport.Of(ClusterPicture.Empty.WithChanges(new StateView { Workers = { worker } }), new GetSchedulingResponse());
-
-        (report.Workers[0].Health, report.Workers[0].State, report.Workers[0].Healthy).Should().Be(("unknown", "ready", true));
-    }
-
     private static WorkerView CreateWorker(int id) => new()
     {
         WorkerId = (ulong)id,

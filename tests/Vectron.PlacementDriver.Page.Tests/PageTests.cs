@@ -28,7 +28,7 @@ public sealed class PageTests(Browser browser, SharedPageFixtures fixtures, ITes
         await fixture.Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "live", Dimension = 4 });
 
         await Assertions.Expect(FindTile(fixture, "Shards")).ToContainTextAsync("48");
-        await Assertions.Expect(fixture.Page.Locator(".entries")).ToContainTextAsync("collection live: created with 16 shard(s), replication factor 3");
+        await Assertions.Expect(fixture.Page.Locator(".entries")).ToContainTextAsync("collection live: created with 16 shards, replication factor 3");
         fixture.BrowserErrors.Should().BeEmpty();
         fixture.RequestedUrls.Should().OnlyContain(url => url.Authority == fixture.Server.Http.Authority, "the page loads nothing from other hosts");
     }

@@ -13,20 +13,18 @@ internal static class ClusterStateReader
         session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
 
     /// <summary>
-    /// Fetches the whole state with the health of each shard. Prints a warning if the node's version is too old to
-    /// report health.
+    /// Fetches the whole state with the health of each shard. If the node's version is too old to report health, this
+    /// prints a warning and derives what it can.
     /// </summary>
     public static async Task<ClusterPicture> FetchWithHealthAsync(Session session, CancellationToken cancellationToken)
     {
         var picture = await session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, null, cancellationToken);
-        if (IsHealthMissing(picture))
+        if (BasicHealth.IsMissing(picture))
         {
             CommandOutput.WriteError($"warning: {ReportedHealth.OldVersionProblem}: {ReportedHealth.OldVersionRemedy}");
+            BasicHealth.Fill(picture);
         }
 
         return picture;
     }
-
-    /// <summary>Whether the state came from a node whose version is too old to report health.</summary>
-    public static bool IsHealthMissing(ClusterPicture picture) => picture.Workers.Values.FirstOrDefault() is { Health: "" };
 }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Spectre.Console;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
@@ -18,6 +20,15 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
 
     /// <summary>The first few affected workers.</summary>
     public ImmutableArray<ulong> WorkerIds { get; init; } = [];
+
+    /// <summary>Converts a finding of the driver.</summary>
+    public static DoctorFinding Of(HealthFinding finding) =>
+        new(Findings.IsError(finding) ? DoctorSeverity.Error : DoctorSeverity.Warning, finding.Check, finding.Problem, finding.Advice)
+        {
+            Outlook = finding.Outlook,
+            ShardIds = [.. finding.ShardIds],
+            WorkerIds = [.. finding.WorkerIds],
+        };
 
     /// <summary>Writes the finding as human-readable text.</summary>
     public void Render(IAnsiConsole console)

@@ -1,32 +1,90 @@
+using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>
-/// Converts the driver's health findings about workers and shards for display. The CLI does not evaluate
-/// health itself.
+/// Completes the health that a node reported. A current node sends everything, except that the cluster did not answer
+/// this client. For nodes of earlier releases, the missing checks run here.
 /// </summary>
 internal static class ReportedHealth
 {
-    /// <summary>The status to show if the node reports no health.</summary>
+    /// <summary>The status to show if nothing was found, but not every check could run.</summary>
     public const string UnknownStatus = "unknown";
 
+    /// <summary>The check that reports a node which cannot evaluate workers and shards.</summary>
+    public const string OldVersionCheck = "health-unknown";
+
+    /// <summary>The check that reports a failed linearizable read.</summary>
+    public const string NoAnswerCheck = "no-answer";
+
     /// <summary>The message that explains why the status is <see cref="UnknownStatus"/>.</summary>
-    public const string OldVersionProblem = "the node that answered runs a version that is too old to report the health of workers and shards";
+    public const string OldVersionProblem =
+        "the node that answered runs a version that is too old to report stopped replicas and incomplete copies, so only basic checks were made";
 
     /// <summary>What to do about <see cref="OldVersionProblem"/>.</summary>
-    public const string OldVersionRemedy = "ask an upgraded node with --address, or use the vectron-pd version that matches the old node";
+    public const string OldVersionRemedy = "ask an upgraded node with --address";
 
-    /// <summary>Converts the driver's findings.</summary>
-    /// <param name="health">The reported health; null if the node's version is too old to report health.</param>
-    public static IEnumerable<DoctorFinding> GetFindings(ClusterHealth? health) =>
-        health?.Findings.Select(Convert) ?? [new DoctorFinding(DoctorSeverity.Warning, "health-unknown", OldVersionProblem, OldVersionRemedy)];
+    /// <summary>Completes the response of a linearizable read.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="status">The response.</param>
+    /// <param name="isThorough">
+    /// Whether to fetch the whole state even if only the workers' addresses are left to check. That is slow in a large cluster.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the calls.</param>
+    public static async Task<GetClusterStatusResponse> CompleteAsync(
+        Session session, GetClusterStatusResponse status, bool isThorough, CancellationToken cancellationToken)
+    {
+        var needsState = status.Health is null || (isThorough && status.Health.Status.Length == 0);
+        var picture = needsState ? await ClusterStateReader.FetchAsync(session, cancellationToken) : null;
+        var scheduling = status.Health is null ? (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value : null;
+        return Complete(status, picture, scheduling);
+    }
 
-    private static DoctorFinding Convert(HealthFinding finding) =>
-        new(finding.Severity == "warning" ? DoctorSeverity.Warning : DoctorSeverity.Error, finding.Check, finding.Problem, finding.Advice)
+    /// <summary>Completes the response of a local read, which is all there is while the cluster is unavailable.</summary>
+    /// <param name="status">The response.</param>
+    /// <param name="readFailure">Why the linearizable read failed; null if none was tried.</param>
+    public static GetClusterStatusResponse CompleteLocal(GetClusterStatusResponse status, string? readFailure)
+    {
+        ClusterVerdict.MarkUnavailable(Complete(status, picture: null, scheduling: null).Health);
+        if (readFailure is not null)
         {
-            Outlook = finding.Outlook,
-            ShardIds = [.. finding.ShardIds],
-            WorkerIds = [.. finding.WorkerIds],
+            status.Health.NodeFindings.Insert(0, Findings.OfCheck(NoAnswerCheck, Findings.Error(
+                $"the cluster is not responding, so this report shows the local state of one node, which may be outdated: {readFailure}",
+                "check that a majority of the nodes are running, and that --address lists all of them"))[0]);
+        }
+
+        return status;
+    }
+
+    /// <summary>Adds what an earlier release left out. The picture and the scheduling are null if they were not read.</summary>
+    public static GetClusterStatusResponse Complete(GetClusterStatusResponse status, ClusterPicture? picture, GetSchedulingResponse? scheduling)
+    {
+        if (status.Health is { Status.Length: > 0 })
+        {
+            return status;
+        }
+
+        var isBasic = status.Health is null;
+        status.Health ??= new ClusterHealth
+        {
+            Findings =
+            {
+                picture is null || scheduling is null ? [] : BasicChecks.Run(picture, scheduling, status.Counts),
+                Findings.OfCheck(OldVersionCheck, Findings.Warning(OldVersionProblem, OldVersionRemedy)),
+            },
         };
+        foreach (var finding in status.Health.Findings)
+        {
+            finding.Degrades |= Findings.IsError(finding);
+        }
+
+        WorkerAddresses[] workers =
+            [.. (picture?.Workers.Values ?? []).Select(worker => new WorkerAddresses(worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, worker.State == "retired"))];
+        ClusterVerdict.Complete(status, AddressCheckers.CheckWorkers(workers), isServing: true);
+        status.Health.Status = isBasic && status.Health.Status == ClusterVerdict.Healthy ? UnknownStatus : status.Health.Status;
+        return status;
+    }
 }

@@ -73,17 +73,7 @@ internal static class Display
     };
 
     /// <summary>Formats a number of bytes in the largest suitable unit.</summary>
-    public static string FormatBytes(long bytes)
-    {
-        string[] units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
-        var (value, unitIndex) = ((double)bytes, 0);
-        while (value >= 1024 && unitIndex < units.Length - 1)
-        {
-            (value, unitIndex) = (value / 1024, unitIndex + 1);
-        }
-
-        return string.Create(CultureInfo.InvariantCulture, $"{value:0.#} {units[unitIndex]}");
-    }
+    public static string FormatBytes(long bytes) => ByteSize.Format(bytes);
 
     private static string FormatWithUnit(double value, string unit) =>
         string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(value):0} {unit}");

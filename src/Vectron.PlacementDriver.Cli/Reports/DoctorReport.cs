@@ -21,6 +21,6 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
             finding.Render(console);
         }
 
-        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{Findings.Length} problem(s) found");
+        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : Findings.Length == 1 ? "1 problem found" : $"{Findings.Length} problems found");
     }
 }

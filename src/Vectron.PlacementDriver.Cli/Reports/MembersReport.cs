@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -9,10 +10,8 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersReport.NodeRow> Nodes) : Report
 {
     /// <summary>Creates the report from a response.</summary>
-    public static MembersReport Of(GetClusterStatusResponse status)
-    {
-        var commitIndex = status.Nodes.Select(node => node.CommitIndex).DefaultIfEmpty().Max();
-        return new MembersReport(status.LeaderNodeId, [.. status.Nodes.Select(node => new NodeRow(
+    public static MembersReport Of(GetClusterStatusResponse status) =>
+        new(status.LeaderNodeId, [.. status.Nodes.Select(node => new NodeRow(
             node.NodeId,
             node.GrpcAddress,
             node.RaftAddress,
@@ -22,7 +21,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
             node.Role,
             node.Term,
             node.AppliedIndex,
-            node.Problem.Length > 0 ? null : Math.Max(0, commitIndex - node.AppliedIndex),
+            node.Problem.Length > 0 ? null : status.GetLag(node),
             node.SnapshotIndex,
             node.ClockOffsetMs,
             node.DiskFreeBytes,
@@ -30,7 +29,6 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
             node.CertificateEndUnixMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(node.CertificateEndUnixMs),
             node.Version,
             node.MaxFeatureLevel == 0 ? null : node.MaxFeatureLevel))]);
-    }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Spectre.Console;
-using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -65,7 +64,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             [.. worker.HungShards],
             scheduling.WorkersWithTooLongLists.Contains(worker.WorkerId),
             worker.ShowsLaterState,
-            worker.Health.Length > 0 ? worker.Health : ReportedHealth.UnknownStatus,
+            worker.Health,
             [.. GetModes(worker)]))]);
     }
 
@@ -88,12 +87,6 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
     private static IEnumerable<string> GetModes(WorkerView worker)
     {
-        // An older node reports no health, so show the worker's state instead.
-        if (worker.Health.Length == 0)
-        {
-            yield return worker.State;
-        }
-
         if (worker.Draining)
         {
             yield return "draining";

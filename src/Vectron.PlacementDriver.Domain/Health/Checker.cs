@@ -12,7 +12,7 @@ internal abstract class Checker
     /// <summary>The checker's name, as shown in findings and metrics. It never changes.</summary>
     public abstract string Name { get; }
 
-    /// <summary>Whether a violation makes the cluster count as degraded.</summary>
+    /// <summary>Whether a warning makes the cluster count as degraded. An error always does.</summary>
     public virtual bool DegradesCluster => false;
 
     /// <summary>The kind of scheduling that fixes these violations; null if moves cannot fix them.</summary>

@@ -79,7 +79,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
     }
 
     private static Finding ToFinding(Checker checker, Violation violation) =>
-        new(checker.Name, violation.Severity, checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, "", violation.Advice);
+        new(checker.Name, violation.Severity, violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, "", violation.Advice);
 
     private static Finding SummarizeRemaining(Checker checker, Violation[] violations, string noun)
     {

@@ -16,7 +16,7 @@ internal static class DiagnosticsSetup
                 .AddView(LibraryMetrics.ConfigureView)
                 .AddPrometheusExporter())
             .AddOtlpExport(options);
-        return services.AddSingleton<ServerMetrics>().AddSingleton<StateMetrics>().AddSingleton<SchedulingMetrics>().AddSingleton<StateReporter>();
+        return services.AddSingleton<ServerMetrics>().AddSingleton<StateMetrics>().AddSingleton<HealthMetrics>().AddSingleton<SchedulingMetrics>().AddSingleton<StateReporter>();
     }
 
     /// <summary>Maps <c>/metrics</c>.</summary>
@@ -25,6 +25,7 @@ internal static class DiagnosticsSetup
         // Creating these instances registers their observable gauges.
         _ = endpoints.ServiceProvider.GetRequiredService<ServerMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<StateMetrics>();
+        _ = endpoints.ServiceProvider.GetRequiredService<HealthMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<SchedulingMetrics>();
         endpoints.MapPrometheusScrapingEndpoint("/metrics");
         return endpoints;

@@ -51,7 +51,6 @@ internal sealed class StateMetrics
     private void CreateHealthGauges(Meter meter)
     {
         meter.CreateObservableGauge("vectron.pd.degraded", () => Report.IsDegraded ? 1 : 0, description: "1 while the workers or shards are degraded.");
-        meter.CreateObservableGauge("vectron.pd.violations", ObserveViolations, "{violation}", "Shards or workers that fail a health check, by check and severity.");
         meter.CreateObservableGauge(
             "vectron.pd.workers.health", ObserveWorkersByHealth, "{worker}", "Workers, by status: up, joining, impaired, silent, down or retired.");
         meter.CreateObservableGauge(
@@ -82,14 +81,6 @@ internal sealed class StateMetrics
         var report = Report;
         return Enum.GetValues<ShardHealth>().Select(
             health => new Measurement<int>(report.CountOf(health), CreateTag("level", HealthNames.Of(health).Replace(' ', '_'))));
-    }
-
-    // Every series is always exported, so that a repaired violation drops to 0 instead of going stale.
-    private IEnumerable<Measurement<int>> ObserveViolations()
-    {
-        var counts = Report.Findings.ToLookup(finding => (finding.CheckName, finding.Severity), finding => finding.Count);
-        return HealthReport.CheckNames.SelectMany(_ => Enum.GetValues<Severity>(), (check, severity) => new Measurement<int>(
-            counts[(check, severity)].Sum(), CreateTag("check", check), CreateTag("severity", HealthNames.Of(severity))));
     }
 
     private static KeyValuePair<string, object?> CreateTag(string name, string value) => new(name, value);

@@ -1,6 +1,8 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
@@ -8,6 +10,8 @@ namespace Vectron.PlacementDriver.Server.Health;
 internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport report)
 {
     private readonly Lazy<StateSummary> summary = new(() => StateSummary.Of(snapshot));
+    private readonly Lazy<HealthFinding[]> addressFindings = new(() => AddressCheckers.CheckWorkers(
+        [.. snapshot.Workers.Values.Select(worker => new WorkerAddresses(worker.Id, worker.GrpcAddress, worker.RaftAddress, worker.IsRetired))]));
 
     /// <summary>The state.</summary>
     public PlacementSnapshot Snapshot => snapshot;
@@ -17,4 +21,7 @@ internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport re
 
     /// <summary>The state's totals.</summary>
     public StateSummary Summary => summary.Value;
+
+    /// <summary>The findings about the workers' addresses.</summary>
+    public IReadOnlyList<HealthFinding> AddressFindings => addressFindings.Value;
 }

@@ -19,6 +19,7 @@ internal static class HealthSetup
     public static IServiceCollection AddNodeHealth(this IServiceCollection services)
     {
         services.AddSingleton<ReadinessChecker>().AddSingleton<HealthReportCache>().AddHostedService<WorkerHealthMonitor>();
+        services.AddSingleton<MemberMonitor>().AddHostedService(provider => provider.GetRequiredService<MemberMonitor>());
         services.AddGrpcHealthChecks(health =>
         {
             health.Services.Map("", _ => true);

@@ -62,6 +62,19 @@ internal sealed class Journal
         }
     }
 
+    /// <summary>Records the nodes that have stopped or resumed answering.</summary>
+    public void RecordChanges(IReadOnlyList<MemberReport> before, IReadOnlyList<MemberReport> after, long nowUnixMs)
+    {
+        lock (sync)
+        {
+            foreach (var member in after.Where(member => before.Any(earlier => earlier.NodeId == member.NodeId && (earlier.Status is null) != (member.Status is null))))
+            {
+                var text = member.Status is null ? $"node {member.NodeId} is unreachable" : $"node {member.NodeId} is reachable";
+                Add(nowUnixMs, "node", FormatId(member.NodeId), text, member.Status is null ? $"{member.RaftAddress}: {member.Problem}" : "");
+            }
+        }
+    }
+
     /// <summary>Returns the entries after a sequence number, oldest first.</summary>
     public IReadOnlyList<JournalEntry> GetEntriesAfter(long lastSeenSequence)
     {
@@ -77,7 +90,8 @@ internal sealed class Journal
         foreach (var collection in changed.Where(collection => !before.Collections.ContainsKey(collection.Name)))
         {
             var reason = after.Shards.GetValueOrDefault(collection.Routes.ShardIds.FirstOrDefault())?.PlacementReason ?? "";
-            Add(after.ClockUnixMs, "collection", collection.Name, $"created with {collection.Routes.ShardIds.Length} shard(s), replication factor {collection.ReplicationFactor}", reason);
+            var shards = collection.Routes.ShardIds.Length == 1 ? "1 shard" : $"{collection.Routes.ShardIds.Length} shards";
+            Add(after.ClockUnixMs, "collection", collection.Name, $"created with {shards}, replication factor {collection.ReplicationFactor}", reason);
         }
 
         foreach (var name in removed)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -6,30 +7,31 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// Adds the cluster's latest events to the <see cref="Journal"/> once a second. A cheap reference comparison shows
 /// whether the state has changed.
 /// </summary>
-internal sealed class JournalUpdater(Journal journal, IReplicationHost replication, TimeProvider time) : BackgroundService
+internal sealed class JournalUpdater(Journal journal, IReplicationHost replication, MemberMonitor members, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (state, status) = (replication.Current, replication.Status);
+        var (state, status, reports) = (replication.Current, replication.Status, members.Reports);
         journal.SeedFromHistory(state);
         using var timer = new PeriodicTimer(Period, time);
         try
         {
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
-                var (newState, newStatus) = (replication.Current, replication.Status);
+                var (newState, newStatus, newReports) = (replication.Current, replication.Status, members.Reports);
 
-                // The cluster clock is 0 until the first log entry is applied, so fall back to the local clock.
-                journal.RecordChanges(status, newStatus, newState.ClockUnixMs > 0 ? newState.ClockUnixMs : time.GetUtcNow().ToUnixTimeMilliseconds());
+                // The clock in the state stands still without a leader, which is when these events happen.
+                journal.RecordChanges(reports, newReports, replication.NowUnixMs);
+                journal.RecordChanges(status, newStatus, replication.NowUnixMs);
                 if (!ReferenceEquals(state, newState))
                 {
                     journal.RecordChanges(state, newState);
                 }
 
-                (state, status) = (newState, newStatus);
+                (state, status, reports) = (newState, newStatus, newReports);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

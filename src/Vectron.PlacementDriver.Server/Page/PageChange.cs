@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -26,7 +28,7 @@ internal sealed record PageChange
     /// <summary>The feature level that all members support.</summary>
     public required int FeatureLevel { get; init; }
 
-    /// <summary>The health of the workers and shards.</summary>
+    /// <summary>The health of the nodes, workers and shards.</summary>
     public required PageHealth Health { get; init; }
 
     /// <summary>The node that serves the page.</summary>
@@ -63,10 +65,10 @@ internal sealed record PageChange
     /// <param name="previous">The state that was sent last; null for none.</param>
     /// <param name="current">The state to send.</param>
     /// <param name="node">The node that serves the page.</param>
-    /// <param name="members">The driver nodes that are members of the cluster.</param>
+    /// <param name="status">The cluster's nodes and health.</param>
     /// <param name="journal">The journal entries that were added since the last message.</param>
     public static PageChange Between(
-        PageState? previous, PageState current, PageNode node, IReadOnlyList<PageMember> members, IReadOnlyList<JournalEntry> journal)
+        PageState? previous, PageState current, PageNode node, GetClusterStatusResponse status, IReadOnlyList<JournalEntry> journal)
     {
         var (oldSnapshot, newSnapshot) = (previous?.Snapshot ?? PlacementSnapshot.Empty, current.Snapshot);
         var workers = SnapshotChanges.Between(oldSnapshot.Workers, newSnapshot.Workers);
@@ -80,9 +82,9 @@ internal sealed record PageChange
             Cluster = newSnapshot.Identity?.Number ?? 0,
             Uid = newSnapshot.Identity?.Uid ?? "",
             FeatureLevel = newSnapshot.FeatureLevel,
-            Health = current.Health,
+            Health = PageHealth.Of(current.Source, status.Health),
             Node = node,
-            Members = members,
+            Members = [.. status.GetMembers().Select(member => PageMember.Of(status, member))],
             Workers = workers.Changed.ConvertAll(PageWorker.Of),
             WorkersGone = workers.Removed,
             Collections = collections.Changed.ConvertAll(PageCollection.Of),

@@ -8,7 +8,20 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Distance">The distance metric, in lower case.</param>
 /// <param name="Factor">The replication factor: the number of replicas that each shard should have.</param>
 /// <param name="Created">The creation time according to the cluster clock, in Unix milliseconds.</param>
-internal sealed record PageCollection(string Name, int Dimension, string Distance, int Factor, long Created)
+/// <param name="UseZones">The zones that replicas may be in; empty for any.</param>
+/// <param name="AvoidZones">The zones that replicas must not be in.</param>
+/// <param name="Capabilities">The capabilities that a worker needs to hold a replica.</param>
+/// <param name="IsProtected">Whether the collection is protected from deletion.</param>
+internal sealed record PageCollection(
+    string Name,
+    int Dimension,
+    string Distance,
+    int Factor,
+    long Created,
+    IReadOnlyList<string> UseZones,
+    IReadOnlyList<string> AvoidZones,
+    IReadOnlyList<string> Capabilities,
+    bool IsProtected)
 {
     /// <summary>Describes a collection.</summary>
     public static PageCollection Of(Collection collection) => new(
@@ -16,5 +29,9 @@ internal sealed record PageCollection(string Name, int Dimension, string Distanc
         collection.Dimension,
         DistanceName.Of(collection.Distance),
         collection.ReplicationFactor,
-        collection.CreatedUnixMs);
+        collection.CreatedUnixMs,
+        collection.Placement.UseZones,
+        collection.Placement.AvoidZones,
+        collection.Placement.RequiredCapabilities,
+        collection.IsDeleteProtected);
 }

@@ -1,11 +1,11 @@
 using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -71,17 +71,18 @@ internal sealed class PageFeed(
         PageState? lastSentState = null;
         var journalSequence = 0L;
         var chartSequence = 0L;
+        await members.FirstSurvey.WaitAsync(cancellationToken);
         while (true)
         {
-            // Start timing only after this call. It waits for other nodes, which uses no CPU on this node.
-            var nodes = await DescribeMembersAsync(replication.Current, cancellationToken);
             var startTimestamp = time.GetTimestamp();
             var state = GetCurrentState();
             var newEntries = journal.GetEntriesAfter(journalSequence);
             journalSequence = newEntries.Count > 0 ? newEntries[^1].Sequence : journalSequence;
             var samples = charts.GetSamplesAfter(chartSequence);
             chartSequence = samples.Count > 0 ? samples[^1].Sequence : chartSequence;
-            var change = PageChange.Between(lastSentState, state, DescribeNode(), nodes, newEntries) with { Samples = samples };
+            var localNode = replication.Status;
+            var status = ClusterDescription.Of(state.Source, localNode, members.Reports);
+            var change = PageChange.Between(lastSentState, state, DescribeNode(localNode), status, newEntries) with { Samples = samples };
             await WriteEventAsync(output, change, cancellationToken);
             lastSentState = state;
             var elapsed = time.GetElapsedTime(startTimestamp);
@@ -117,17 +118,7 @@ internal sealed class PageFeed(
         await output.FlushAsync(cancellationToken);
     }
 
-    private PageNode DescribeNode()
-    {
-        var status = replication.Status;
-        return new PageNode(
-            status.NodeId, RoleName.Of(status.Role), status.Term, status.LeaderNodeId, status.LastIndex, status.CommitIndex,
-            status.AppliedIndex, status.WaitingFor, ProgramVersion.Text);
-    }
-
-    private async ValueTask<PageMember[]> DescribeMembersAsync(PlacementSnapshot state, CancellationToken cancellationToken) =>
-    [
-        .. (await members.GetReportsAsync(cancellationToken))
-            .Select(report => PageMember.Of(report, state.Peers.GetValueOrDefault(report.NodeId)?.GrpcAddress ?? "")),
-    ];
+    private static PageNode DescribeNode(RaftNodeStatus status) => new(
+        status.NodeId, RoleName.Of(status.Role), status.Term, status.LeaderNodeId, status.LastIndex, status.CommitIndex,
+        status.AppliedIndex, status.WaitingFor, ProgramVersion.Text);
 }

@@ -1,9 +1,11 @@
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>The health of the cluster, as the page shows it.</summary>
+/// <param name="Status">The verdict: healthy, degraded or unavailable.</param>
 /// <param name="Findings">The most severe findings.</param>
 /// <param name="Omitted">The number of findings that were left out of the list.</param>
 /// <param name="Workers">The number of workers, by status.</param>
@@ -12,6 +14,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Leaderless">The number of shards without a serving leader.</param>
 /// <param name="Replicas">The total number of replicas, excluding those of retiring and forming shards.</param>
 internal sealed record PageHealth(
+    string Status,
     IReadOnlyList<PageFinding> Findings,
     int Omitted,
     IReadOnlyDictionary<string, int> Workers,
@@ -23,11 +26,12 @@ internal sealed record PageHealth(
     private const int MaxFindings = 30;
 
     /// <summary>Describes the cluster's health in the given state.</summary>
-    public static PageHealth Of(EvaluatedState state) => new(
-        [.. state.Report.Findings.Take(MaxFindings).Select(PageFinding.Of)],
-        Math.Max(0, state.Report.Findings.Length - MaxFindings),
-        Enum.GetValues<WorkerHealth>().ToDictionary(HealthNames.Of, state.Report.CountOf),
-        Enum.GetValues<ShardHealth>().ToDictionary(HealthNames.Of, state.Report.CountOf),
+    public static PageHealth Of(EvaluatedState state, ClusterHealth health) => new(
+        health.Status,
+        [.. ClusterVerdict.GetFindings(health).Take(MaxFindings).Select(PageFinding.Of)],
+        Math.Max(0, ClusterVerdict.GetFindings(health).Count() - MaxFindings),
+        health.Workers.ToDictionary(count => count.Status, count => count.Count),
+        health.Shards.ToDictionary(count => count.Status, count => count.Count),
         state.Summary.RetiringShardCount,
         state.Report.LeaderlessShardCount,
         state.Summary.ReplicaCount);

@@ -1,6 +1,5 @@
-using System.Collections.Immutable;
-using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -13,42 +12,36 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Problem">Why the node's status is unknown; empty if the node responds.</param>
 /// <param name="Role">The Raft role (leader, follower, candidate or stopped); empty if unknown.</param>
 /// <param name="Term">The node's Raft term.</param>
-/// <param name="LastIndex">The index of the last entry in the node's log.</param>
-/// <param name="AppliedIndex">The index of the last log entry applied to the node's state.</param>
+/// <param name="Lag">The number of committed entries that the node has not applied.</param>
 /// <param name="WaitingFor">Why the node cannot serve; empty if the node is serving.</param>
 /// <param name="DiskFree">Free bytes on the disk of the node's data directory.</param>
 /// <param name="DiskTotal">The size of that disk, in bytes.</param>
-/// <param name="Notices">The node's recent notices about problems that an operator has to fix.</param>
 internal sealed record PageMember(
     ulong Id,
     string GrpcAddress,
     string RaftAddress,
     string Version,
-    int MaxFeatureLevel,
+    uint MaxFeatureLevel,
     string Problem,
     string Role,
     long Term,
-    long LastIndex,
-    long AppliedIndex,
+    long Lag,
     string WaitingFor,
     long DiskFree,
-    long DiskTotal,
-    ImmutableArray<string> Notices)
+    long DiskTotal)
 {
     /// <summary>Describes a member.</summary>
-    public static PageMember Of(MemberReport report, string grpcAddress) => new(
-        report.NodeId,
-        grpcAddress,
-        report.RaftAddress,
-        report.Version,
-        report.MaxFeatureLevel,
-        report.Problem,
-        report.Status is { } status ? RoleName.Of(status.Role) : "",
-        report.Status?.Term ?? 0,
-        report.Status?.LastIndex ?? 0,
-        report.Status?.AppliedIndex ?? 0,
-        report.Status?.WaitingFor ?? "",
-        report.DiskFreeBytes,
-        report.DiskTotalBytes,
-        report.Notices);
+    public static PageMember Of(GetClusterStatusResponse status, NodeStatus node) => new(
+        node.NodeId,
+        node.GrpcAddress,
+        node.RaftAddress,
+        node.Version,
+        node.MaxFeatureLevel,
+        node.Problem,
+        node.Role,
+        node.Term,
+        status.GetLag(node),
+        node.WaitingFor,
+        node.DiskFreeBytes,
+        node.DiskTotalBytes);
 }

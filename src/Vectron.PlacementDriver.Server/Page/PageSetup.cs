@@ -12,7 +12,6 @@ internal static class PageSetup
         .AddSingleton<PageAssets>()
         .AddSingleton<Journal>()
         .AddSingleton<ChartHistory>()
-        .AddSingleton<MemberMonitor>()
         .AddSingleton<PageFeed>()
         .AddSingleton<PageApi>()
         .AddHostedService(provider => provider.GetRequiredService<ChartHistory>())

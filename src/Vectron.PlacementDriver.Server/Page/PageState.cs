@@ -17,7 +17,6 @@ internal sealed class PageState
     public PageState(EvaluatedState source)
     {
         Source = source;
-        Health = PageHealth.Of(source);
         foreach (var shard in Snapshot.Shards.Values)
         {
             var tally = ShardTally.Of(Snapshot, shard);
@@ -34,9 +33,6 @@ internal sealed class PageState
 
     /// <summary>The state.</summary>
     public PlacementSnapshot Snapshot => Source.Snapshot;
-
-    /// <summary>The health of the cluster.</summary>
-    public PageHealth Health { get; }
 
     /// <summary>Returns the health of a shard.</summary>
     public (string Status, bool HasLeader) GetShardHealth(ulong shardId) => unhealthyShards.GetValueOrDefault(shardId, FullHealth);

@@ -17,7 +17,7 @@ public sealed class HealthReportTests
     }
 
     [Fact]
-    public void EmptyCluster_IsNotDegraded() => HealthReport.Of(PlacementSnapshot.Empty).IsDegraded.Should().BeFalse();
+    public void EmptyCluster_HasAnErrorAndSoIsDegraded() => HealthReport.Of(PlacementSnapshot.Empty).IsDegraded.Should().BeTrue();
 
     [Fact]
     public void Worker_ThatStopsSendingHeartbeats_GoesThroughEachStatus()

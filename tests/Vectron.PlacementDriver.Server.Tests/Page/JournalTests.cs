@@ -33,7 +33,7 @@ public sealed class JournalTests : ServiceFixture
         var entries = journal.GetEntriesAfter(0);
         entries.Select(entry => entry.Text).Should().ContainInOrder(
             "registered at worker-1:9090",
-            "created with 16 shard(s), replication factor 3",
+            "created with 16 shards, replication factor 3",
             "worker 1 leads it (docs)",
             "up → silent",
             "silent → up");

@@ -1,7 +1,10 @@
 using System.CommandLine;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 
@@ -15,17 +18,29 @@ internal static class DoctorCommand
         "doctor", "Finds mistakes and risks in the cluster, and says how to fix them").WithReport(
         async (session, cancellationToken) =>
         {
-            // Without a leader the cluster state cannot be read, but the nodes still report their own status.
-            var localStatus = (await session.Admin.GetClusterStatusAsync(LocalReadOptions, cancellationToken)).Value;
-            var findings = NodeChecks.Run(localStatus).Concat(CertificateChecks.CheckClientCertificate(
-                GlobalOptions.GetSecurity(session.ParseResult)?.CertificateFile, localStatus.ClockUnixMs));
-            if (localStatus.LeaderNodeId != 0)
-            {
-                var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-                var currentStatus = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
-                findings = ReportedHealth.GetFindings(currentStatus.Health).Concat(findings).Concat(WorkerAddressChecks.Run(picture));
-            }
-
+            var status = await FetchStatusAsync(session, cancellationToken);
+            var findings = ClusterVerdict.GetFindings(status.Health).Select(DoctorFinding.Of).Concat(CertificateChecks.CheckClientCertificate(
+                GlobalOptions.GetSecurity(session.ParseResult)?.CertificateFile, status.ClockUnixMs));
             return new DoctorReport([.. findings.OrderByDescending(finding => finding.Severity)]);
         });
+
+    private static async Task<GetClusterStatusResponse> FetchStatusAsync(Session session, CancellationToken cancellationToken)
+    {
+        // Without a leader a linearizable read would only time out, but the nodes still report their own status.
+        var localStatus = (await session.Admin.GetClusterStatusAsync(LocalReadOptions, cancellationToken)).Value;
+        if (localStatus.LeaderNodeId == 0 && localStatus.FindLeader() is null)
+        {
+            return ReportedHealth.CompleteLocal(localStatus, readFailure: null);
+        }
+
+        try
+        {
+            var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
+            return await ReportedHealth.CompleteAsync(session, status, isThorough: true, cancellationToken);
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            return ReportedHealth.CompleteLocal(localStatus, failure.Detail);
+        }
+    }
 }

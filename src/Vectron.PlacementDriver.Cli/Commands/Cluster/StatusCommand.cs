@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -25,13 +26,14 @@ internal static class StatusCommand
     {
         try
         {
-            return StatusReport.Of(await FetchStatusAsync(session, Consistency.Linearizable, cancellationToken));
+            var status = await FetchStatusAsync(session, Consistency.Linearizable, cancellationToken);
+            return StatusReport.Of(await ReportedHealth.CompleteAsync(session, status, isThorough: false, cancellationToken));
         }
         catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
             if (await TryReadLocalStatusAsync(session, cancellationToken) is { } localStatus)
             {
-                return StatusReport.Of(localStatus, failure.Detail);
+                return StatusReport.Of(ReportedHealth.CompleteLocal(localStatus, failure.Detail));
             }
 
             throw;

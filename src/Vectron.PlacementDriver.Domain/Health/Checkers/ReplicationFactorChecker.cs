@@ -2,10 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>
-/// Reports a cluster with fewer healthy workers than the replication factor. This error alone does not make the cluster
-/// count as degraded, because every new cluster starts with too few workers.
-/// </summary>
+/// <summary>Reports a cluster with fewer healthy workers than the replication factor.</summary>
 internal sealed class ReplicationFactorChecker : ClusterChecker
 {
     public override string Name => "replication-factor";

@@ -6,10 +6,11 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Builds the response to GetClusterStatus.</summary>
+/// <summary>Builds the response to GetClusterStatus. The page and the metrics take their health from it too.</summary>
 internal static class ClusterDescription
 {
     /// <summary>Describes the cluster as this node sees it.</summary>
@@ -37,6 +38,14 @@ internal static class ClusterDescription
             Frozen = snapshot.Freeze?.Reason ?? "",
         };
         response.Nodes.AddRange(DescribeNodes(snapshot, members).OrderBy(node => node.NodeId));
+
+        // This node's status is newer than its report, which may date from before an election.
+        if (response.Nodes.FirstOrDefault(node => node.NodeId == localNode.NodeId) is { Problem: "" } self)
+        {
+            self.WaitingFor = localNode.WaitingFor;
+        }
+
+        ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
         return response;
     }
 

@@ -1,6 +1,6 @@
 import { html, render, useEffect, useState } from "./vendor.js";
 import { store, connect, subscribe } from "./store.js";
-import { model, formatCount } from "./model.js";
+import { model, formatCount, isUnavailable } from "./model.js";
 import { Overview } from "./overview.js";
 import { ShardMap } from "./map.js";
 import { Moves } from "./moves.js";
@@ -48,6 +48,8 @@ function App() {
     </nav>
     <main id="main" tabindex="-1">
       <h1 class="hidden">${title}</h1>
+      ${isUnavailable() && html`<p class="outage card" role="alert">
+        Node ${store.node.id} does not serve${store.node.waitingFor ? `: ${store.node.waitingFor}` : ""}. This page may be outdated, and nothing is repaired or moved while the driver has no leader.</p>`}
       ${store.loaded ? html`<${View} selectedId=${id} />` : html`<p class="loading">Waiting for the node's first answer…</p>`}
     </main>
     ${store.loaded && id && html`<${Drawer} key=${`${view}/${id}`} view=${view} id=${id} />`}`;
@@ -56,14 +58,17 @@ function App() {
 function Header() {
   const { problems } = store.loaded ? model() : { problems: [] };
   const degradingProblems = problems.filter(problem => problem.degrades);
-  const healthState = degradingProblems.some(problem => problem.severity === "critical") ? "critical" : degradingProblems.length ? "warning" : "good";
-  const healthText = degradingProblems.length ? `Degraded: ${formatCount(degradingProblems.length, "problem")}` : problems.length ? `Healthy, ${formatCount(problems.length, "risk")}` : "Healthy";
+  const [healthState, healthText] = {
+    healthy: ["good", problems.length ? `Healthy, ${formatCount(problems.length, "risk")}` : "Healthy"],
+    degraded: [degradingProblems.some(problem => problem.severity === "critical") ? "critical" : "warning", `Degraded: ${formatCount(degradingProblems.length, "problem")}`],
+    unavailable: ["critical", "Unavailable"],
+  }[store.health?.status] ?? ["unknown", "Connecting"];
   return html`
     <header>
       <a class="brand" href="#/overview"><img src="icon.svg" alt="" width="28" height="28" /><span>Vectron <b>placement driver</b></span></a>
-      <p class="health" role="status" aria-live="polite" data-state=${store.loaded ? healthState : "unknown"}>
+      <p class="health" role="status" aria-live="polite" data-state=${healthState}>
         <span class="dot" aria-hidden="true"></span>
-        ${!store.loaded ? "Connecting" : healthText}
+        ${healthText}
       </p>
       <${ConnectionStatus} />
       <${ThemeButton} />
@@ -79,6 +84,7 @@ function ConnectionStatus() {
   if (!store.connected) return renderStatus("lost", `connection lost ${secondsSince(store.lostAt)} s ago: showing ${revisionText}`);
   const secondsSinceUpdate = secondsSince(store.updatedAt);
   if (secondsSinceUpdate >= STALE_AFTER_SECONDS) return renderStatus("quiet", `no update from node ${store.node.id} for ${secondsSinceUpdate} s: showing ${revisionText}`);
+  if (isUnavailable()) return renderStatus("lost", `node ${store.node.id} does not serve: showing ${revisionText}`);
   return renderStatus("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revisionText}`}</span>`);
 }
 

@@ -134,6 +134,10 @@ function CollectionDetails({ id }) {
     <dl class="facts">
       <dt>Dimension</dt><dd>${collection.dimension}</dd><dt>Distance</dt><dd>${collection.distance}</dd>
       <dt>Replication factor</dt><dd>${collection.factor}</dd><dt>Created</dt><dd>${formatElapsed(collection.created)} ago</dd>
+      <dt>Zones to use</dt><dd>${collection.useZones.join(", ") || "any"}</dd>
+      <dt>Zones to avoid</dt><dd>${collection.avoidZones.join(", ") || "none"}</dd>
+      <dt>Required capabilities</dt><dd>${collection.capabilities.join(", ") || "none"}</dd>
+      <dt>Deletion</dt><dd>${collection.isProtected ? "protected" : "not protected"}</dd>
     </dl>
     <h3>${shards.length} shards</h3>
     <${ShardLinks} shards=${shards} levels=${levels} />`;

@@ -11,7 +11,7 @@ const HASH_SPACE_SIZE = 2n ** 64n;
 
 /**
  * The Shards view: draws each shard at its position in its collection's key space, with its leader and replicas.
- * PageShard in the server documents the short field names of a shard (c, s, e, l, r).
+ * PageShard in the server documents the short field names of a shard (c, s, e, l, r, d).
  */
 export function ShardMap({ selectedId }) {
   const isNarrowScreen = useIsNarrowScreen();
@@ -59,7 +59,7 @@ export function ShardMap({ selectedId }) {
         </div>
       </div>
     </div>`}
-    <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left. The first number is the leading worker; the others are followers.</p>`;
+    <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left. It shows the shard's id above the workers that hold its replicas. The leader is underlined, and a replica that is not live is struck through.</p>`;
 }
 
 function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, selectedId, showsText, onOpen, onActivate }) {
@@ -76,14 +76,15 @@ function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, s
 }
 
 const Cell = memo(({ shard, level, hasServingLeader, hashSpaceShare, highlight, isActive, isSelected, showsText, onOpen, onActivate }) => {
-  const followers = shard.r.filter(id => id !== shard.l);
   const leaderText = shard.l ? `leader worker ${shard.l}${hasServingLeader ? "" : ", not serving"}` : "no leader";
-  const label = `Shard ${shard.id} of ${shard.c}: ${level.replace("_", " ")}, ${leaderText}, replicas ${shard.r.join(", ")}`;
+  const notLiveText = shard.d ? `, not live on ${shard.d.join(", ")}` : "";
+  const description = `of ${shard.c}: ${level.replace("_", " ")}, ${leaderText}${notLiveText}, replicas`;
+  const label = `Shard ${shard.id} ${description} ${shard.r.join(", ")}`;
   return html`
     <div role="gridcell" id=${`shard-${shard.id}`} class="cell" data-level=${level} data-led=${hasServingLeader} data-mark=${highlight} data-active=${isActive} aria-selected=${isSelected}
       aria-label=${showsText ? undefined : label} title=${`${label}\n${shard.s} to ${shard.e}`} style=${{ flexGrow: hashSpaceShare }} onClick=${() => { onActivate(shard.id); onOpen(shard); }}>
-      ${showsText && html`<span class="hidden">${`Shard ${shard.id} of ${shard.c}: ${level.replace("_", " ")}${hasServingLeader ? "" : ", leader not serving"}, leader worker `}</span><b>${shard.l || "–"}</b>
-        <span class="hidden">, replicas also on </span><small>${followers.join(" ")}</small>`}
+      ${showsText && html`<span class="hidden">Shard </span><b>${shard.id}</b><span class="hidden">${` ${description} `}</span>
+        <small>${shard.r.map((id, index) => html`${index ? " " : ""}<span key=${id} data-leads=${id === shard.l} data-live=${!shard.d?.includes(id)}>${id}</span>`)}</small>`}
     </div>`;
 });
 

@@ -1,6 +1,6 @@
 import { html, useEffect, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { formatElapsed, formatCount, model, formatCompact } from "./model.js";
+import { formatElapsed, formatCount, model, formatCompact, isUnavailable } from "./model.js";
 import { Grid, useIsNarrowScreen } from "./virtual.js";
 
 const POLL_INTERVAL_MS = 4000;
@@ -46,7 +46,7 @@ export function Moves() {
   ];
   return html`
     <section class="card" aria-label="Progress" aria-live="polite">
-      ${!progress ? html`<p class="muted">Loading…</p>` : html`
+      ${isUnavailable() ? html`<p class="muted">No move starts or continues while the driver is unavailable.</p>` : !progress ? html`<p class="muted">Loading…</p>` : html`
         ${getPercentComplete(progress) !== null && html`<progress max="100" value=${getPercentComplete(progress)} aria-label="Share of moves completed">${getPercentComplete(progress)}%</progress>`}
         <ul class="findings">${progress.sentences.map(message => html`<li key=${message}>${message}</li>`)}</ul>`}
     </section>

@@ -1,6 +1,6 @@
 import { html } from "./vendor.js";
 import { store } from "./store.js";
-import { formatBytes, formatCount, getLogLag } from "./model.js";
+import { formatBytes, formatCount } from "./model.js";
 
 /** One card for each driver node, with the status that the node reports. */
 export function NodeCards() {
@@ -12,7 +12,7 @@ export function NodeCards() {
       ${member.problem ? html`<p class="bad">${member.problem}</p>` : member.waitingFor && html`<p class="bad">${member.waitingFor}</p>`}
       <dl>
         ${!member.problem && html`<dt>Term</dt><dd>${member.term ?? 0}</dd>
-        <dt>Lag</dt><dd>${formatCount(getLogLag(member), "entry", "entries")}</dd>
+        <dt>Lag</dt><dd>${formatCount(member.lag ?? 0, "entry", "entries")}</dd>
         <dt>Disk free</dt><dd>${formatBytes(member.diskFree)} of ${formatBytes(member.diskTotal)}</dd>`}
         <dt>gRPC</dt><dd>${member.grpcAddress || html`<span class="muted">unknown</span>`}</dd>
         <dt>Raft</dt><dd>${member.raftAddress}</dd>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Vectron.PlacementDriver.Cli.Diagnosis;
+namespace Vectron.PlacementDriver.Shared.Health;
 
 /// <summary>Compares addresses by their text, without resolving them.</summary>
 internal static class AddressText

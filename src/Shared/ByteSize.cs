@@ -1,0 +1,20 @@
+using System.Globalization;
+
+namespace Vectron.PlacementDriver.Shared;
+
+/// <summary>Formats sizes for people.</summary>
+internal static class ByteSize
+{
+    /// <summary>Formats a size in the largest binary unit that fits, such as "1.5 GiB".</summary>
+    public static string Format(long bytes)
+    {
+        string[] units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+        var (value, unitIndex) = ((double)bytes, 0);
+        while (value >= 1024 && unitIndex < units.Length - 1)
+        {
+            (value, unitIndex) = (value / 1024, unitIndex + 1);
+        }
+
+        return string.Create(CultureInfo.InvariantCulture, $"{value:0.#} {units[unitIndex]}");
+    }
+}

@@ -1,0 +1,56 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Shared.Health;
+
+/// <summary>Finds advertised addresses that other machines cannot reach, or that several nodes or workers share.</summary>
+internal static class AddressCheckers
+{
+    /// <summary>The name of the check.</summary>
+    public const string Name = "advertised";
+
+    /// <summary>Checks the addresses of the nodes.</summary>
+    public static IEnumerable<HealthFinding> CheckNodes(GetClusterStatusResponse status)
+    {
+        var isSpread = AreOnSeveralHosts(status.Nodes.Select(node => node.RaftAddress));
+        foreach (var node in status.Nodes.Where(node => isSpread && AddressText.IsLoopback(node.GrpcAddress)))
+        {
+            yield return Findings.Error(
+                $"node {node.NodeId} tells clients to dial {node.GrpcAddress}, but other machines cannot reach a loopback address",
+                "set -advertise-grpc-addr to a name that clients can resolve",
+                node.NodeId);
+        }
+
+        foreach (var (duplicates, address) in AddressText.FindDuplicates(status.Nodes.Where(node => node.GrpcAddress.Length > 0), node => node.GrpcAddress))
+        {
+            var nodeIds = duplicates.Select(node => node.NodeId).ToArray();
+            yield return Findings.Error(
+                $"nodes {string.Join(" and ", nodeIds)} advertise the same address {address}", "give each node its own -advertise-grpc-addr", nodeIds);
+        }
+    }
+
+    /// <summary>Checks the addresses of the workers.</summary>
+    public static HealthFinding[] CheckWorkers(IReadOnlyCollection<WorkerAddresses> workers) =>
+        Findings.OfCheck(Name, FindLoopbackWorkers(workers).Concat(FindDuplicateWorkers(workers)));
+
+    private static IEnumerable<HealthFinding> FindLoopbackWorkers(IReadOnlyCollection<WorkerAddresses> workers)
+    {
+        var isSpread = AreOnSeveralHosts(workers.Select(worker => worker.Raft));
+        return workers.Where(worker => isSpread && (AddressText.IsLoopback(worker.Grpc) || AddressText.IsLoopback(worker.Raft))).Select(worker => Findings.Error(
+            $"worker {worker.WorkerId} registered the addresses {worker.Grpc} and {worker.Raft}, but other machines cannot reach a loopback address",
+            "configure the worker to announce a name that gateways and other workers can resolve"));
+    }
+
+    // A worker with a new disk registers at its old address under a new id, so it shares that address with its retired entry.
+    private static IEnumerable<HealthFinding> FindDuplicateWorkers(IEnumerable<WorkerAddresses> workers)
+    {
+        var activeWorkers = workers.Where(worker => !worker.IsRetired).ToArray();
+        return AddressText.FindDuplicates(activeWorkers, worker => worker.Grpc)
+            .Concat(AddressText.FindDuplicates(activeWorkers, worker => worker.Raft))
+            .Select(duplicates => Findings.Error(
+                $"workers {string.Join(" and ", duplicates.Items.Select(worker => worker.WorkerId))} registered the same address {duplicates.Address}",
+                "give each worker its own address; copied containers often share an address"));
+    }
+
+    private static bool AreOnSeveralHosts(IEnumerable<string> addresses) =>
+        addresses.Select(AddressText.GetNormalizedHost).Distinct(StringComparer.Ordinal).Skip(1).Any();
+}

@@ -1,0 +1,85 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Shared.Health;
+
+/// <summary>Checks that the nodes serve, and that the driver would survive the loss of one.</summary>
+internal static class AvailabilityCheckers
+{
+    private const long MaxLagEntries = 1_000;
+
+    /// <summary>Reports that the answering node has no leader.</summary>
+    public static IEnumerable<HealthFinding> CheckLeader(GetClusterStatusResponse status)
+    {
+        if (status.LeaderNodeId != 0)
+        {
+            yield break;
+        }
+
+        yield return status.FindLeader() is { } leader && leader.NodeId != status.AnsweringNodeId
+            ? Findings.Error(
+                $"node {status.AnsweringNodeId} does not hear from the leader, node {leader.NodeId}, so its writes and linearizable reads fail",
+                "check that the leader can connect to this node's raft address",
+                status.AnsweringNodeId)
+            : Findings.Error(
+                "there is no leader, so writes and linearizable reads fail",
+                "check that a majority of the nodes are running and can reach each other; their logs say what they are waiting for");
+    }
+
+    /// <summary>Reports the members that did not answer for the given reason.</summary>
+    public static IEnumerable<HealthFinding> CheckAnswers(GetClusterStatusResponse status, NodeProblem kind) => status.GetMembers()
+        .Where(node => node.Problem.Length > 0 && GetProblemKind(node) == kind)
+        .Select(node => Findings.Error($"{node.Describe()}: {node.Problem}", GetAdvice(kind), node.NodeId));
+
+    /// <summary>Reports members that run, but do not serve.</summary>
+    public static IEnumerable<HealthFinding> CheckServing(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        .Where(node => !node.IsServing())
+        .Select(node => Findings.Error($"{node.Describe()}: {node.WaitingFor}", "see its log", node.NodeId));
+
+    /// <summary>Reports that one more failure would stop the driver.</summary>
+    public static IEnumerable<HealthFinding> CheckRedundancy(GetClusterStatusResponse status)
+    {
+        var members = status.GetMembers();
+        var servingCount = members.Count(node => node.IsServing());
+        if (members.Length == 1)
+        {
+            yield return Findings.Warning("the driver is a single node and cannot tolerate a failure", "run three nodes for production");
+        }
+        else if (servingCount == (members.Length / 2) + 1)
+        {
+            yield return Findings.Error(
+                $"{servingCount} of {members.Length} nodes are serving: one more failure would stop the driver",
+                "restart the nodes that are down; see 'vectron-pd members'");
+        }
+    }
+
+    /// <summary>Reports an even number of members.</summary>
+    public static IEnumerable<HealthFinding> CheckNodeCount(GetClusterStatusResponse status)
+    {
+        if (status.GetMembers().Length is > 0 and var count && count % 2 == 0)
+        {
+            yield return Findings.Warning(
+                $"the driver has {count} nodes, an even number, so it tolerates no more failures than it would with one node fewer",
+                count == 2 ? "add a third node" : "remove a node, or finish the replacement that is under way");
+        }
+    }
+
+    /// <summary>Reports members that are far behind in receiving or applying the log.</summary>
+    public static IEnumerable<HealthFinding> CheckLag(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        .Where(node => status.GetLag(node) > MaxLagEntries)
+        .Select(node => Findings.Warning(
+            $"node {node.NodeId} is {status.GetLag(node)} log entries behind", "check whether its disk or its network is slow", node.NodeId));
+
+    private static string GetAdvice(NodeProblem kind) => kind switch
+    {
+        NodeProblem.OtherDirectory => "mount the old data directory again, or readmit the node as the message describes",
+        NodeProblem.Certificate => CertificateExpiry.NodeAdvice,
+        _ => "start it, and check that the other nodes can reach this address",
+    };
+
+    // A node that runs the first release does not set ProblemKind, so the kind is inferred from the message.
+    private static NodeProblem GetProblemKind(NodeStatus node) =>
+        node.ProblemKind != NodeProblem.Unspecified ? node.ProblemKind
+        : node.Problem.Contains("data directory", StringComparison.Ordinal) ? NodeProblem.OtherDirectory
+        : node.Problem.Contains("certificate", StringComparison.Ordinal) ? NodeProblem.Certificate
+        : NodeProblem.Silent;
+}

@@ -1,0 +1,47 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Shared.Health;
+
+/// <summary>
+/// Combines the findings about nodes, workers and shards into the cluster's health. The server does this for every view.
+/// The command line does it only for nodes of earlier releases, which send no verdict.
+/// </summary>
+internal static class ClusterVerdict
+{
+    /// <summary>There are no findings, or only risks.</summary>
+    public const string Healthy = "healthy";
+
+    /// <summary>The driver serves, but something is broken or missing.</summary>
+    public const string Degraded = "degraded";
+
+    /// <summary>The answering node cannot serve, so its state may be outdated.</summary>
+    public const string Unavailable = "unavailable";
+
+    /// <summary>Adds the node findings and the verdict to the health in a response.</summary>
+    /// <param name="status">The response. It already has the findings about workers and shards.</param>
+    /// <param name="addressFindings">The findings of <see cref="AddressCheckers.CheckWorkers"/>.</param>
+    /// <param name="isServing">Whether the answering node serves.</param>
+    public static void Complete(GetClusterStatusResponse status, IEnumerable<HealthFinding> addressFindings, bool isServing)
+    {
+        var health = status.Health;
+        health.NodeFindings.AddRange(NodeCheckerList.Run(status).Concat(addressFindings));
+        health.Status = GetFindings(health).Any(finding => finding.Degrades) ? Degraded : Healthy;
+        if (!isServing || status.LeaderNodeId == 0)
+        {
+            MarkUnavailable(health);
+        }
+    }
+
+    /// <summary>Marks the cluster as unavailable. Outlooks are withdrawn, because no move starts without a leader.</summary>
+    public static void MarkUnavailable(ClusterHealth health)
+    {
+        health.Status = Unavailable;
+        foreach (var finding in health.Findings.Where(finding => finding.Outlook.Length > 0))
+        {
+            finding.Outlook = "Nothing is repaired or moved while the driver is unavailable.";
+        }
+    }
+
+    /// <summary>All findings, errors first. Within a severity, those about nodes come first.</summary>
+    public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) => health.NodeFindings.Concat(health.Findings).OrderByDescending(Findings.IsError);
+}

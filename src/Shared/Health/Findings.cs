@@ -1,0 +1,55 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Shared.Health;
+
+/// <summary>Creates findings. An error always degrades the cluster.</summary>
+internal static class Findings
+{
+    /// <summary>The severity of a finding about something that does not work, or puts data at risk.</summary>
+    public const string ErrorSeverity = "error";
+
+    /// <summary>The severity of any other finding.</summary>
+    public const string WarningSeverity = "warning";
+
+    private const int MaxPerCheck = 20;
+
+    /// <summary>Creates an error.</summary>
+    public static HealthFinding Error(string problem, string advice, params IEnumerable<ulong> nodeIds) => Create(isError: true, problem, advice, nodeIds);
+
+    /// <summary>Creates a warning.</summary>
+    public static HealthFinding Warning(string problem, string advice, params IEnumerable<ulong> nodeIds) => Create(isError: false, problem, advice, nodeIds);
+
+    /// <summary>Creates an error or a warning.</summary>
+    public static HealthFinding Create(bool isError, string problem, string advice, params IEnumerable<ulong> nodeIds) => new()
+    {
+        Severity = isError ? ErrorSeverity : WarningSeverity,
+        Degrades = isError,
+        Count = 1,
+        Problem = problem,
+        Advice = advice,
+        NodeIds = { nodeIds },
+    };
+
+    /// <summary>Gives findings the name of their check. If there are many, the last one sums up those that are left out.</summary>
+    public static HealthFinding[] OfCheck(string check, params IEnumerable<HealthFinding> findings)
+    {
+        var listed = findings.ToArray();
+        if (listed.Length > MaxPerCheck + 1)
+        {
+            var omitted = listed[MaxPerCheck..];
+            var summary = Create(omitted.Any(IsError), $"the check {check} has {omitted.Length} more findings", "fix the ones above, then check again");
+            summary.Count = omitted.Length;
+            listed = [.. listed[..MaxPerCheck], summary];
+        }
+
+        foreach (var finding in listed)
+        {
+            finding.Check = check;
+        }
+
+        return listed;
+    }
+
+    /// <summary>Whether a finding is an error. An unknown severity counts as one.</summary>
+    public static bool IsError(HealthFinding finding) => finding.Severity != WarningSeverity;
+}

@@ -1,0 +1,56 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Shared.Health;
+
+/// <summary>Checks each node's clock, disk and certificate, and passes on its notices.</summary>
+internal static class MachineCheckers
+{
+    // If a node's clock is off by more than this and the node becomes leader, it miscalculates worker timeouts and the
+    // 20 s route leases.
+    private const long MaxClockOffsetMs = 2_000;
+    private const double MinFreeFraction = 0.10;
+    private const long MinFreeBytes = 1L << 30;
+
+    /// <summary>Reports clocks that differ from the answering node's by more than a round trip can explain.</summary>
+    public static IEnumerable<HealthFinding> CheckClocks(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        .Where(node => Math.Abs(node.ClockOffsetMs) > Math.Max(MaxClockOffsetMs, node.RoundTripUs / 1000))
+        .Select(node => Findings.Error(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"the clock of {node.Describe()} is {node.ClockOffsetMs / 1000.0:0.0} s off from the clock of the node that answered; this could make the 20 s route leases expire early or late"),
+            "synchronize the machines' clocks, for example with chrony",
+            node.NodeId));
+
+    /// <summary>Reports disks that are nearly full.</summary>
+    public static IEnumerable<HealthFinding> CheckDiskSpace(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        .Where(node => node.DiskTotalBytes > 0 && node.DiskFreeBytes < Math.Max(MinFreeBytes, node.DiskTotalBytes * MinFreeFraction))
+        .Select(node => Findings.Create(
+            isError: node.DiskFreeBytes < MinFreeBytes,
+            $"the disk of {node.Describe()} has {ByteSize.Format(node.DiskFreeBytes)} of {ByteSize.Format(node.DiskTotalBytes)} free; the node will stop if the disk fills up",
+            "free up space, or move the node's data directory to a larger disk",
+            node.NodeId));
+
+    /// <summary>Reports disks with repeated slow writes.</summary>
+    public static IEnumerable<HealthFinding> CheckDiskSpeed(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        .Where(node => node.SlowDisk.Length > 0)
+        .Select(node => Findings.Warning(
+            $"the disk of {node.Describe()} is slow: {node.SlowDisk}",
+            "move the node's data directory to a faster disk, or raise -election-timeout-min and -election-timeout-max on all nodes",
+            node.NodeId));
+
+    /// <summary>Reports certificates that have expired or will expire soon.</summary>
+    public static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        .Where(node => node.CertificateEndUnixMs != 0)
+        .SelectMany(node => CertificateExpiry.Check(
+            $"the certificate of {node.Describe()}",
+            node.CertificateEndUnixMs,
+            status.ClockUnixMs,
+            "clients and other nodes reject this node",
+            CertificateExpiry.NodeAdvice,
+            node.NodeId));
+
+    /// <summary>Reports the problems that the nodes noticed by themselves.</summary>
+    public static IEnumerable<HealthFinding> CheckNotices(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        .SelectMany(node => node.Notices, (node, notice) => Findings.Error(notice, $"see the log of {node.Describe()}", node.NodeId));
+}

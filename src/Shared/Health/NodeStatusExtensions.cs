@@ -1,0 +1,25 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Shared.Health;
+
+/// <summary>Questions about the nodes in a cluster's status.</summary>
+internal static class NodeStatusExtensions
+{
+    /// <summary>The nodes that count as members.</summary>
+    public static NodeStatus[] GetMembers(this GetClusterStatusResponse status) => [.. status.Nodes.Where(node => node.Member)];
+
+    /// <summary>The members that reported their status.</summary>
+    public static IEnumerable<NodeStatus> GetAnsweringMembers(this GetClusterStatusResponse status) => status.GetMembers().Where(node => node.Problem.Length == 0);
+
+    /// <summary>A member that reports itself as the leader; null if there is none. The answering node may not hear from it.</summary>
+    public static NodeStatus? FindLeader(this GetClusterStatusResponse status) => status.GetAnsweringMembers().Where(node => node.Role == "leader").MaxBy(node => node.Term);
+
+    /// <summary>The number of committed log entries that a node has not applied.</summary>
+    public static long GetLag(this GetClusterStatusResponse status, NodeStatus node) => Math.Max(0, status.Nodes.Max(other => other.CommitIndex) - node.AppliedIndex);
+
+    /// <summary>Whether the node answered, and serves.</summary>
+    public static bool IsServing(this NodeStatus node) => node is { Problem: "", WaitingFor: "" };
+
+    /// <summary>Names the node in a message.</summary>
+    public static string Describe(this NodeStatus node) => $"node {node.NodeId} at {node.RaftAddress}";
+}

@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Health;
+
+/// <summary>Asks all members for their status every two seconds, so that the page and the metrics need not wait for them.</summary>
+internal sealed class MemberMonitor(IReplicationHost replication, TimeProvider time) : BackgroundService
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+
+    private readonly TaskCompletionSource firstSurvey = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The latest reports; empty until <see cref="FirstSurvey"/> has completed.</summary>
+    public ImmutableArray<MemberReport> Reports { get; private set; } = [];
+
+    /// <summary>Completes when the members have been asked once.</summary>
+    public Task FirstSurvey => firstSurvey.Task;
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Period, time);
+        try
+        {
+            do
+            {
+                Reports = await SurveyAsync(stoppingToken);
+                firstSurvey.TrySetResult();
+            }
+            while (await timer.WaitForNextTickAsync(stoppingToken));
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The node is stopping.
+        }
+    }
+
+    private async Task<ImmutableArray<MemberReport>> SurveyAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            return await replication.DescribeMembersAsync(stoppingToken);
+        }
+#pragma warning disable CA1031 // A failed survey must neither stop the node nor leave the earlier reports standing.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            stoppingToken.ThrowIfCancellationRequested();
+            return
+            [
+                .. Reports.Select(report => new MemberReport(report.NodeId, report.RaftAddress, report.Incarnation)
+                {
+                    Problem = $"its status is unknown: {failure.Message}",
+                    ProblemKind = MemberProblem.Silent,
+                }),
+            ];
+        }
+    }
+}
