@@ -32,13 +32,13 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly Quarantine quarantine;
     private readonly StateComparison comparison;
     private readonly WipedMemberMonitor wipedMemberMonitor;
-    private Task wipedMemberLoop = Task.CompletedTask;
+    private readonly UnreachableLeaderMonitor unreachableLeader;
     private readonly LeaderMonitor leaderMonitor;
     private readonly ReplicationGauges gauges;
     private readonly TimeProvider time;
     private readonly TimeSpan transferTimeout;
     private readonly TimeSpan maxElectionTime;
-    private Task comparisonLoop = Task.CompletedTask;
+    private Task backgroundLoops = Task.CompletedTask;
     private bool isDisposed;
 
     private ReplicationHost(
@@ -58,8 +58,9 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         quarantine = new Quarantine(node, placement, digests, options.NodeId, logger);
         comparison = new StateComparison(
             node, placement, digests, quarantine, options.NodeId, options.StateComparisonInterval, time, logger);
-        statusReporter = new StatusReporter(node, quarantine, options.NodeId);
-        survey = new MemberSurvey(node, statusReporter, options, time);
+        unreachableLeader = new UnreachableLeaderMonitor(node, options.Timings, time, logger);
+        statusReporter = new StatusReporter(node, quarantine, unreachableLeader, options.NodeId);
+        survey = new MemberSurvey(node, statusReporter, unreachableLeader, options, time);
         Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
         wipedMemberMonitor = new WipedMemberMonitor(node, survey, Members, time, logger);
         node.Engine.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged(node.Leader is not null);
@@ -135,8 +136,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         ReplicationMetrics.PublishInitialValues();
         await node.StartAsync(cancellationToken);
         batcher.Start();
-        comparisonLoop = comparison.RunAsync(node.Lifetime);
-        wipedMemberLoop = wipedMemberMonitor.RunAsync(node.Lifetime);
+        backgroundLoops = Task.WhenAll(comparison.RunAsync(node.Lifetime), wipedMemberMonitor.RunAsync(node.Lifetime), unreachableLeader.RunAsync(node.Lifetime));
     }
 
     /// <summary>Finishes the waiting writes, transfers leadership if possible, and stops taking part in the cluster.</summary>
@@ -147,8 +147,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
         await node.StopAsync(cancellationToken);
-        await comparisonLoop;
-        await wipedMemberLoop;
+        await backgroundLoops;
     }
 
     /// <inheritdoc/>
@@ -228,7 +227,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             throw new ReplicationException(ReplicationFailure.Unavailable, notStartedReason);
         }
 
-        if (leaderMonitor.IsLeaderlessFor(maxElectionTime))
+        if (leaderMonitor.IsLeaderlessFor(maxElectionTime) || unreachableLeader.Problem.Length > 0)
         {
             throw new ReplicationException(ReplicationFailure.Unavailable, statusReporter.UnavailableReason);
         }

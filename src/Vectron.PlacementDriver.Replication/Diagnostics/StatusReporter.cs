@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Replication.Integrity;
+using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>Reports this node's role and why it is not serving, for operators and health checks.</summary>
-internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong nodeId)
+internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, UnreachableLeaderMonitor unreachableLeader, ulong nodeId)
 {
     /// <summary>Returns this node's current status.</summary>
     public RaftNodeStatus GetStatus() => new(
@@ -20,7 +21,8 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
         : node.Disk.StallMessage is { Length: > 0 } stall ? stall
         : node.Leader is null
             ? $"no leader is known: an election is in progress, or a majority of the nodes cannot be reached{AddressMismatchHint}"
-            : node.StateMachine.SnapshotProblem;
+        : unreachableLeader.Problem is { Length: > 0 } leaderProblem ? leaderProblem
+        : node.StateMachine.SnapshotProblem;
 
     /// <summary>Why this node cannot serve until an operator intervenes; empty if no intervention is needed.</summary>
     public string BlockedReason =>

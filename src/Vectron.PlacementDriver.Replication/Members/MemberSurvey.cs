@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>Queries the status of all members in parallel, and reports this node's status to other nodes.</summary>
-internal sealed class MemberSurvey(RaftNode node, StatusReporter status, ReplicationOptions options, TimeProvider time)
+internal sealed class MemberSurvey(RaftNode node, StatusReporter status, UnreachableLeaderMonitor unreachableLeader, ReplicationOptions options, TimeProvider time)
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
 
@@ -43,6 +43,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
             CertificateEndUnixMs = options.GetCertificateExpiry?.Invoke().ToUnixTimeMilliseconds() ?? 0,
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
             SlowDisk = node.Disk.SlowWritesMessage,
+            WantsNewLeader = unreachableLeader.WantsNewLeader,
             Notices = { options.GetOperatorNotices?.Invoke() ?? [] },
         };
     }

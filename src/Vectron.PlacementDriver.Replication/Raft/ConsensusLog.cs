@@ -62,4 +62,10 @@ internal static partial class ConsensusLog
     /// <summary>Reports that the Raft engine could not apply a new member list.</summary>
     [LoggerMessage(2216, LogLevel.Error, "Raft could not apply the member list stored at log index {Version}")]
     public static partial void MembersNotFollowed(ILogger logger, Exception failure, long version);
+
+    [LoggerMessage(2217, LogLevel.Warning, "This node hears from the leader, node {LeaderId}, but cannot connect to it at {Address}, so its reads and writes fail: {Reason}")]
+    public static partial void LeaderUnreachable(ILogger logger, ulong leaderId, PeerAddress address, string reason);
+
+    [LoggerMessage(2218, LogLevel.Warning, "A majority of the nodes cannot connect to node {NodeId} at {Address}, so it is giving up leadership")]
+    public static partial void UnreachableAsLeader(ILogger logger, ulong nodeId, PeerAddress address);
 }

@@ -1,0 +1,97 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Members;
+
+/// <summary>
+/// Detects a leader that accepts no connections while its own still work. Raft keeps such a leader, because its
+/// heartbeats arrive, but no follower can pass it a read or a write. So each follower calls the leader periodically and
+/// reports failures in its status. The leader reads these reports, and transfers leadership if a majority could do without it.
+/// </summary>
+internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timings, TimeProvider time, ILogger logger)
+{
+    private const int FailuresToReport = 3;
+
+    private volatile Outage? outage;
+
+    /// <summary>Why this follower cannot call its leader; empty if it can.</summary>
+    public string Problem => ReportedOutage?.Problem ?? "";
+
+    /// <summary>Whether this follower cannot call its leader, but could call enough other nodes to win an election.</summary>
+    public bool WantsNewLeader => ReportedOutage is { ReachesMajority: true };
+
+    private Outage? ReportedOutage => outage is { Failures: >= FailuresToReport } current && current.Term == node.Term && !node.IsLeader ? current : null;
+
+    private int Majority => (node.Local.Members.Count / 2) + 1;
+
+    private IEnumerable<PeerMember> Peers => node.Engine.Members.Where(member => member.IsRemote);
+
+    /// <summary>Checks periodically until this node stops.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(timings.ElectionTimeoutMax, time, cancellationToken);
+                await (node.IsLeader ? CheckFollowersAsync(cancellationToken) : CheckLeaderAsync(cancellationToken));
+            }
+            catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+            {
+                // The node is stopping, or a member was removed during the check.
+            }
+        }
+    }
+
+    private async Task CheckLeaderAsync(CancellationToken cancellationToken)
+    {
+        var term = node.Term;
+        if (node.Leader is not { IsRemote: true } leader || (await CallAsync(leader, cancellationToken)).Failure is not { } failure)
+        {
+            outage = null;
+            return;
+        }
+
+        var failures = outage is { } earlier && earlier.Term == term ? earlier.Failures + 1 : 1;
+        var answers = failures < FailuresToReport ? [] : await CallAllAsync(Peers.Where(peer => peer != leader), cancellationToken);
+        var problem = $"this node hears from the leader, node {leader.Identity.NodeId}, but cannot connect to it at {leader.Identity.Address}: {MemberSurvey.Describe(failure)}";
+        outage = new Outage(term, failures, problem, ReachesMajority: answers.Length + 1 >= Majority);
+        if (failures == FailuresToReport)
+        {
+            ConsensusLog.LeaderUnreachable(logger, leader.Identity.NodeId, leader.Identity.Address, MemberSurvey.Describe(failure));
+        }
+    }
+
+    // Fewer followers than a majority could not elect another leader, so a transfer would only interrupt this one.
+    private async Task CheckFollowersAsync(CancellationToken cancellationToken)
+    {
+        var answers = await CallAllAsync(Peers, cancellationToken);
+        if (answers.Count(answer => answer.WantsNewLeader && answer.Term == node.LeadershipTerm) >= Majority)
+        {
+            ConsensusLog.UnreachableAsLeader(logger, node.Local.Identity.NodeId, node.Local.Identity.Address);
+            _ = await node.LeadershipTransfer.TransferAsync(cancellationToken);
+        }
+    }
+
+    private async Task<DescribeResponse[]> CallAllAsync(IEnumerable<PeerMember> peers, CancellationToken cancellationToken) =>
+        [.. (await Task.WhenAll(peers.Select(peer => CallAsync(peer, cancellationToken)))).Select(result => result.Answer).OfType<DescribeResponse>()];
+
+    // Describe uses the same connection as reads and writes, and every release answers it.
+    private async Task<(DescribeResponse? Answer, RpcException? Failure)> CallAsync(PeerMember peer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await peer.Channel!.DescribeAsync(timings.ConnectTimeout, cancellationToken), null);
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return (null, failure);
+        }
+    }
+
+    private sealed record Outage(long Term, int Failures, string Problem, bool ReachesMajority);
+}
