@@ -12,7 +12,9 @@ tests:
       - {series: 'vectron_pd_role{job="vectron-pd",instance="pd1:8001",role="leader"}', values: '1x80'}
       - {series: 'vectron_pd_role{job="vectron-pd",instance="pd2:8001",role="leader"}', values: '0x80'}
       - {series: 'vectron_pd_serving{job="vectron-pd",instance="pd1:8001"}', values: '1x80'}
-      - {series: 'vectron_pd_peer_lag{job="vectron-pd",instance="pd1:8001",peer="2"}', values: '3x80'}
+      - {series: 'up{job="database",instance="db1:9187"}', values: '0x80'}
+      - {series: 'vectron_pd_build_info{job="vectron-pd",instance="pd1:8001"}', values: '1x80'}
+      - {series: 'vectron_pd_node_violations{job="vectron-pd",instance="pd1:8001",check="lag"}', values: '0x80'}
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd1:8001",level="full"}', values: '16x80'}
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd1:8001",level="none"}', values: '0x80'}
       - {series: 'vectron_pd_disk_free_bytes{job="vectron-pd",instance="pd1:8001"}', values: '500x80'}
@@ -99,6 +101,7 @@ tests:
     interval: 15s
     input_series:
       - {series: 'vectron_pd_disk_free_bytes{job="vectron-pd",instance="pd1:8001"}', values: '50x20'}
+      - {series: 'vectron_pd_node_violations{job="vectron-pd",instance="pd1:8001",check="disk"}', values: '1x20'}
       - {series: 'vectron_pd_disk_size_bytes{job="vectron-pd",instance="pd1:8001"}', values: '1000x20'}
       - {series: 'vectron_pd_proposal_queue_length{job="vectron-pd",instance="pd1:8001"}', values: '9000x20'}
       - {series: 'vectron_pd_proposal_queue_capacity{job="vectron-pd",instance="pd1:8001"}', values: '10000x20'}
@@ -131,6 +134,43 @@ tests:
             exp_annotations:
               summary: "pd1:8001 does not answer: a cluster of three cannot tolerate another failure"
               description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+
+  - name: a total outage under another job name, beside a cluster that runs
+    interval: 15s
+    input_series:
+      - {series: 'up{job="pods",instance="10.0.0.1:8001"}', values: '1x4 0x20'}
+      - {series: 'up{job="pods",instance="10.0.0.9:80"}', values: '0x24'}
+      - {series: 'vectron_pd_build_info{job="pods",instance="10.0.0.1:8001"}', values: '1x4 stale'}
+      - {series: 'vectron_pd_build_info{job="staging",instance="pd1:8001"}', values: '1x24'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: VectronClusterDown, exp_alerts: []}
+      - eval_time: 3m
+        alertname: VectronClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pods}
+            exp_annotations:
+              summary: "No node of pods answers"
+              description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
+      - eval_time: 3m
+        alertname: VectronNodeDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pods, instance: "10.0.0.1:8001"}
+            exp_annotations:
+              summary: "10.0.0.1:8001 does not answer: a cluster of three cannot tolerate another failure"
+              description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+
+  - name: no node was ever scraped
+    interval: 15s
+    input_series:
+      - {series: 'up{job="database",instance="db1:9187"}', values: '1x20'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: VectronClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "No node of the placement driver answers"
+              description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
 
   - name: a node that runs and does not serve
     interval: 15s
@@ -165,30 +205,16 @@ tests:
   - name: a node far behind
     interval: 15s
     input_series:
-      - {series: 'vectron_pd_peer_lag{job="vectron-pd",instance="pd1:8001",peer="2"}', values: '20000x4 30000x40'}
+      - {series: 'vectron_pd_node_violations{job="vectron-pd",instance="pd2:8001",check="lag"}', values: '0x4 1x40'}
     alert_rule_test:
       - {eval_time: 5m, alertname: VectronPeerLagging, exp_alerts: []}
       - eval_time: 7m
         alertname: VectronPeerLagging
         exp_alerts:
-          - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001", peer: "2"}
+          - exp_labels: {severity: warning, job: vectron-pd, instance: "pd2:8001", check: lag}
             exp_annotations:
-              summary: "Node 2 is 30000 entries behind the leader"
-              description: "Its disk or network cannot keep up. It adds no fault tolerance until it has caught up."
-
-  - name: a node that applies late
-    interval: 15s
-    input_series:
-      - {series: 'vectron_pd_raft_apply_lag{job="vectron-pd",instance="pd1:8001"}', values: '0x4 6000x20'}
-    alert_rule_test:
-      - {eval_time: 1m, alertname: VectronApplyLagging, exp_alerts: []}
-      - eval_time: 3m
-        alertname: VectronApplyLagging
-        exp_alerts:
-          - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001"}
-            exp_annotations:
-              summary: "pd1:8001 is 6000 committed entries behind in applying them"
-              description: "Reads on this node are delayed. Check its apply duration and CPU usage."
+              summary: "pd2:8001 is far behind in receiving or applying the log"
+              description: "Its disk, network or processor cannot keep up. It adds no fault tolerance until it has caught up."
 
   - name: leadership that moves again and again
     interval: 15s
@@ -319,7 +345,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, check: copies-marked}
             exp_annotations:
               summary: "The check copies-marked has reported errors for 15 minutes, now 2"
-              description: "vectron-pd doctor names the shards or workers, and says why the driver has not repaired them."
+              description: "vectron-pd doctor names the shards, workers or nodes, and says why the driver has not repaired them."
 
   - name: a lasting warning, but none for a cluster of three workers
     interval: 1m
@@ -334,7 +360,7 @@ tests:
           - exp_labels: {severity: info, job: vectron-pd, check: no-spare}
             exp_annotations:
               summary: "The check no-spare has reported warnings for an hour, now 5"
-              description: "vectron-pd doctor names the shards or workers, and says what to do."
+              description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
 
   - name: a snapshot that could not be written
     interval: 15s

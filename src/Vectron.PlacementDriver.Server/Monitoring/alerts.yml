@@ -1,8 +1,19 @@
-# Alerts for a placement driver cluster that Prometheus scrapes as one job. Every node exports the same cluster state, so
-# alerts about workers and shards use the maximum over the nodes. alerts.test.yml shows when each one fires.
+# Alerts for a placement driver cluster that Prometheus scrapes as one job, of any name. Every node exports the same cluster
+# state, so alerts about workers and shards use the maximum over the nodes. alerts.test.yml shows when each one fires.
 groups:
   - name: vectron-placementdriver
     rules:
+      # A stopped node exports nothing, so this alert and VectronNodeDown recognize jobs and nodes by what they exported earlier.
+      - alert: VectronClusterDown
+        expr: >-
+          (group by (job) (last_over_time(vectron_pd_build_info[1d])) unless group by (job) (vectron_pd_build_info))
+          or on () absent(vectron_pd_build_info)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of {{ or $labels.job \"the placement driver\" }} answers"
+          description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
+
       - alert: VectronNoLeader
         expr: sum by (job) (vectron_pd_role{role="leader"}) == 0
         for: 15s
@@ -12,7 +23,7 @@ groups:
           description: "A majority of the nodes must run and reach one another on their raft addresses. Each node's /readyz gives the reason."
 
       - alert: VectronNodeDown
-        expr: up{job="vectron-pd"} == 0
+        expr: (up == 0 and on (job, instance) last_over_time(vectron_pd_build_info[1d])) or up{job="vectron-pd"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -47,20 +58,12 @@ groups:
           description: "The node is down, or its raft address is unreachable."
 
       - alert: VectronPeerLagging
-        expr: vectron_pd_peer_lag > 20000
+        expr: vectron_pd_node_violations{check="lag"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.peer }} is {{ $value }} entries behind the leader"
-          description: "Its disk or network cannot keep up. It adds no fault tolerance until it has caught up."
-
-      - alert: VectronApplyLagging
-        expr: vectron_pd_raft_apply_lag > 5000
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} is {{ $value }} committed entries behind in applying them"
-          description: "Reads on this node are delayed. Check its apply duration and CPU usage."
+          summary: "{{ $labels.instance }} is far behind in receiving or applying the log"
+          description: "Its disk, network or processor cannot keep up. It adds no fault tolerance until it has caught up."
 
       - alert: VectronLeadershipUnstable
         expr: increase(vectron_pd_raft_leader_changes_total[15m]) > 8
@@ -156,16 +159,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The check {{ $labels.check }} has reported errors for 15 minutes, now {{ $value }}"
-          description: "vectron-pd doctor names the shards or workers, and says why the driver has not repaired them."
+          description: "vectron-pd doctor names the shards, workers or nodes, and says why the driver has not repaired them."
 
-      # The check "room" is left out, because three workers with three replicas are a healthy cluster.
+      # Two warnings describe a choice, not a fault: three workers with three replicas ("room"), and a single node.
       - alert: VectronHealthWarning
-        expr: max by (job, check) (vectron_pd_violations{severity="warning",check!="room"}) > 0
+        expr: max by (job, check) (vectron_pd_violations{severity="warning",check!~"room|node-redundancy"}) > 0
         for: 1h
         labels: {severity: info}
         annotations:
           summary: "The check {{ $labels.check }} has reported warnings for an hour, now {{ $value }}"
-          description: "vectron-pd doctor names the shards or workers, and says what to do."
+          description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
 
       - alert: VectronFrozen
         expr: max by (job) (vectron_pd_frozen) > 0
@@ -189,7 +192,7 @@ groups:
           description: "Its log says why; most often the disk is full or -backup-dir is not writable."
 
       - alert: VectronDiskFilling
-        expr: vectron_pd_disk_free_bytes / vectron_pd_disk_size_bytes < 0.1
+        expr: vectron_pd_disk_free_bytes / vectron_pd_disk_size_bytes and on (job, instance) vectron_pd_node_violations{check="disk"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
