@@ -43,8 +43,26 @@ public sealed class LayoutTests(Browser browser, SharedPageFixtures fixtures) : 
         await fixture.NavigateAsync("shards/2");
         await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("As of revision");
 
-        await Assertions.Expect(fixture.Page.Locator("#shard-1 small")).ToHaveTextAsync("10 11 12");
+        await Assertions.Expect(fixture.Page.Locator("#shard-1 small")).ToHaveTextAsync("9 10 11 12");
         (await IsCutOffAsync(fixture.Page.Locator("#shard-1"))).Should().BeFalse();
+    }
+
+    [SkippableTheory]
+    [InlineData(400)]
+    [InlineData(1200)]
+    public async Task Workers_DrainingWorkerInMaintenance_ShowsTheWholeBadge(int width)
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, width: width);
+        await fixture.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
+        await fixture.NavigateAsync("workers");
+        var badge = fixture.Page.Locator(".row .badge").First;
+        await Assertions.Expect(badge).ToContainTextAsync("up, draining");
+        (await IsCutOffAsync(badge.Locator(".."))).Should().BeFalse();
+
+        await badge.EvaluateAsync("e => e.lastChild.textContent = ' impaired, draining, in maintenance'");
+
+        (await IsCutOffAsync(badge.Locator(".."))).Should().BeFalse();
     }
 
     [SkippableTheory]

@@ -18,9 +18,10 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Gone">Whether the shard's collection was deleted.</param>
 /// <param name="H">The name of the shard's health status.</param>
 /// <param name="Led">Whether the shard has a leader that is serving.</param>
+/// <param name="D">The workers whose replicas are stopped, silent or dead; null if there are none.</param>
 /// <param name="M">The shard's current move; null if there is no move.</param>
 internal sealed record PageShard(
-    ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, PageMove? M)
+    ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, ulong[]? D, PageMove? M)
 {
     /// <summary>Describes a shard, using the given state for its health and its move.</summary>
     public static PageShard Of(PageState state, Shard shard) => new(
@@ -34,7 +35,10 @@ internal sealed record PageShard(
         shard.Retiring,
         state.GetShardHealth(shard.Id).Status,
         state.GetShardHealth(shard.Id).HasLeader,
+        FindNotLive(shard, state.GetShardHealth(shard.Id).NotLiveMask),
         PageMove.Of(state.Snapshot, shard));
+
+    private static ulong[]? FindNotLive(Shard shard, ulong mask) => mask == 0 ? null : [.. shard.Replicas.Where((_, position) => (mask & (1UL << position)) != 0)];
 
     private static string ToHex(ulong hash) => hash.ToString("x16", CultureInfo.InvariantCulture);
 }

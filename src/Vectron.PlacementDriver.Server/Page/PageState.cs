@@ -1,27 +1,22 @@
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Server.Health;
-using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A cluster state with the health of each shard. All connected browsers share one instance.</summary>
 internal sealed class PageState
 {
-    private static readonly (string Status, bool HasLeader) FullHealth = (HealthNames.Of(ShardHealth.Full), true);
-
     // Holds only the unhealthy shards, because most shards are healthy.
-    private readonly Dictionary<ulong, (string Status, bool HasLeader)> unhealthyShards = [];
+    private readonly Dictionary<ulong, PageShardHealth> unhealthyShards = [];
 
     public PageState(EvaluatedState source)
     {
         Source = source;
         foreach (var shard in Snapshot.Shards.Values)
         {
-            var tally = ShardTally.Of(Snapshot, shard);
-            var health = (HealthDescription.GetStatusName(tally), tally.HasLeader);
-            if (health != FullHealth)
+            var health = PageShardHealth.Of(Snapshot, shard);
+            if (health != PageShardHealth.Full)
             {
                 unhealthyShards[shard.Id] = health;
             }
@@ -35,7 +30,7 @@ internal sealed class PageState
     public PlacementSnapshot Snapshot => Source.Snapshot;
 
     /// <summary>Returns the health of a shard.</summary>
-    public (string Status, bool HasLeader) GetShardHealth(ulong shardId) => unhealthyShards.GetValueOrDefault(shardId, FullHealth);
+    public PageShardHealth GetShardHealth(ulong shardId) => unhealthyShards.GetValueOrDefault(shardId, PageShardHealth.Full);
 
     /// <summary>
     /// Finds the shards whose health has changed since an earlier state. A change to a worker can affect a shard's

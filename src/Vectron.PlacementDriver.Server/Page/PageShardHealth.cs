@@ -1,0 +1,29 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Server.Rpc.Cluster;
+
+namespace Vectron.PlacementDriver.Server.Page;
+
+/// <summary>The health of a shard, as the page shows it. Two values are equal if the page would show the same.</summary>
+/// <param name="Status">The name of the shard's status.</param>
+/// <param name="HasLeader">Whether the shard's leader is serving.</param>
+/// <param name="NotLiveMask">One bit for each position in the shard's replicas; set if that replica is stopped, silent or dead.</param>
+internal readonly record struct PageShardHealth(string Status, bool HasLeader, ulong NotLiveMask)
+{
+    /// <summary>The health of a shard without any problem.</summary>
+    public static PageShardHealth Full { get; } = new(HealthNames.Of(ShardHealth.Full), HasLeader: true, NotLiveMask: 0);
+
+    /// <summary>Evaluates a shard.</summary>
+    public static PageShardHealth Of(PlacementSnapshot state, Shard shard)
+    {
+        var tally = ShardTally.Of(state, shard);
+        var notLiveMask = 0UL;
+        for (var i = 0; tally.LiveCount < shard.Replicas.Length && i < shard.Replicas.Length; i++)
+        {
+            notLiveMask |= state.GetReplica(shard, shard.Replicas[i]).ExpectedHealth is ReplicaHealth.Stopped or ReplicaHealth.Silent or ReplicaHealth.Dead ? 1UL << i : 0;
+        }
+
+        return new PageShardHealth(HealthDescription.GetStatusName(tally), tally.HasLeader, notLiveMask);
+    }
+}
