@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Page;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
 using Vectron.PlacementDriver.Testing;
@@ -77,7 +78,8 @@ public sealed class JournalTests : ServiceFixture
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
         var startUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var replication = new InMemoryReplicationHost(time);
-        using var updater = new JournalUpdater(journal, replication, time);
+        using var members = new MemberMonitor(replication, time);
+        using var updater = new JournalUpdater(journal, replication, members, time);
         await updater.StartAsync(CancellationToken.None);
         replication.Current.ClockUnixMs.Should().Be(0, "nothing was written yet");
 
