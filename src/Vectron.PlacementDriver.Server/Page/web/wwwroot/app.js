@@ -1,6 +1,6 @@
 import { html, render, useEffect, useState } from "./vendor.js";
-import { store, connect, subscribe } from "./store.js";
-import { model, formatCount, isUnavailable } from "./model.js";
+import { store, connect, isUnavailable, subscribe } from "./store.js";
+import { model, formatCount } from "./model.js";
 import { Overview } from "./overview.js";
 import { ShardMap } from "./map.js";
 import { Moves } from "./moves.js";

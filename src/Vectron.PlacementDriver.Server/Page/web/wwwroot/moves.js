@@ -1,6 +1,6 @@
 import { html, useEffect, useState } from "./vendor.js";
-import { store } from "./store.js";
-import { formatElapsed, formatCount, model, formatCompact, isUnavailable } from "./model.js";
+import { store, isUnavailable } from "./store.js";
+import { formatElapsed, formatCount, model, formatCompact } from "./model.js";
 import { Grid, useIsNarrowScreen } from "./virtual.js";
 
 const POLL_INTERVAL_MS = 4000;

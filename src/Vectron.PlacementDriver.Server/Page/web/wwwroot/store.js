@@ -16,6 +16,11 @@ export function subscribe(listener) {
   return () => listeners.delete(listener);
 }
 
+/** Whether the node that serves this page has no leader, so that its state may be outdated. */
+export function isUnavailable() {
+  return store.health?.status === "unavailable";
+}
+
 function notifyChanged() {
   store.version++;
   if (isNotificationScheduled) return;
