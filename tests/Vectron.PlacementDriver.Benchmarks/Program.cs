@@ -15,6 +15,9 @@ switch (args)
     case ["empty-call", var port]:
         await EmptyCallServer.RunAsync(int.Parse(port, CultureInfo.InvariantCulture));
         return 0;
+    case ["search-worker", var port, var nodeAddress]:
+        await SearchWorker.RunAsync(int.Parse(port, CultureInfo.InvariantCulture), nodeAddress);
+        return 0;
     case ["rotation", var times]:
         await RotationScenario.RunAsync(int.Parse(times, CultureInfo.InvariantCulture));
         return 0;
@@ -24,7 +27,8 @@ switch (args)
     default:
         var root = new RootCommand(
             "Measures the placement driver. 'scenario NAME...' measures real processes, and 'micro' measures single functions. "
-            + "'rotation TIMES' and 'abuse SECONDS' run the security benchmarks. 'empty-call PORT' starts the baseline server for reads.");
+            + "'rotation TIMES' and 'abuse SECONDS' run the security benchmarks. 'empty-call PORT' starts the baseline server for reads, "
+            + "and 'search-worker PORT NODE' a worker for the scenario worker-crash.");
         root.Subcommands.Add(ScenarioCommand.Create());
         return await root.Parse(args).InvokeAsync();
 }

@@ -87,6 +87,11 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
     private static IEnumerable<string> GetModes(WorkerView worker)
     {
+        if (worker.Suspect)
+        {
+            yield return "suspect";
+        }
+
         if (worker.Draining)
         {
             yield return "draining";
@@ -151,7 +156,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <param name="ListTooLong">Whether the worker's assignment list is too large to deliver.</param>
     /// <param name="ShowsLaterState">Whether the worker reports a newer state than the driver has.</param>
     /// <param name="Health">The worker's health status.</param>
-    /// <param name="Modes">Additional states, such as "draining" or "in maintenance".</param>
+    /// <param name="Modes">Additional states, such as "suspect", "draining" or "in maintenance".</param>
     internal sealed record WorkerRow(
         ulong WorkerId,
         string GrpcAddress,

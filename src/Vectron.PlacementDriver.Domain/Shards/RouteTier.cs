@@ -18,6 +18,9 @@ internal enum RouteTier
     /// <summary>The replica is serving and may be complete, but a scrub found that its searches miss many vectors.</summary>
     PoorIndex,
 
+    /// <summary>The replica may be complete and still counts as serving, but its worker has probably crashed.</summary>
+    Suspect,
+
     /// <summary>
     /// The replica may be complete, and its worker sends heartbeats, but the replica does not answer calls.
     /// </summary>

@@ -11,11 +11,11 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <summary>
 /// Decides which workers gateways may call for a shard. A gateway calls only one worker and does not fail over, so a
 /// route holds only the replicas of the best <see cref="RouteTier"/>. Within that tier, workers in maintenance are
-/// used only as a last resort.
+/// used only if there are no others, and suspect workers only as a last resort.
 /// </summary>
 public static class ShardRouter
 {
-    private static readonly (RouteTier, bool) BestRank = (RouteTier.Complete, false);
+    private static readonly (RouteTier, bool, bool) BestRank = (RouteTier.Complete, false, false);
 
     /// <summary>Routes a request for one vector, or for the whole collection. Allocates nothing while the leader is available.</summary>
     /// <param name="snapshot">The state.</param>
@@ -49,7 +49,10 @@ public static class ShardRouter
         var replicas = FindBestReplicas(snapshot, shard);
         var leader = shard.LeaderId == 0 ? null : replicas.FirstOrDefault(worker => worker.Id == shard.LeaderId) ?? replicas.FirstOrDefault();
         var routedShard = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
-        var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id).Where(worker => SearchCopies.IsRoutable(snapshot, shard, worker));
+
+        // A suspect search-only worker stays only if no replica serves, so that suspicion never causes a refusal.
+        var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id)
+            .Where(worker => SearchCopies.IsRoutable(snapshot, shard, worker) && !(worker.IsSuspect && replicas.Any(replica => replica.IsServing)));
 
         // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
         // epoch.
@@ -75,7 +78,7 @@ public static class ShardRouter
     private static ImmutableArray<Worker> FindBestReplicas(PlacementSnapshot snapshot, Shard shard)
     {
         var bestReplicas = ImmutableArray.CreateBuilder<Worker>(shard.Replicas.Length);
-        var bestRank = (RouteTier.Unusable, true);
+        var bestRank = (RouteTier.Unusable, true, true);
         foreach (var id in shard.Replicas)
         {
             if (snapshot.FindWorker(id) is not { } worker)
@@ -99,14 +102,15 @@ public static class ShardRouter
         return bestReplicas.DrainToImmutable();
     }
 
-    private static (RouteTier Tier, bool MayBeStopped) GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
-        (GetTier(snapshot.GetReplica(shard, worker)), worker.MayBeStoppedForMaintenance);
+    private static (RouteTier Tier, bool IsSuspect, bool MayBeStopped) GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
+        (GetTier(snapshot.GetReplica(shard, worker)), worker.IsSuspect, worker.MayBeStoppedForMaintenance);
 
     private static RouteTier GetTier(in Replica replica)
     {
         var (replicaHealth, copyHealth) = (replica.ExpectedHealth, replica.Copy);
         return (replicaHealth, MayBeComplete: copyHealth.Allows(Permission.Redundancy)) switch
         {
+            (ReplicaHealth.Live, true) when replica.Worker!.IsSuspect => RouteTier.Suspect,
             (ReplicaHealth.Live, true) when replica.HasPoorIndex => RouteTier.PoorIndex,
             _ when replicaHealth.Allows(Permission.Route) && copyHealth.Allows(Permission.Route) => RouteTier.Complete,
             (ReplicaHealth.Live, true) => RouteTier.Restarted,

@@ -34,6 +34,7 @@ internal sealed class StateMetrics
             "vectron.pd.assignments_epoch", () => (long)replication.Current.AssignmentsEpoch, "{change}", "Changes to the workers' assignments.");
         meter.CreateObservableGauge("vectron.pd.feature_level", () => replication.Current.FeatureLevel, description: "The feature level that all nodes support.");
         meter.CreateObservableGauge("vectron.pd.workers", ObserveWorkersByState, "{worker}", "Workers, by state and by whether their heartbeats arrive in time.");
+        meter.CreateObservableGauge("vectron.pd.workers.suspect", () => Summary.SuspectWorkerCount, "{worker}", "Workers that routes avoid because they have probably crashed.");
         meter.CreateObservableGauge("vectron.pd.collections", () => replication.Current.Collections.Count, "{collection}", "Collections.");
         meter.CreateObservableGauge("vectron.pd.shards", () => Report.ShardCount, "{shard}", "Shards of existing collections.");
         meter.CreateObservableGauge(

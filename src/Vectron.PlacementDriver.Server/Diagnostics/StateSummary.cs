@@ -15,6 +15,9 @@ internal sealed record StateSummary
     /// <summary>The number of workers whose heartbeats arrive in time.</summary>
     public int HealthyWorkerCount => WorkerCounts.Where(count => count.Key.Healthy).Sum(count => count.Value);
 
+    /// <summary>The number of workers that have probably crashed.</summary>
+    public int SuspectWorkerCount { get; private set; }
+
     /// <summary>The number of shards that belong to deleted collections.</summary>
     public int RetiringShardCount { get; private set; }
 
@@ -56,6 +59,7 @@ internal sealed record StateSummary
         foreach (var worker in snapshot.Workers.Values)
         {
             MaxReplicasPerWorker = Math.Max(MaxReplicasPerWorker, worker.Shards.Count);
+            SuspectWorkerCount += worker.IsSuspect ? 1 : 0;
             VectorCount += worker.Load.VectorCount;
             MilliQueriesPerSecond += worker.Load.MilliQueriesPerSecond;
             if (worker.Healthy)

@@ -18,6 +18,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     public const int MaxNamedWorkersPerMinute = 20;
 
     private const string UnsteadyStatus = "unsteady";
+    private const string SuspectStatus = "suspect";
 
     private static readonly string UpStatus = HealthNames.Of(WorkerHealth.Up);
     private static readonly TimeSpan RateLimitWindow = TimeSpan.FromMinutes(1);
@@ -84,7 +85,12 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             unhealthyWorkerIds.Add(worker.Id);
             Warn(worker, HealthNames.Of(health), ExplainHealth(worker, state.ClockUnixMs));
         }
-        else if (health == WorkerHealth.Up && unhealthyWorkerIds.Remove(worker.Id) && TryReserveLogLine(UpStatus))
+        else if (worker.IsSuspect && previous?.IsSuspect != true)
+        {
+            unhealthyWorkerIds.Add(worker.Id);
+            Warn(worker, SuspectStatus, "its connection has closed or its heartbeats are overdue, so routes avoid it");
+        }
+        else if (health == WorkerHealth.Up && !worker.IsSuspect && unhealthyWorkerIds.Remove(worker.Id) && TryReserveLogLine(UpStatus))
         {
             Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
         }

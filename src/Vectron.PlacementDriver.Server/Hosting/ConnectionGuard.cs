@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
@@ -50,9 +51,18 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var budget = new FrameBudget(time);
         var startTimestamp = time.GetTimestamp();
         connection.Features.Set(budget);
-        connection.Transport = new MeteredPipe(
-            new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, delay)),
-            new CountingPipeWriter(connection.Transport.Output, budget));
+        var frames = new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, delay));
+        connection.Transport = new MeteredPipe(frames, new CountingPipeWriter(connection.Transport.Output, budget));
+
+        // Kestrel cancels this token when the node asks to close the connection, but also when the client does.
+        var closeRequested = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? CancellationToken.None;
+        await using var registration = closeRequested.Register(() =>
+        {
+            if (!frames.HasReceivedGoAway)
+            {
+                connection.Features.Get<HeartbeatConnection>()?.Disregard();
+            }
+        });
         try
         {
             await next(connection);

@@ -19,6 +19,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private const byte DataFrameType = 0;
     private const byte HeadersFrameType = 1;
     private const byte ResetStreamFrameType = 3;
+    private const byte GoAwayFrameType = 7;
 
     // The length of the HTTP/2 connection preface: "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".
     private const int PrefaceBytes = 24;
@@ -32,6 +33,9 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private long bytesToSkip = PrefaceBytes;
     private long countedBytes;
     private ReadOnlySequence<byte> buffer;
+
+    /// <summary>Whether the client has announced that it closes the connection.</summary>
+    public bool HasReceivedGoAway { get; private set; }
 
     /// <inheritdoc/>
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
@@ -121,6 +125,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
                         resets += streamId > maxFreeResetStreamId ? 1 : 0;
                         break;
                     default:
+                        HasReceivedGoAway |= header[3] == GoAwayFrameType;
                         frames++;
                         break;
                 }

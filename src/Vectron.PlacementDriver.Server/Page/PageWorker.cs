@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Grpc">The address that gateways connect to.</param>
 /// <param name="Raft">The worker's Raft address, which identifies the worker.</param>
 /// <param name="Health">The name of the worker's health status.</param>
+/// <param name="Suspect">Whether the worker has probably crashed.</param>
 /// <param name="Draining">Whether the worker's replicas are being moved away.</param>
 /// <param name="Maintenance">Whether the worker is in maintenance.</param>
 /// <param name="SearchOnly">Whether the worker only serves searches.</param>
@@ -31,6 +32,7 @@ internal sealed record PageWorker(
     string Grpc,
     string Raft,
     string Health,
+    bool Suspect,
     bool Draining,
     bool Maintenance,
     bool SearchOnly,
@@ -56,6 +58,7 @@ internal sealed record PageWorker(
         worker.GrpcAddress,
         worker.RaftAddress,
         HealthNames.Of(HealthOf.Worker(worker)),
+        worker.IsSuspect,
         worker.IsDraining,
         worker.IsInMaintenance,
         worker.IsSearchOnly,

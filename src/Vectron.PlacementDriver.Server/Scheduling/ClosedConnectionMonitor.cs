@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
@@ -33,9 +32,7 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
         var heartbeats = new HeartbeatConnection();
         connection.Features.Set(heartbeats);
         await next(connection);
-        if (heartbeats.FindLostWorker() is { } worker
-            && connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested.IsCancellationRequested != true
-            && replication.NowUnixMs - worker.LastHeartbeatUnixMs < MaxSilenceMs)
+        if (heartbeats.FindLostWorker() is { } worker && replication.NowUnixMs - worker.LastHeartbeatUnixMs < MaxSilenceMs)
         {
             closed.Enqueue((worker, time.GetTimestamp()));
         }

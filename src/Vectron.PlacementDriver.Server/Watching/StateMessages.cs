@@ -33,7 +33,7 @@ internal static class StateMessages
         view.Healthy = worker.Healthy;
         view.State = WorkerStateName.Of(worker);
         view.Health = HealthNames.Of(HealthOf.Worker(worker));
-        (view.Draining, view.InMaintenance) = (worker.IsDraining, worker.IsInMaintenance);
+        (view.Draining, view.InMaintenance, view.Suspect) = (worker.IsDraining, worker.IsInMaintenance, worker.IsSuspect);
         view.Capabilities.AddRange(worker.Capabilities);
         (view.Rack, view.Zone, view.Region) = (worker.Location.Rack, worker.Location.Zone, worker.Location.Region);
         view.CpuCores = worker.Resources.CpuCores;

@@ -4,14 +4,22 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// A gateway's route cache. Like the real gateway, it keeps a collection's routes for 30 seconds. It refetches the
-/// routes sooner only when a worker reports a stale epoch, and at most once per call.
+/// The two caches of the real gateway: the routes of each collection, and the shard's route for each vector that was
+/// used. An entry is dropped early only when a worker reports a stale epoch, and an expired one is never used.
 /// </summary>
-internal sealed class CachedRoutes(Timeline timeline, Network network)
+/// <param name="timeline">The clock.</param>
+/// <param name="network">The network to the driver.</param>
+/// <param name="routeLifetime">The gateway's <c>ROUTING_CACHE_TTL_MS</c>.</param>
+/// <param name="resolveLifetime">The gateway's <c>RESOLVE_CACHE_TTL_MS</c>.</param>
+internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan routeLifetime, TimeSpan resolveLifetime)
 {
-    /// <summary>How long routes are cached.</summary>
+    /// <summary>How long routes are cached by default.</summary>
     public static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(30);
 
+    /// <summary>The longest time for which a vector's route is cached, and also the default.</summary>
+    public static readonly TimeSpan MaxResolveLifetime = TimeSpan.FromSeconds(20);
+
+    private readonly Dictionary<(string Collection, ulong Key), (ShardStatus Shard, TimeSpan ExpiresAt)> resolved = [];
     private readonly Dictionary<string, (GetCollectionStatusResponse Status, TimeSpan FetchedAt)> routes = new(StringComparer.Ordinal);
 
     /// <summary>Finds the shard whose range contains a key.</summary>
@@ -19,7 +27,39 @@ internal sealed class CachedRoutes(Timeline timeline, Network network)
         status.Shards.First(shard => key >= shard.KeyRangeStart && key <= shard.KeyRangeEnd);
 
     /// <summary>Forgets the routes of a collection.</summary>
-    public void Forget(string collection) => routes.Remove(collection);
+    public void Forget(string collection)
+    {
+        routes.Remove(collection);
+        foreach (var vector in resolved.Keys.Where(vector => vector.Collection == collection).ToArray())
+        {
+            resolved.Remove(vector);
+        }
+    }
+
+    /// <summary>Makes a call with the route of one vector.</summary>
+    /// <param name="collection">The collection.</param>
+    /// <param name="key">The hash of the vector's id.</param>
+    /// <param name="call">Calls a worker of the vector's shard; returns null if no worker was reached.</param>
+    /// <param name="onCompleted">Receives the final outcome.</param>
+    public void CallWithShard(string collection, ulong key, Func<ShardStatus, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
+    {
+        if (resolved.TryGetValue((collection, key), out var cached)
+            && timeline.Elapsed < cached.ExpiresAt
+            && call(cached.Shard) is var outcome and not RequestOutcome.StaleEpoch)
+        {
+            onCompleted(outcome);
+            return;
+        }
+
+        CallWithRoutes(collection, ResolveAndCall, onCompleted);
+
+        RequestOutcome? ResolveAndCall(GetCollectionStatusResponse status)
+        {
+            var shard = FindShard(status, key);
+            resolved[(collection, key)] = (shard, timeline.Elapsed + (resolveLifetime < MaxResolveLifetime ? resolveLifetime : MaxResolveLifetime));
+            return call(shard);
+        }
+    }
 
     /// <summary>Makes a call with the routes of a collection.</summary>
     /// <param name="collection">The collection.</param>
@@ -28,7 +68,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network)
     public void CallWithRoutes(string collection, Func<GetCollectionStatusResponse, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
     {
         if (routes.TryGetValue(collection, out var cached)
-            && timeline.Elapsed - cached.FetchedAt < TimeToLive
+            && timeline.Elapsed - cached.FetchedAt < routeLifetime
             && call(cached.Status) is var outcome and not RequestOutcome.StaleEpoch)
         {
             onCompleted(outcome);

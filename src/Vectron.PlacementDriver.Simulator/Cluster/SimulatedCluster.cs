@@ -31,7 +31,7 @@ internal sealed class SimulatedCluster
                 Network,
                 CollectProblems)),
         ];
-        Gateway = new SimulatedGateway(timeline, Network, collections, FindWorkerAt, random);
+        Gateway = new SimulatedGateway(timeline, new CachedRoutes(timeline, Network, scenario.RouteCache, scenario.ResolveCache), collections, FindWorkerAt, random);
     }
 
     /// <summary>The scenario that is being run.</summary>

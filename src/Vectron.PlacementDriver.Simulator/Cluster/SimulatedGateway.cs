@@ -6,18 +6,17 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>A gateway that writes, reads and searches vectors, using cached routes.</summary>
 /// <param name="timeline">The clock.</param>
-/// <param name="network">The network to the driver.</param>
+/// <param name="routes">The gateway's caches.</param>
 /// <param name="collections">The collections that exist.</param>
 /// <param name="findWorker">Returns the worker that listens at an address, or null.</param>
 /// <param name="random">Chooses collections and keys.</param>
 internal sealed class SimulatedGateway(
-    Timeline timeline, Network network, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> findWorker, Random random)
+    Timeline timeline, CachedRoutes routes, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> findWorker, Random random)
 {
     private const int MaxReadRetries = 30;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly CachedRoutes routes = new(timeline, network);
     private readonly GatewaySearch search = new(findWorker);
     private readonly WrittenVectors writtenVectors = new(random);
 
@@ -94,7 +93,7 @@ internal sealed class SimulatedGateway(
             }
 
             var keys = writtenVectors.GetKeys(names[index]);
-            var outcomes = keys.Select(key => CallWorker(status, key, isWrite: false)).Where(outcome => outcome != RequestOutcome.Served).ToArray();
+            var outcomes = keys.Select(key => CallWorker(CachedRoutes.FindShard(status, key), key, isWrite: false)).Where(outcome => outcome != RequestOutcome.Served).ToArray();
             if (retriesLeft > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
             {
                 timeline.Schedule(Interval, () => ReadAll([.. collections], 0, (0, 0), retriesLeft - 1, onCompleted));
@@ -111,7 +110,7 @@ internal sealed class SimulatedGateway(
         {
             var width = shard.KeyRangeEnd - shard.KeyRangeStart;
             var keys = Enumerable.Range(0, vectorsPerShard).Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2)).ToArray();
-            if (Array.TrueForAll(keys, key => RecordWrite(collection, key, CallWorker(status!, key, isWrite: true))))
+            if (Array.TrueForAll(keys, key => RecordWrite(collection, key, CallWorker(shard, key, isWrite: true))))
             {
                 filledShardIds.Add(shard.ShardId);
             }
@@ -138,7 +137,7 @@ internal sealed class SimulatedGateway(
     }
 
     private void SendRequest(string collection, ulong key, bool isWrite, Action<RequestOutcome?> onCompleted) =>
-        routes.CallWithRoutes(collection, status => CallWorker(status, key, isWrite), outcome =>
+        routes.CallWithShard(collection, key, shard => CallWorker(shard, key, isWrite), outcome =>
         {
             Requests.Record(outcome, timeline.Elapsed);
             onCompleted(outcome);
@@ -151,9 +150,8 @@ internal sealed class SimulatedGateway(
     });
 
     // Writes and reads go to the leader, or to the first replica if no leader is known.
-    private RequestOutcome? CallWorker(GetCollectionStatusResponse status, ulong key, bool isWrite)
+    private RequestOutcome? CallWorker(ShardStatus shard, ulong key, bool isWrite)
     {
-        var shard = CachedRoutes.FindShard(status, key);
         var address = shard.LeaderGrpcAddress.Length > 0 ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault("");
         return findWorker(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
     }

@@ -66,6 +66,14 @@ internal sealed record Scenario
     /// </summary>
     public int LossPerMille { get; init; }
 
+    /// <summary>How long the gateway keeps the routes of a collection.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public TimeSpan RouteCache { get; init; } = CachedRoutes.TimeToLive;
+
+    /// <summary>How much longer the gateway keeps the route of each vector that it has used.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public TimeSpan ResolveCache { get; init; } = CachedRoutes.MaxResolveLifetime;
+
     /// <summary>The steps, in time order.</summary>
     public ImmutableArray<ScenarioStep> Steps { get; init; } = [];
 

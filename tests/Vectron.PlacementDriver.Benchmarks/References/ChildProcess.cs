@@ -45,15 +45,24 @@ internal sealed class ChildProcess : IAsyncDisposable
         return child;
     }
 
-    /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    /// <summary>Starts this program again, with other arguments.</summary>
+    public static ChildProcess StartSelf(params string[] arguments) => Start(
+        Environment.ProcessPath is { } path && Path.GetFileName(path) == "dotnet" ? path : "dotnet", [typeof(ChildProcess).Assembly.Location, .. arguments]);
+
+    /// <summary>Kills the process and waits until it has ended.</summary>
+    public async Task KillAsync()
     {
         if (!process.HasExited)
         {
             process.Kill();
             await process.WaitForExitAsync();
         }
+    }
 
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
         process.Dispose();
     }
 

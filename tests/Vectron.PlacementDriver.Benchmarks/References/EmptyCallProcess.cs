@@ -22,8 +22,7 @@ internal sealed class EmptyCallProcess : IAsyncDisposable
     public static async Task<EmptyCallProcess> StartAsync()
     {
         var port = FreePorts.Take();
-        var host = Environment.ProcessPath is { } path && Path.GetFileName(path) == "dotnet" ? path : "dotnet";
-        var process = ChildProcess.Start(host, typeof(EmptyCallProcess).Assembly.Location, "empty-call", $"{port}");
+        var process = ChildProcess.StartSelf("empty-call", $"{port}");
         await Eventually.TrueAsync(
             async () =>
             {

@@ -18,6 +18,7 @@ internal static class ScenarioCatalog
             EtcdCall = GrpcPayload.EtcdRange(),
             ShouldMeasureColdStart = true,
         },
+        new CollectionStatusScenario(),
         new ThroughputScenario("register", "registrations", ConcurrentLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1.3) { ShouldMeasureColdStart = true },
         new ThroughputScenario("register-alone", "registrations", SequentialLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1),
 
@@ -36,7 +37,7 @@ internal static class ScenarioCatalog
         new LargeRestartScenario(),
         new ReadOnLeaderScenario(), new ReadUnderWritesScenario(), new ReadOnFollowerScenario(), new SteadyWorkersScenario(), new HeartbeatGrowthScenario(),
         new SnapshotPauseScenario(), new HungNodeScenario(), new LogGrowthScenario(), new RollingRestartScenario(), new OverloadScenario(),
-        new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new SteadyLoadScenario(),
+        new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new SteadyLoadScenario(), new WorkerCrashScenario(),
     ];
 
     /// <summary>Finds scenarios by name. <c>table</c> selects <see cref="Published"/>, and <c>all</c> selects <see cref="All"/>.</summary>

@@ -19,11 +19,13 @@ internal sealed class FaultTestCluster : IAsyncDisposable
     ];
 
     private readonly string folder;
+    private readonly string[] extraArguments;
     private readonly List<LoopDisk> disks = [];
 
-    private FaultTestCluster(string folder, TestNetwork? network)
+    private FaultTestCluster(string folder, TestNetwork? network, string[] extraArguments)
     {
         this.folder = folder;
+        this.extraArguments = extraArguments;
         Network = network;
     }
 
@@ -42,18 +44,19 @@ internal sealed class FaultTestCluster : IAsyncDisposable
 
     /// <summary>Starts the nodes.</summary>
     /// <param name="asRoot">Whether to give each node its own network namespace and file system.</param>
-    public static Task<FaultTestCluster> CreateAsync(bool asRoot) => CreateAsync(asRoot, withDisks: asRoot);
+    /// <param name="extraArguments">Further flags for every node.</param>
+    public static Task<FaultTestCluster> CreateAsync(bool asRoot, params string[] extraArguments) => CreateAsync(asRoot, withDisks: asRoot, extraArguments);
 
     /// <summary>
     /// Starts the nodes behind proxies, and gives each node its own file system. First call
     /// <see cref="LoopDisk.GetSkipReasonAsync"/> to check that this machine can create the file systems.
     /// </summary>
-    public static Task<FaultTestCluster> CreateWithDisksAsync() => CreateAsync(withNamespaces: false, withDisks: true);
+    public static Task<FaultTestCluster> CreateWithDisksAsync() => CreateAsync(withNamespaces: false, withDisks: true, extraArguments: []);
 
-    private static async Task<FaultTestCluster> CreateAsync(bool withNamespaces, bool withDisks)
+    private static async Task<FaultTestCluster> CreateAsync(bool withNamespaces, bool withDisks, string[] extraArguments)
     {
         var folder = Directory.CreateTempSubdirectory("vectron-faults-").FullName;
-        var cluster = new FaultTestCluster(folder, withNamespaces ? await TestNetwork.CreateAsync() : null);
+        var cluster = new FaultTestCluster(folder, withNamespaces ? await TestNetwork.CreateAsync() : null, extraArguments);
         try
         {
             for (var node = 1; withDisks && node <= RunSettings.NodeCount; node++)
@@ -215,9 +218,9 @@ internal sealed class FaultTestCluster : IAsyncDisposable
         return nodes.ToImmutable();
     }
 
-    private static string[] BuildArguments(int nodeId, string members, NodeAddresses addresses, string dataDirectory) =>
+    private string[] BuildArguments(int nodeId, string members, NodeAddresses addresses, string dataDirectory) =>
     [
         "-node-id", $"{nodeId}", "-initial-members", members, "-data-dir", dataDirectory, "-grpc-addr", addresses.Grpc,
-        "-raft-addr", addresses.Raft, "-http-addr", addresses.Http, .. CommonArguments,
+        "-raft-addr", addresses.Raft, "-http-addr", addresses.Http, .. CommonArguments, .. extraArguments,
     ];
 }

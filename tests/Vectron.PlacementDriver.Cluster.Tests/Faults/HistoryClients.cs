@@ -159,7 +159,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         History.Begin(clientId, family, "get", name),
         async () =>
         {
-            _ = await node.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, DefaultCallOptions);
+            _ = await node.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, DefaultCallOptions).RejectStaleAsync();
             return "present";
         },
         StatusCode.NotFound, "absent");
@@ -168,7 +168,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         History.Begin(clientId, family, "get", name),
         async () =>
         {
-            _ = await node.GetWorkerAsync(new GetWorkerRequest { Collection = name, VectorId = name }, DefaultCallOptions);
+            _ = await node.GetWorkerAsync(new GetWorkerRequest { Collection = name, VectorId = name }, DefaultCallOptions).RejectStaleAsync();
             return "present";
         },
         StatusCode.NotFound, "absent");
@@ -177,7 +177,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         History.Begin(clientId, family, "list", string.Empty),
         async () =>
         {
-            var response = await node.ListCollectionsAsync(new ListCollectionsRequest(), DefaultCallOptions);
+            var response = await node.ListCollectionsAsync(new ListCollectionsRequest(), DefaultCallOptions).RejectStaleAsync();
             return string.Join(',', response.Collections.Where(name => name.StartsWith(family + "-", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
         });
 

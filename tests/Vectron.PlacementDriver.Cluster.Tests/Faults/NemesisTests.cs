@@ -35,7 +35,8 @@ public sealed class NemesisTests(ITestOutputHelper output)
 
     private async Task RunAsync(bool asRoot)
     {
-        await using var cluster = await FaultTestCluster.CreateAsync(asRoot);
+        // The run with proxies allows stale routes. Every answer that is not marked as stale must still be linearizable.
+        await using var cluster = await FaultTestCluster.CreateAsync(asRoot, asRoot ? [] : ["-stale-routes", "10m"]);
         var supportedFaults = FaultCatalog.All.Where(fault => fault.GetSkipReason(cluster) is null).ToArray();
         var requestedNames = Environment.GetEnvironmentVariable("VECTRON_ONLY") is { Length: > 0 } namesFromEnvironment ? namesFromEnvironment.Split(',') : null;
         var random = new Random(Seed);

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -63,18 +62,6 @@ public sealed class ClosedConnectionMonitorTests
         {
             await SendHeartbeatsAsync(connection, 1, 1);
             await StartHeartbeatAsync(connection);
-        });
-
-        FindSuspectsAfter(GracePeriod).Should().BeEmpty();
-    }
-
-    [Fact]
-    public async Task Close_RequestedByTheNode_IsIgnored()
-    {
-        await ServeAsync(connection =>
-        {
-            connection.Features.Set<IConnectionLifetimeNotificationFeature>(new RequestedClose());
-            return SendHeartbeatsAsync(connection, 1, 1);
         });
 
         FindSuspectsAfter(GracePeriod).Should().BeEmpty();
@@ -175,14 +162,5 @@ public sealed class ClosedConnectionMonitorTests
         }
 
         return [.. replication.Current.Workers.Values.Where(worker => worker.IsSuspect).Select(worker => worker.Id)];
-    }
-
-    private sealed class RequestedClose : IConnectionLifetimeNotificationFeature
-    {
-        public CancellationToken ConnectionClosedRequested { get; set; } = new(canceled: true);
-
-        public void RequestClose()
-        {
-        }
     }
 }

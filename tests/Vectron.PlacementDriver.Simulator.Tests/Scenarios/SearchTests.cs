@@ -80,7 +80,9 @@ public sealed class SearchTests
         foreach (var seed in Enumerable.Range(1, 6))
         {
             var scenario = ReadRollingRestartScenario().WithWorkerKind(kind) with { Seed = seed, Workers = 3 + (seed % 3) };
-            scenario = scenario with { Steps = [scenario.Steps[0] with { For = TimeSpan.FromSeconds(seed % 2 == 0 ? 0 : 8 * seed) }] };
+
+            // The operator waits 30 s for cached routes. That does not cover the gateway's cache of single vectors.
+            scenario = scenario with { ResolveCache = TimeSpan.Zero, Steps = [scenario.Steps[0] with { For = TimeSpan.FromSeconds(seed % 2 == 0 ? 0 : 8 * seed) }] };
 
             var report = VirtualScenario.Play(scenario with { End = scenario.End with { Within = TimeSpan.FromMinutes(10), Quiet = CachedRoutes.TimeToLive } });
 

@@ -17,6 +17,7 @@ using Vectron.PlacementDriver.Server.Rpc;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Settings;
+using CollectionDescription = Vectron.PlacementDriver.Server.Rpc.Collections.CollectionDescription;
 using ImportService = Vectron.PlacementDriver.Server.Rpc.Cluster.ImportService;
 using Service = Vectron.PlacementDriver.Server.Rpc.PlacementService;
 
@@ -197,9 +198,7 @@ public sealed class VirtualDriver : IDisposable
             RebalanceRequest rebalance => GetCompletedResult(service.Rebalance(rebalance, context)),
             CreateCollectionRequest create => GetCompletedResult(service.CreateCollection(create, context)),
             DeleteCollectionRequest delete => GetCompletedResult(service.DeleteCollection(delete, context)),
-
-            // The response is preserialized, so it must be parsed as a client would.
-            GetCollectionStatusRequest status => GetCollectionStatusResponse.Parser.ParseFrom(GetCompletedResult(service.GetCollectionStatus(status, context)).ToByteArray()),
+            GetCollectionStatusRequest status => ParseAndVerify(GetCompletedResult(service.GetCollectionStatus(status, context))),
             GetWorkerRequest worker => GetCompletedResult(service.GetWorker(worker, context)),
             ListCollectionsRequest names => GetCompletedResult(service.ListCollections(names, context)),
             ListWorkersForCollectionRequest holders => GetCompletedResult(service.ListWorkersForCollection(holders, context)),
@@ -207,6 +206,14 @@ public sealed class VirtualDriver : IDisposable
             ImportClusterRequest import => GetCompletedResult(new ImportService(nodeServices.GetRequiredService<ReplicationCalls>()).ImportCluster(import, context)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not supported by the virtual driver", nameof(request)),
         };
+    }
+
+    // The response comes from a cache, in serialized form. Every scenario checks that it is not outdated.
+    private GetCollectionStatusResponse ParseAndVerify(GetCollectionStatusResponse response)
+    {
+        var cached = GetCollectionStatusResponse.Parser.ParseFrom(response.ToByteArray());
+        var rebuilt = CollectionDescription.Of(Current, Current.Collections[cached.Name]);
+        return cached.Equals(rebuilt) ? cached : throw new InvalidOperationException($"the cached status is {cached}, but the current one is {rebuilt}");
     }
 
     // The service only ever awaits the replication host, which completes synchronously here.

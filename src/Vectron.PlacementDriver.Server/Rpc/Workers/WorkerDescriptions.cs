@@ -59,6 +59,7 @@ internal static class WorkerDescriptions
             State = GetStateName(worker),
             Healthy = worker.Healthy,
             Health = HealthNames.Of(HealthOf.Worker(worker)),
+            Suspect = worker.IsSuspect,
             RegisteredUnixMs = worker.RegisteredUnixMs,
             LastHeartbeatUnixMs = worker.LastHeartbeatUnixMs,
             DownSinceUnixMs = worker.DownSinceUnixMs,

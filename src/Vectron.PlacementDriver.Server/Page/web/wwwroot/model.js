@@ -86,9 +86,9 @@ function capitalize(text) {
   return /^[a-z]+\b(?![-_])/.test(text) ? `${text[0].toUpperCase()}${text.slice(1)}` : text;
 }
 
-/** Formats a worker's health, followed by "draining" and "in maintenance" where they apply. */
+/** Formats a worker's health, followed by "suspect", "draining" and "in maintenance" where they apply. */
 export function formatWorkerStatus(worker) {
-  return [worker.health, worker.draining && "draining", worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
+  return [worker.health, worker.suspect && "suspect", worker.draining && "draining", worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
 }
 
 /** Returns the number of entries by which a node's log is behind the leader's log. */
