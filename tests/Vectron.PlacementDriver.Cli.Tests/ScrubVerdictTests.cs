@@ -85,7 +85,8 @@ public sealed class ScrubVerdictTests
     [InlineData(200, 172, true, false)]
     [InlineData(5, 3, false, false)]
     [InlineData(1, 0, false, true)]
-    [InlineData(0, 0, true, false)]
+    [InlineData(0, 0, false, false)]
+    [InlineData(0, 0, true, true)]
     public void IsPoor_NeedsAShareClearlyBelow80Percent_AndLastsUntilThatShareIsReached(int sought, int found, bool wasPoor, bool isPoor) =>
         new SearchRecall(sought, found).IsPoor(wasPoor).Should().Be(isPoor);
 

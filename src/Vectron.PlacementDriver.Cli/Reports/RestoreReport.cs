@@ -17,7 +17,6 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
     {
         console.WriteLine($"backup    of cluster {Backup.ClusterNumber} ({Backup.ClusterUid}), revision {Backup.Revision}, {Display.FormatTime(Backup.ClockUnixMs)}");
         console.WriteLine($"holds     {Backup.Workers} worker(s), {Backup.Collections} collection(s), {Backup.Shards} shard(s)");
-        BackupReport.WriteFormatLimits(console, Backup);
         console.WriteLine($"into      cluster {ClusterNumber} ({ClusterUid}), which keeps its id and its nodes");
         if (Restored is not { } restored)
         {

@@ -42,6 +42,7 @@ internal sealed record CopyResult(
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Stale => $"holds {Stale} vector(s) that other replicas have deleted or changed, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
+        CopyStatus.PoorIndex when Sought == 0 => "had a poor index, and no stored vector was found to check it again",
         CopyStatus.PoorIndex => $"has a poor index: its searches found {Found} of {Sought} vectors that it stores",
         _ => $"has every sampled vector ({Sampled} in total)",
     };

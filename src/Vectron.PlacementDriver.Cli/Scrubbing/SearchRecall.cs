@@ -22,7 +22,7 @@ internal readonly record struct SearchRecall(int Sought, int Found)
     private double Margin => StandardErrors * Math.Sqrt(Threshold * (1 - Threshold) * Sought);
 
     /// <summary>Whether the index is poor. An index that was poor before stays so until it reaches the threshold.</summary>
-    public bool IsPoor(bool wasPoor) => Excess < (wasPoor ? 0 : -Margin);
+    public bool IsPoor(bool wasPoor) => Sought == 0 ? wasPoor : Excess < (wasPoor ? 0 : -Margin);
 
     /// <summary>Counts one more vector.</summary>
     public SearchRecall Add(bool wasFound) => new(Sought + 1, Found + (wasFound ? 1 : 0));

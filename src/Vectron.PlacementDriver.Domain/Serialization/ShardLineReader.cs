@@ -59,6 +59,7 @@ internal sealed class ShardLineReader
             LeaderId = scanner.TrySkip(",\"leaderId\":"u8) ? scanner.ReadUInt64() : 0,
             LeaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds([]) : [],
             PlacementReason = scanner.TrySkip(",\"placementReason\":"u8) ? reasonCache.Read(ref scanner)! : CodedMessage.Empty,
+            ScrubbedEpoch = scanner.TrySkip(",\"scrubbedEpoch\":"u8) ? scanner.ReadUInt64() : null,
         };
         scanner.ExpectEnd("}}\n"u8);
         return scanner.HasFailed ? null : shard;

@@ -67,6 +67,7 @@ public sealed class RecordScrubTests
         restored.Apply(new DeclareDiskLost(3));
         Record(restored, checkedIds: [1, 2], poorIds: []);
         GetChecks(restored).Should().NotContain("scrub-due");
+        SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(restored.Current))).Shards[1].NeedsScrub.Should().BeFalse();
 
         restored.Apply(new DeclareRestore(""));
         restored.Apply(new LeaveFreeze(Force: true));

@@ -128,6 +128,7 @@ internal static class Steps
 
     private static Gen<Step> Scrub => Gen.Select(AnyWorker, AnyShard.Array[1, 4], Gen.Bool, (id, shards, shouldMark) => (Step)(state =>
         state.FeatureLevel < FeatureLevels.MarkedCopies ? BuildHeartbeat(state, id, 0)
+        : state.FeatureLevel >= FeatureLevels.ScrubRecords && shards.Length == 1 ? new RecordScrub([new ScrubbedShard(shards[0], 1, [id], shouldMark ? [id] : [])])
         : shouldMark ? new MarkCopies(id, [.. shards])
         : new ConfirmCopies(id, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))])));
 

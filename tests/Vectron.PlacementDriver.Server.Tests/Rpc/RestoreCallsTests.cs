@@ -41,6 +41,22 @@ public sealed class RestoreCallsTests : ServiceFixture
         (await GetFailureStatusAsync(CreateBackupClient().BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }))).Detail.Should().Contain("is not new");
     }
 
+    [Theory]
+    [InlineData(2, "the delete protection of 1 collection")]
+    [InlineData(3, "")]
+    public async Task TakeBackup_InAnOlderFormat_SaysWhatItDrops(uint version, string omissions)
+    {
+        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "w:1", RaftAddress = "w:2" });
+        await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        Replication.Apply(new Domain.Collections.SetDeleteProtection("docs", IsProtected: true));
+
+        using var call = CreateBackupClient().TakeBackup(new TakeBackupRequest { MaxVersion = version });
+
+        (await call.ResponseStream.MoveNext()).Should().BeTrue();
+        string.Join(", ", call.ResponseStream.Current.Description.Omissions).Should().Be(omissions);
+    }
+
     [Fact]
     public async Task RestoreBackup_OfADamagedFile_IsRefusedAndDiscarded()
     {

@@ -115,7 +115,7 @@ internal static class BackupCommand
             cancellationToken);
         await using (var pipeOutput = pipe.Writer.AsStream())
         {
-            await session.Admin.TakeBackupAsync(pipeOutput, cancellationToken);
+            await TakeAsync(session, pipeOutput, cancellationToken);
         }
 
         return new BackupReport(await checkTask);
@@ -144,17 +144,25 @@ internal static class BackupCommand
         }
     }
 
+    private static async Task TakeAsync(Session session, Stream output, CancellationToken cancellationToken)
+    {
+        if ((await session.Admin.TakeBackupAsync(output, cancellationToken)).Omissions is { Count: > 0 } omissions)
+        {
+            CommandOutput.WriteNote($"warning: this vectron-pd is older than the cluster, so the backup drops {string.Join(", ", omissions)}");
+        }
+    }
+
     private static async Task SaveAsync(Session session, FileStream output, CancellationToken cancellationToken)
     {
         if (!Terminal.IsInteractive)
         {
-            await session.Admin.TakeBackupAsync(output, cancellationToken);
+            await TakeAsync(session, output, cancellationToken);
             return;
         }
 
         await Terminal.StandardError.Status().StartAsync("reading the state", async status =>
         {
-            var backupTask = session.Admin.TakeBackupAsync(output, cancellationToken);
+            var backupTask = TakeAsync(session, output, cancellationToken);
             while (await Task.WhenAny(backupTask, Task.Delay(200, cancellationToken)) != backupTask)
             {
                 status.Status($"{Display.FormatBytes(output.Position)} saved");

@@ -28,7 +28,20 @@ internal static class BackupWarnings
                 $"warning: {backup.File} holds no collections. If you expect some, it may be from a cluster that was started by mistake: " +
                 "look for another backup with 'vectron-pd backup list'");
         }
+
+        if (DescribeFormatLimits(backup.Version) is { } limits)
+        {
+            CommandOutput.WriteNote($"warning: {backup.File} has the older format {backup.Version}, which drops {limits}");
+        }
     }
+
+    private static string? DescribeFormatLimits(int version) => version switch
+    {
+        1 => "marks on incomplete or unverified copies, delete protection and records of poor indexes",
+        2 => "marks on incomplete copies, delete protection and records of poor indexes",
+        3 => "records of poor indexes, of proven copies and of what search-only workers have missed",
+        _ => null,
+    };
 
     private static long GetLatestTime(BackupSummary backup) => Math.Max(backup.GetTakenUnixMs(), backup.ClockUnixMs);
 }
