@@ -117,6 +117,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     internal ReplicatedPlacement Placement => placement;
 
+    internal UnreachableLeaderMonitor UnreachableLeader => unreachableLeader;
+
     internal PeerServer PeerServer => node.PeerServer;
 
     /// <summary>Locks the data directory and restores the state. Nothing is served yet.</summary>

@@ -51,8 +51,9 @@ internal static class ReportedHealth
         ClusterVerdict.MarkUnavailable(Complete(status, picture: null, scheduling: null).Health);
         if (readFailure is not null)
         {
+            var reason = readFailure.Length > 0 ? readFailure : "the read timed out";
             status.Health.NodeFindings.Insert(0, Findings.OfCheck(NoAnswerCheck, Findings.Error(
-                $"the cluster is not responding, so this report shows the local state of one node, which may be outdated: {readFailure}",
+                $"the cluster is not responding, so this report shows the local state of one node, which may be outdated: {reason}",
                 "check that a majority of the nodes are running, and that --address lists all of them"))[0]);
         }
 

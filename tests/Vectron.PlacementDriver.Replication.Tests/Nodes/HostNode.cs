@@ -54,10 +54,11 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
     }
 
     /// <summary>Creates three nodes without starting them.</summary>
-    public static ImmutableArray<HostNode> CreateThree(string folder)
+    public static ImmutableArray<HostNode> CreateThree(string folder, Func<ReplicationOptions, ReplicationOptions>? configure = null)
     {
+        configure ??= options => options;
         var members = TestCluster.CreateMembers(3);
-        return [.. members.Select(member => new HostNode(new ReplicationOptions
+        return [.. members.Select(member => new HostNode(configure(new ReplicationOptions
         {
             NodeId = member.NodeId,
             ClusterNumber = 7,
@@ -69,6 +70,6 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
             SnapshotInterval = 1000,
             MaxQueue = 1000,
             StateComparisonInterval = TimeSpan.FromMilliseconds(50),
-        }))];
+        })))];
     }
 }
