@@ -393,6 +393,29 @@ tests:
               summary: "pd1:8001 has missed a scheduled backup"
               description: "Its log says why; most often the disk is full or -backup-dir is not writable."
 
+  - name: a log collector is stuck, and later an operator makes a change
+    interval: 1m
+    input_series:
+      - {series: 'vectron_pd_log_lines_dropped_total{job="vectron-pd",instance="pd1:8001",kind="other"}', values: '0x4 10+10x15'}
+      - {series: 'vectron_pd_log_lines_dropped_total{job="vectron-pd",instance="pd1:8001",kind="audit"}', values: '0x14 1x5'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: VectronLogLinesDropped, exp_alerts: []}
+      - eval_time: 10m
+        alertname: VectronLogLinesDropped
+        exp_alerts:
+          - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001", kind: other}
+            exp_annotations:
+              summary: "pd1:8001 has dropped log lines"
+              description: "Its standard output is not read or cannot be written. Check the log collector."
+      - {eval_time: 10m, alertname: VectronAuditLinesDropped, exp_alerts: []}
+      - eval_time: 16m
+        alertname: VectronAuditLinesDropped
+        exp_alerts:
+          - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001", kind: audit}
+            exp_annotations:
+              summary: "pd1:8001 served calls that are missing from its audit log"
+              description: "Its standard output is not read or cannot be written. Check the log collector."
+
   - name: an upgrade that was never finished
     interval: 15s
     input_series:

@@ -199,6 +199,20 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free"
           description: "A node whose disk is full stops rather than lose anything."
 
+      - alert: VectronAuditLinesDropped
+        expr: increase(vectron_pd_log_lines_dropped_total{kind="audit"}[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} served calls that are missing from its audit log"
+          description: "Its standard output is not read or cannot be written. Check the log collector."
+
+      - alert: VectronLogLinesDropped
+        expr: increase(vectron_pd_log_lines_dropped_total{kind="other"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has dropped log lines"
+          description: "Its standard output is not read or cannot be written. Check the log collector."
+
       - alert: VectronVersionsDiffer
         expr: count by (job) (count by (job, version) (vectron_pd_build_info)) > 1
         for: 1h
