@@ -38,8 +38,9 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             response.ShardsLosingRedundancy,
             response.ShardsWithoutQuorumAlready,
             response.ShardsWithoutRefill,
-            [.. response.LosingQuorum],
-            response.Revision))
+            [.. response.LosingQuorum.Take(response.ShardsLosingQuorum)],
+            response.Revision,
+            response.ShardsLosingLastCopy))
     {
         ResultCode = response.CanStop ? ExitCode.Done : ExitCode.No,
     };
@@ -71,6 +72,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
     /// </param>
     /// <param name="LosingQuorum">The ids of up to 1,000 shards that would lose their quorum.</param>
     /// <param name="Revision">The revision of the cluster state that the report describes.</param>
+    /// <param name="ShardsLosingLastCopy">The number of shards that would have no complete copy on a live worker.</param>
     internal sealed record CanStopResult(
         bool CanStop,
         ImmutableArray<string> WorkerIds,
@@ -80,5 +82,6 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
         int ShardsWithoutQuorumAlready,
         int ShardsWithoutRefill,
         ImmutableArray<ulong> LosingQuorum,
-        long Revision);
+        long Revision,
+        int ShardsLosingLastCopy);
 }

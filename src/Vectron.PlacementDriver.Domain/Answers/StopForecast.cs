@@ -17,6 +17,9 @@ public sealed record StopForecast
     /// <summary>Shards that would keep their quorum but have fewer live replicas, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingRedundancy { get; init; }
 
+    /// <summary>Shards whose last live and complete copies are on these workers, sorted by id.</summary>
+    public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
+
     /// <summary>Shards that already have no quorum, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsWithoutQuorum { get; init; }
 
@@ -29,6 +32,9 @@ public sealed record StopForecast
     /// </summary>
     public required ImmutableArray<ulong> ShardsKeepingReplicas { get; init; }
 
+    /// <summary>Whether the workers' replicas could be drained without risking an empty copy.</summary>
+    public required bool CanDrain { get; init; }
+
     /// <summary>Number of shards whose routes include one of these workers.</summary>
     public required int RoutedShardCount { get; init; }
 
@@ -40,6 +46,6 @@ public sealed record StopForecast
     /// <summary>Sentences that explain the forecast to an operator.</summary>
     public required ImmutableArray<string> Sentences { get; init; }
 
-    /// <summary>Whether no shard would lose its quorum.</summary>
-    public bool CanStop => ShardsLosingQuorum.IsEmpty;
+    /// <summary>Whether no shard would lose its quorum or its last complete copy.</summary>
+    public bool CanStop => ShardsLosingQuorum.IsEmpty && ShardsLosingLastCopy.IsEmpty;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -16,6 +17,11 @@ internal static class StopForecastDescriber
         sentences.Add(forecast.ShardsLosingQuorum.IsEmpty
             ? "No shard would lose its quorum."
             : Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their")} majority and stop serving until one of the workers is back"));
+        if (!forecast.ShardsLosingLastCopy.IsEmpty)
+        {
+            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingLastCopy)} would have no complete copy left on a live worker"));
+        }
+
         if (!forecast.ShardsWithoutQuorum.IsEmpty)
         {
             sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsWithoutQuorum, "has", "have")} no live majority even now"));
@@ -68,19 +74,26 @@ internal static class StopForecastDescriber
 
     private static string GetAdvice(PlacementSnapshot snapshot, StopForecast forecast)
     {
-        if (!forecast.CanStop)
+        var isOne = forecast.WorkerIds.Length == 1;
+        if (!forecast.ShardsLosingQuorum.IsEmpty)
         {
-            return forecast.WorkerIds.Length == 1
-                ? "Do not stop this worker: wait until the missing replicas are back, or drain the worker first."
-                : "Do not stop them together: stop one after the other, or drain them first.";
+            return (isOne ? "Do not stop this worker: wait until the missing replicas are back" : "Do not stop them together: stop one after the other")
+                + (!forecast.CanDrain ? "." : isOne ? ", or drain the worker first." : ", or drain them first.");
+        }
+
+        if (!forecast.ShardsLosingLastCopy.IsEmpty)
+        {
+            return $"Do not stop {(isOne ? "this worker" : "them together")}, except to refill the incomplete replicas, and do not empty {(isOne ? "its disk" : "their disks")}. {EnglishMessages.EmptyReplicaAdvice}.";
         }
 
         var seconds = snapshot.Settings.EffectiveDownAfterMs / 1000;
-        return forecast.ShardCount == 0
-            ? "The selected workers may stop."
-            : forecast.ShardsKeepingReplicas.Length == forecast.ShardCount
-            ? "The selected workers may stop. To remove them for good, drain them first."
-            : InvariantText.Of($"The selected workers may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence. To remove them for good, drain them first.");
+        var restartAdvice = forecast.ShardsKeepingReplicas.Length == forecast.ShardCount
+            ? ""
+            : InvariantText.Of($" Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence.");
+        var removalAdvice = forecast.ShardCount == 0 ? ""
+            : forecast.CanDrain ? " To remove them for good, drain them first."
+            : " Keep their disks: they cannot be drained, because new replicas might be empty.";
+        return $"The selected workers may stop.{restartAdvice}{removalAdvice}";
     }
 
     private static bool HasKnownDiskUsage(Worker worker) => worker.Resources.DiskBytes > 0 && worker.Load.DiskMilliPercent > 0;

@@ -20,41 +20,37 @@ public static class StopForecaster
     {
         var context = new PlacementContext(snapshot, enforcesMoveLimits: false);
         ImmutableArray<Worker> otherWorkers = [.. context.Eligible.Where(worker => !workerIds.Contains(worker.Id))];
-        var affectedShardIds = new SortedSet<ulong>(workerIds.SelectMany(id => snapshot.Workers[id].Shards));
+        Shard[] shards = [.. new SortedSet<ulong>(workerIds.SelectMany(id => snapshot.Workers[id].Shards)).Select(id => snapshot.Shards[id]).Where(shard => !shard.Retiring)];
         var (losingQuorum, losingRedundancy, withoutQuorum, unrepairable, keepingReplicas) = (NewIdList(), NewIdList(), NewIdList(), NewIdList(), NewIdList());
-        var (shardCount, losingQuorumWithMaintenanceCount) = (0, 0);
-        foreach (var id in affectedShardIds)
+        var losingQuorumWithMaintenanceCount = 0;
+        foreach (var shard in shards)
         {
-            if (snapshot.Shards[id] is not { Retiring: false } shard)
-            {
-                continue;
-            }
-
-            shardCount++;
             var live = CountLiveMembers(snapshot, shard, _ => true);
             var liveAfterStop = CountLiveMembers(snapshot, shard, member => !workerIds.Contains(member));
             var majority = (shard.MemberCount / 2) + 1;
             var category = live < majority ? withoutQuorum : liveAfterStop < majority ? losingQuorum : liveAfterStop < live ? losingRedundancy : null;
-            category?.Add(id);
+            category?.Add(shard.Id);
 
             // Would the shard lose its quorum if the workers in maintenance stopped too?
             var liveOutsideMaintenance = CountLiveMembers(snapshot, shard, member => !workerIds.Contains(member) && !snapshot.Workers[member].MayBeStoppedForMaintenance);
             losingQuorumWithMaintenanceCount += live >= majority && liveOutsideMaintenance < majority ? 1 : 0;
             if (shard.Replicas.Any(member => workerIds.Contains(member) && CopyRule.IsKeptWhileSilent(snapshot, shard, member)))
             {
-                keepingReplicas.Add(id);
+                keepingReplicas.Add(shard.Id);
             }
             else if (!CanReplaceReplicas(context, otherWorkers, shard, workerIds))
             {
-                unrepairable.Add(id);
+                unrepairable.Add(shard.Id);
             }
         }
 
         var forecast = new StopForecast
         {
             WorkerIds = [.. workerIds],
-            ShardCount = shardCount,
+            ShardCount = shards.Length,
             ShardsLosingQuorum = losingQuorum.ToImmutable(),
+            ShardsLosingLastCopy = [.. shards.Where(shard => HoldLastCompleteCopies(snapshot, shard, workerIds)).Select(shard => shard.Id)],
+            CanDrain = shards.All(shard => shard.Replicas.Where(workerIds.Contains).All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null))),
             ShardsLosingRedundancy = losingRedundancy.ToImmutable(),
             ShardsWithoutQuorum = withoutQuorum.ToImmutable(),
             UnrepairableShards = unrepairable.ToImmutable(),
@@ -65,6 +61,10 @@ public static class StopForecaster
         };
         return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, otherWorkers) };
     }
+
+    private static bool HoldLastCompleteCopies(PlacementSnapshot snapshot, Shard shard, ImmutableSortedSet<ulong> workerIds) =>
+        snapshot.GetReplicas(shard).Where(replica => replica.IsLive && replica.Copy.Allows(Permission.Redundancy)).ToArray() is [_, ..] completeReplicas
+        && Array.TrueForAll(completeReplicas, replica => workerIds.Contains(replica.WorkerId));
 
     private static int CountRoutedShards(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds) => workerIds
         .SelectMany(id => WorkerCopies.GetShards(snapshot, snapshot.Workers[id]))

@@ -61,11 +61,11 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
         foreach (var shard in heldShards)
         {
-            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { IsRecordedAsComplete: false, Worker.IsSearchOnly: false }
+            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { HasProof: false, Worker.IsSearchOnly: false }
                 || (worker.IsSearchOnly && !SearchCopies.CanBeComplete(draft, shard, worker)))
             {
                 var cleared = shard.WithMark(WorkerId, isMarked: false);
-                draft.Put(worker.IsSearchOnly ? SearchCopies.WithCopy(draft, cleared, worker) : cleared.WithCopyCompleteness(WorkerId, isComplete: true));
+                draft.Put(worker.IsSearchOnly ? SearchCopies.WithCopy(draft, cleared, worker) : cleared.WithProof(draft, WorkerId));
             }
         }
 

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -8,79 +9,105 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Proves that a replica is complete, which means that it holds all vectors of its shard. Proof is needed because many
-/// workers write snapshots that contain no vectors. Once a Raft group has compacted its log, a new member receives a
-/// snapshot instead of the log. The new replica may then be empty, although it reports the right index and can become
-/// leader.
+/// The facts that prove that a replica holds all vectors of its shard. Proof is needed because many workers write
+/// snapshots without vectors. Once a Raft group has compacted its log, a new member receives a snapshot instead of the
+/// log. It may then be empty, although it reports the right index and can become leader.
 /// </summary>
 /// <remarks>
-/// The initial members of a shard are complete, unless they start after the shard has begun to serve
-/// (see <see cref="CopyEvidence"/>). Any other member is complete once one of the following is true:
+/// An initial member is proven from the start. Any other replica is proven by one of these facts:
 /// <list type="bullet">
-/// <item>It holds as many vectors as the initial members.</item>
-/// <item>It has received the whole log.</item>
-/// <item>
-/// It has received a snapshot, and both workers (sender and receiver) have the capability
-/// <see cref="WorkerCapability.FullSnapshots"/>.
-/// </item>
-/// <item>An operator has confirmed that it is complete.</item>
+/// <item>It was filled by proven leaders, and they and its worker have <see cref="WorkerCapability.FullSnapshots"/>.</item>
+/// <item>It holds as many vectors as a proven replica at the same log index.</item>
+/// <item>Its shard was still unwritten after it had joined.</item>
+/// <item>An operator has confirmed it.</item>
 /// </list>
-/// <see cref="CopyHealth"/> represents the result.
+/// A replica loses its proof if the shard is written while it is away. <see cref="CopyGuess"/> has the weaker evidence
+/// that is good enough for routes.
 /// </remarks>
-public static class CopyProof
+internal static class CopyProof
 {
-    /// <summary>
-    /// The log index at which workers start to compact a group's log. Until then, a new member receives the whole log.
-    /// </summary>
-    public const ulong CompactionStartIndex = 100;
-
-    /// <summary>The maximum number of entries that a member can miss and still catch up from the log.</summary>
-    internal const ulong MaxMissedEntries = 50;
-
-    /// <summary>Whether replicas have to be proven complete at all.</summary>
-    internal static bool IsRequired(IPlacementState state) =>
+    /// <summary>Whether replicas have to be proven at all.</summary>
+    public static bool IsRequired(IPlacementState state) =>
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
 
-    /// <summary>
-    /// The replica that search-only workers copy from. This is the leader, unless the leader is not proven complete and
-    /// another replica is. The result must depend only on the shard and the feature level, because assignment lists are
-    /// cached.
-    /// </summary>
-    internal static ulong FindCopySource(IPlacementState state, Shard shard)
+    /// <summary>Records what is known about a replica that has caught up. Returns the updated shard.</summary>
+    public static Shard Evaluate(in Replica replica)
     {
-        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || CanBeSource(shard.LeaderId))
+        var (state, shard) = (replica.State, replica.Shard);
+        if (!IsRequired(state) || replica.HasProof || replica.Worker is null)
         {
-            return shard.LeaderId;
+            return shard;
         }
 
-        foreach (var id in shard.Replicas)
-        {
-            if (CanBeSource(id))
-            {
-                return id;
-            }
-        }
-
-        return shard.LeaderId;
-
-        bool CanBeSource(ulong id) => state.GetReplica(shard, id) is { IsRecordedAsComplete: true, IsMarked: false };
+        return state.FeatureLevel >= FeatureLevels.ProvenRemovals && (WasSentAllVectors(replica) || HasEqualVectorCount(replica))
+            ? shard.WithProof(state, replica.WorkerId) with { CopyFailedUnixMs = null }
+            : !replica.IsRecordedAsComplete && CopyGuess.IsProbablyComplete(replica)
+            ? shard.WithGuess(state, replica.WorkerId, isComplete: true) with { CopyFailedUnixMs = null }
+            : shard;
     }
 
     /// <summary>
-    /// Marks a replica as complete if it has caught up and there is proof that it holds all vectors. Returns the
-    /// updated shard.
+    /// Proves the replicas that have joined a shard, if the witness has just reported that it is still unwritten.
+    /// Returns the updated shard.
     /// </summary>
-    internal static Shard MarkCompleteIfProven(IPlacementState state, Shard shard, ulong workerId) =>
-        IsRequired(state) && !state.GetReplica(shard, workerId).IsRecordedAsComplete && HasProofOfCompleteness(state, shard, workerId)
-            ? shard.WithCopyCompleteness(workerId, isComplete: true) with { CopyFailedUnixMs = null }
-            : shard;
+    public static Shard ProveIfUnwritten(in Replica witness)
+    {
+        var (state, shard) = (witness.State, witness.Shard);
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !IsRequired(state) || AreAllProven(state, shard)
+            || !CanWitnessWrites(witness) || GetHighestAppliedIndex(state, shard) != 0)
+        {
+            return shard;
+        }
+
+        foreach (var replica in state.GetReplicas(witness.Shard))
+        {
+            // A replica that names a leader is in contact with its group.
+            var hasJoined = replica.LeaderView != 0 && !(replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding);
+            shard = hasJoined && replica is { HasProof: false, IsLive: true } ? shard.WithProof(state, replica.WorkerId) : shard;
+        }
+
+        return shard;
+    }
+
+    /// <summary>
+    /// Revokes a replica's proof if its shard was written while it was away. Elections compact the log too, and no
+    /// heartbeat shows them, so even one missed write may have been replaced by a snapshot. Returns the updated shard.
+    /// </summary>
+    /// <param name="before">The replica as its worker was before the heartbeat. The state already contains the heartbeat.</param>
+    public static Shard RevokeIfWritesWereMissed(in Replica before) =>
+        before.State.FeatureLevel >= FeatureLevels.ProvenRemovals
+        && WasAway(before)
+        && before is { HasProof: true, Shard.Retiring: false }
+        && GetHighestAppliedIndex(before.State, before.Shard) > before.HighestAppliedIndex
+        && !ReceivesFullSnapshots(before, IsProvenSender)
+            ? before.Shard.WithGuess(before.State, before.WorkerId, isComplete: true)
+            : before.Shard;
 
     /// <summary>Whether the leader of a group sends all vectors to new members.</summary>
-    internal static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
-        state.GetReplica(shard, leaderId) is { Worker.HasFullSnapshots: true, WasComplete: true, IsMarked: false };
+    public static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
+        state.GetReplica(shard, leaderId) is { Worker.HasFullSnapshots: true, HasProof: true, IsDiskLost: false, IsMarked: false };
+
+    /// <summary>
+    /// Whether any snapshot that a replica may have received had all vectors. The sender is normally the leader. If the
+    /// replica is now the leader itself, any other replica may have been the sender.
+    /// </summary>
+    public static bool ReceivesFullSnapshots(in Replica receiver, Func<Replica, bool> hasAllVectors)
+    {
+        var leaderId = receiver.Shard.LeaderId;
+        foreach (var replica in receiver.State.GetReplicas(receiver.Shard))
+        {
+            var mayBeSender = replica.WorkerId != receiver.WorkerId && (replica.WorkerId == leaderId || receiver.WorkerId == leaderId);
+            if (replica.Worker is not { HasFullSnapshots: true } || (mayBeSender && (replica.IsMarked || !hasAllVectors(replica))))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>The highest applied index that a replica of a shard has reported; 0 when none has.</summary>
-    internal static ulong GetHighestAppliedIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
+    public static ulong GetHighestAppliedIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
     {
         ulong highest = 0;
         foreach (var replica in state.GetReplicas(shard))
@@ -91,103 +118,69 @@ public static class CopyProof
         return highest;
     }
 
-    /// <summary>
-    /// Whether a replica at the given applied index is so far behind that it may get a snapshot instead of log entries.
-    /// </summary>
-    internal static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong appliedIndex) =>
-        GetHighestAppliedIndex(state, shard, exceptId: workerId) is >= CompactionStartIndex and var highest && highest > appliedIndex + MaxMissedEntries;
+    /// <summary>Whether nothing was ever written to a shard: no replica reports progress, although one would know of it.</summary>
+    public static bool WasNeverWrittenTo(IPlacementState state, Shard shard) =>
+        GetHighestAppliedIndex(state, shard) == 0 && state.GetReplicas(shard).Any(replica => CanWitnessWrites(replica));
 
-    /// <summary>
-    /// Whether nothing was ever written to a shard: no replica reports progress, and an initial member has been running
-    /// since before the shard existed. Basic workers never report progress, so they prove nothing. Always false after a
-    /// restore or import.
-    /// </summary>
-    internal static bool WasNeverWrittenTo(IPlacementState state, Shard shard)
+    /// <summary>Whether a proven replica reports its number of vectors, which allows a comparison with a new replica.</summary>
+    public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>
+        state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
+
+    // A worker reports only the writes since its start, so the witness must be an initial member that has run since
+    // before the shard existed. Basic workers never report writes. After a restore or import, nobody can tell.
+    private static bool CanWitnessWrites(in Replica replica) =>
+        replica is { Shard.Epoch: < EpochBump.Increment, IsInitialMember: true, IsLive: true, Worker: { } worker }
+        && replica.Shard.Replicas.Contains(worker.Id)
+        && ReplicaIndexes.AreTracked(worker)
+        && worker.RegisteredUnixMs <= replica.State.FindCollection(replica.Shard.Collection)?.CreatedUnixMs
+        && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0);
+
+    private static bool AreAllProven(IPlacementState state, Shard shard)
     {
-        if (shard.Epoch >= EpochBump.Increment
-            || GetHighestAppliedIndex(state, shard) != 0
-            || state.FindCollection(shard.Collection) is not { } collection)
+        var provenIds = shard.GetProvenIds(state);
+        foreach (var id in shard.Replicas)
+        {
+            if (!provenIds.Contains(id))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // An initial member that is about to start for the first time was not away. CopyEvidence handles a late start.
+    private static bool WasAway(in Replica before) =>
+        before is { Worker.IsServing: false } or { HasJustRestarted: true } or { IsHung: true }
+        || (before.IsStopped && !(before.AppliedIndex == 0 && before.IsInitialMember && CopyEvidence.WasRegisteredBeforeShardCreation(before)))
+        || (before.LeaderView == 0 && before.AppliedIndex == before.State.GetReplica(before.Shard, before.WorkerId).AppliedIndex);
+
+    private static bool IsProvenSender(Replica replica) => replica.HasProof || WasSentAllVectors(replica);
+
+    // A move that began before the upgrade may rest on a guess, so a proven replica must exist too.
+    private static bool WasSentAllVectors(in Replica replica) =>
+        replica is { Worker.HasFullSnapshots: true, Shard.Move: { SentVectors: true } move }
+        && move.TargetId == replica.WorkerId
+        && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
+
+    // If no replica is proven, all must have the same count. Then none of them is better than the others.
+    private static bool HasEqualVectorCount(Replica replica)
+    {
+        if (replica is not { VectorCount: not null, HasJustRestarted: false })
         {
             return false;
         }
 
-        foreach (var id in shard.Replicas)
-        {
-            if (shard.BootstrapMembers.Contains(id)
-                && state.IsLive(shard, id)
-                && state.FindWorker(id) is { } worker
-                && ReplicaIndexes.AreTracked(worker)
-                && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(state, shard) == 0)
-                && worker.RegisteredUnixMs <= collection.CreatedUnixMs)
-            {
-                return true;
-            }
-        }
-
-        return false;
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        return replicas.Any(other => other.HasProof)
+            ? replicas.Any(other => other.IsProven && HaveEqualCounts(replica, other))
+            : replica.Shard.Replicas.Length > 1 && !replicas.Any(other => !HaveEqualCounts(replica, other), exceptId: replica.WorkerId);
     }
 
-    /// <summary>
-    /// Whether a complete replica reports its number of vectors, which allows a comparison with a new replica.
-    /// </summary>
-    internal static bool HasReferenceVectorCount(IPlacementState state, Shard shard)
-    {
-        foreach (var id in shard.Replicas)
-        {
-            if (state.IsComplete(shard, id) && state.FindWorker(id)!.CountVectors(shard.Id) is not null)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private static bool HasProofOfCompleteness(IPlacementState state, Shard shard, ulong workerId)
-    {
-        if (state.FindWorker(workerId) is not { } worker)
-        {
-            return false;
-        }
-
-        var appliedIndex = state.GetReplica(shard, worker).AppliedIndex;
-        return WasNeverWrittenTo(state, shard)
-            || (worker.HasFullSnapshots && shard.Move is { SentVectors: true, TargetId: var target } && target == workerId)
-            || ((appliedIndex == 0 || !MayNeedSnapshot(state, shard, workerId, appliedIndex))
-                && (appliedIndex is > 0 and < CompactionStartIndex || HasHighestVectorCount(state, shard, worker)));
-    }
-
-    // The vector count of an offline or hung replica is stale, so it proves nothing: a replica that started empty could
-    // reach that count through new writes alone.
-    private static bool IsLiveAndResponsive(IPlacementState state, Shard shard, ulong workerId) =>
-        state.GetReplica(shard, workerId) is { IsLive: true, IsHung: false };
-
-    // Compares the worker's vector count with the counts of the complete replicas. If no replica is complete, every
-    // replica must report a count, and the worker's count must be the highest.
-    private static bool HasHighestVectorCount(IPlacementState state, Shard shard, Worker worker)
-    {
-        if (worker.CountVectors(shard.Id) is not { } vectorCount)
-        {
-            return false;
-        }
-
-        var hasNoCompleteReplica = !state.GetReplicas(shard).Any(replica => replica.IsRecordedAsComplete);
-        var (comparedReplicas, replicasWithCount) = (0, 0);
-        foreach (var id in shard.Replicas)
-        {
-            if (id != worker.Id && (hasNoCompleteReplica || state.IsComplete(shard, id)))
-            {
-                var count = state.FindWorker(id)?.CountVectors(shard.Id);
-                if (count > vectorCount)
-                {
-                    return false;
-                }
-
-                comparedReplicas++;
-                replicasWithCount += count is not null && IsLiveAndResponsive(state, shard, id) ? 1 : 0;
-            }
-        }
-
-        return replicasWithCount > 0 && (replicasWithCount == comparedReplicas || !hasNoCompleteReplica);
-    }
+    // Counts from different moments prove nothing: a replica that started empty could reach an older count through new
+    // writes alone.
+    private static bool HaveEqualCounts(in Replica replica, in Replica other) =>
+        other is { IsLive: true, IsHung: false }
+        && other.VectorCount == replica.VectorCount
+        && (other.AppliedIndex == replica.AppliedIndex || other.AppliedIndex == 0 || replica.AppliedIndex == 0);
 }

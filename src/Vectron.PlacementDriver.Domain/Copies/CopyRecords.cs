@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -15,11 +17,30 @@ public static class CopyRecords
     /// <summary>The ids of the vectors that marked copies lacked.</summary>
     public static IEnumerable<string> GetMissingVectorIds(this Shard shard) => (shard.MissingVectors ?? []).Select(vector => vector.Id);
 
-    /// <summary>Returns the shard with the given worker's replica recorded as complete or incomplete.</summary>
-    internal static Shard WithCopyCompleteness(this Shard shard, ulong workerId, bool isComplete) => shard with
+    /// <summary>The workers whose copies are recorded as proven. Below feature level 4, a guess counts as proof.</summary>
+    internal static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state) => shard switch
     {
-        CompleteCopies = SetMember(shard, shard.CompleteCopies ?? shard.BootstrapMembers, workerId, isComplete),
+        { ProvenCopies: { } provenIds } => provenIds,
+        { CompleteCopies: null } => shard.BootstrapMembers,
+        { CompleteCopies: { } completeIds } when state.FeatureLevel < FeatureLevels.ProvenRemovals => completeIds,
+
+        // The list is from before the upgrade, so a short log may have proven any replica that joined later. After an
+        // import, even the initial members may have joined later. An import looks like a restore here.
+        { Epoch: >= EpochBump.Increment } => [],
+        { CompleteCopies: { } completeIds } => completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id)),
     };
+
+    /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
+    internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) =>
+        shard.WithStatus(state, workerId, isComplete: true, isProven: true).WithoutNewcomer(workerId);
+
+    /// <summary>Returns the shard with a replica recorded as not proven, and as probably complete or not.</summary>
+    internal static Shard WithGuess(this Shard shard, IPlacementState state, ulong workerId, bool isComplete) =>
+        shard.WithStatus(state, workerId, isComplete, isProven: false);
+
+    /// <summary>Returns the shard with a replica that is about to be added recorded as a newcomer.</summary>
+    internal static Shard WithNewcomer(this Shard shard, IPlacementState state, ulong workerId) =>
+        state.FeatureLevel < FeatureLevels.ProvenRemovals ? shard : shard with { Newcomers = (shard.Newcomers ?? []).Add(workerId).Sort() };
 
     /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
     internal static Shard WithMark(this Shard shard, ulong workerId, bool isMarked, string? missingVectorId = null)
@@ -40,10 +61,21 @@ public static class CopyRecords
     };
 
     /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
-    internal static Shard WithoutCopy(this Shard shard, ulong workerId) => shard.WithMark(workerId, isMarked: false).WithPoorIndex(workerId, isPoor: false) with
+    internal static Shard WithoutCopy(this Shard shard, ulong workerId) =>
+        shard.WithMark(workerId, isMarked: false).WithPoorIndex(workerId, isPoor: false).WithoutNewcomer(workerId) with
+        {
+            CompleteCopies = shard.CompleteCopies?.Remove(workerId),
+            ProvenCopies = shard.ProvenCopies?.Remove(workerId),
+        };
+
+    private static Shard WithStatus(this Shard shard, IPlacementState state, ulong workerId, bool isComplete, bool isProven) => shard with
     {
-        CompleteCopies = shard.CompleteCopies?.Remove(workerId),
+        CompleteCopies = SetMember(shard, shard.CompleteCopies ?? shard.BootstrapMembers, workerId, isComplete),
+        ProvenCopies = state.FeatureLevel < FeatureLevels.ProvenRemovals ? null : SetMember(shard, shard.GetProvenIds(state), workerId, isProven),
     };
+
+    private static Shard WithoutNewcomer(this Shard shard, ulong workerId) =>
+        shard with { Newcomers = shard.Newcomers?.Remove(workerId) is { IsEmpty: false } otherIds ? otherIds : null };
 
     private static ImmutableArray<ulong> SetMember(Shard shard, ImmutableArray<ulong> ids, ulong workerId, bool isMember) =>
         [.. shard.Replicas.Where(id => id == workerId ? isMember : ids.Contains(id)).Order()];

@@ -27,7 +27,7 @@ public static class WorkerCopies
     /// setting. The result is false for a few seconds after the worker restarts.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker) =>
-        state.GetReplica(shard, worker) is { WasComplete: true, HasJustRestarted: false, IsMarked: false };
+        state.GetReplica(shard, worker) is { HasProof: true, IsDiskLost: false, HasJustRestarted: false, IsMarked: false };
 
     /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>
     public static string? FindObstacleToComparison(in Replica replica) => replica switch

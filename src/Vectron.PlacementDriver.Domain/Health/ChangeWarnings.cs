@@ -77,7 +77,7 @@ public static class ChangeWarnings
         }
 
         yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
-            + InvariantText.Of($"To make the worker eligible for all shards again, give it a new id: drain it, empty its data directory and run 'vectron-pd worker disk-lost {workerId}'.");
+            + "To make the worker eligible for all shards again, give it a new id: drain it, and then follow the advice of 'vectron-pd doctor'.";
         if (formerShards.Where(shard => !context.GetMatchingWorkers(shard).HasSpareWorker(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
             yield return Wording.ToSentence($"{Wording.FormatShards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.ConsequenceMessage}");

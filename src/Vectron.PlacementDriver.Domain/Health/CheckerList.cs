@@ -41,6 +41,7 @@ internal static class CheckerList
         new DrainedWorkerChecker(),
         new BasicWorkerChecker(),
         new UnverifiedCopyChecker(),
+        new UnprovenCopyChecker(),
         new EmptySnapshotChecker(),
         new ScrubDueChecker(),
         new SearchOnlyChecker(),

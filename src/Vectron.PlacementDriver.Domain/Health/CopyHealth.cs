@@ -1,11 +1,11 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Whether a replica holds all vectors of its shard. <see cref="Copies.CopyProof"/> defines what counts as proof.
+/// Whether a replica holds all vectors of its shard. Removals also need <see cref="Replica.IsProven"/>.
 /// </summary>
 public enum CopyHealth
 {
-    /// <summary>The copy is proven to hold all vectors, or the cluster requires no proof.</summary>
+    /// <summary>The copy probably holds all vectors, or the cluster trusts its replicas.</summary>
     Complete,
 
     /// <summary>
@@ -14,7 +14,7 @@ public enum CopyHealth
     Restarted,
 
     /// <summary>
-    /// The copy is not yet proven complete. It may have been built from a Raft snapshot that contained no vectors.
+    /// The copy may have been built from a Raft snapshot that contained no vectors.
     /// </summary>
     Unverified,
 

@@ -10,6 +10,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     private readonly List<(CollectionPlacement Rules, MatchingWorkers Workers)> workersByRules = [];
     private (string Collection, MatchingWorkers Workers) lastLookup = ("", null!);
     private SortedDictionary<ulong, int>? recentRemovalsByWorker;
+    private SortedDictionary<ulong, ulong>? unprovenShardByMember;
     private bool? hasPlacementRules;
     private int? healthyStorageWorkerCount;
 
@@ -56,6 +57,27 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
         workersByRules.Add((rules, new MatchingWorkers(placement, rules)));
         return workersByRules[^1].Workers;
+    }
+
+    /// <summary>
+    /// Finds a shard without any proven replica of which the worker is or was a member; 0 for none. The worker's disk
+    /// may then hold the last copy, even if the shard has left it or the disk was declared lost.
+    /// </summary>
+    public ulong FindShardThatMayNeedDisk(ulong workerId)
+    {
+        if (unprovenShardByMember is null)
+        {
+            unprovenShardByMember = [];
+            foreach (var shard in Shards.Where(shard => shard.Bootstrapped && !snapshot.GetReplicas(shard).Any(replica => replica.IsProven)))
+            {
+                foreach (var id in shard.Replicas.Concat(shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId)))
+                {
+                    unprovenShardByMember.TryAdd(id, shard.Id);
+                }
+            }
+        }
+
+        return unprovenShardByMember.GetValueOrDefault(workerId);
     }
 
     /// <summary>

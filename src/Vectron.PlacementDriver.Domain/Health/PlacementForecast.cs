@@ -41,7 +41,7 @@ internal static class PlacementForecast
         foreach (var (id, sourceId, targetId) in moves)
         {
             var bytes = ReplicaSize.Of(snapshot, shards[id]).ReportedBytes;
-            var shard = shards[id] = SimulateCompletion(shards[id], sourceId, targetId);
+            var shard = shards[id] = SimulateCompletion(shards[id], sourceId, targetId).WithProof(snapshot, targetId);
             _ = shard.Replicas.Length == shard.ReplicationFactor ? misreplicated.Remove(id) : misreplicated.Add(id);
             foreach (var worker in new[] { sourceId, targetId }.Select(workerId => workers.GetValueOrDefault(workerId)).OfType<Worker>())
             {
@@ -74,7 +74,7 @@ internal static class PlacementForecast
     {
         var replicas = shard.Replicas.Remove(sourceId);
         replicas = targetId == 0 || replicas.Contains(targetId) ? replicas : replicas.Add(targetId);
-        var moved = shard with
+        return shard with
         {
             Replicas = replicas,
             LeaderId = shard.LeaderId == sourceId ? replicas.FirstOrDefault() : shard.LeaderId,
@@ -82,6 +82,5 @@ internal static class PlacementForecast
             Move = null,
             FormerHosts = sourceId == 0 ? shard.FormerHosts : shard.FormerHosts.Add(new FormerHost(sourceId, "", WasMember: true, UnixMs: 0)),
         };
-        return moved.WithCopyCompleteness(targetId, isComplete: true);
     }
 }

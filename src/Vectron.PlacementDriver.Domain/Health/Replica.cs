@@ -91,6 +91,12 @@ public readonly struct Replica
     /// <summary>Whether the replica probably holds all vectors. This is good enough for routes.</summary>
     public bool IsComplete => Copy == CopyHealth.Complete;
 
+    /// <summary>Whether a fact shows that the replica holds all vectors. Removals rely only on such replicas.</summary>
+    public bool IsProven => IsComplete && (HasProof || !CopyProof.IsRequired(State));
+
+    /// <summary>Whether a move added the replica, and it was never proven.</summary>
+    public bool IsNewcomer => Shard.Newcomers?.Contains(WorkerId) == true;
+
     /// <summary>Whether the worker's disk is lost or replaced.</summary>
     public bool IsDiskLost => Worker is not { IsRetired: false };
 
@@ -108,6 +114,9 @@ public readonly struct Replica
 
     /// <summary>Like <see cref="WasComplete"/>, but also regardless of a lost disk.</summary>
     internal bool IsRecordedAsComplete => (Shard.CompleteCopies ?? Shard.BootstrapMembers).Contains(WorkerId);
+
+    /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
+    internal bool HasProof => Shard.GetProvenIds(State).Contains(WorkerId);
 
     /// <summary>When a silent or stopped replica will count as dead if nothing changes, by the cluster clock.</summary>
     internal long DeathDeadlineUnixMs => Math.Max(

@@ -12,10 +12,11 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="UsableCount">Replicas that count towards the replication factor.</param>
 /// <param name="CompleteCount">Live replicas that are not suspected of lacking vectors.</param>
 /// <param name="UnverifiedCount">
-/// Replicas that may have received an empty snapshot and are not yet proven complete.
+/// Replicas that may have received an empty snapshot.
 /// </param>
+/// <param name="UnprovenCount">Replicas that are probably complete, but not proven.</param>
 /// <param name="HasLeader">Whether the shard's leader is serving.</param>
-public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, bool HasLeader)
+public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, int UnprovenCount, bool HasLeader)
 {
     /// <summary>The health of the shard.</summary>
     public ShardHealth Health => LiveCount == 0 ? ShardHealth.None
@@ -29,7 +30,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)
     {
-        var (live, usable, complete, unverified) = (0, 0, 0, 0);
+        var (live, usable, complete, unverified, unproven) = (0, 0, 0, 0, 0);
         foreach (var replica in state.GetReplicas(shard))
         {
             if (replica.WorkerId == FindPendingMember(shard))
@@ -42,9 +43,10 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
             usable += replicaHealth.Allows(Permission.Redundancy) && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             complete += replicaHealth.Allows(Permission.Vote) && replicaHealth != ReplicaHealth.CatchingUp && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             unverified += copyHealth == CopyHealth.Unverified ? 1 : 0;
+            unproven += copyHealth == CopyHealth.Complete && !replica.IsProven ? 1 : 0;
         }
 
-        return new ShardTally(shard, live, usable, complete, unverified, state.FindWorker(shard.LeaderId) is { IsServing: true });
+        return new ShardTally(shard, live, usable, complete, unverified, unproven, state.FindWorker(shard.LeaderId) is { IsServing: true });
     }
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>

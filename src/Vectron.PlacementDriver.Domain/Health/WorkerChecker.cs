@@ -39,4 +39,9 @@ internal abstract class WorkerChecker : Checker
 
     /// <summary>Formats a worker's id and address for a finding.</summary>
     protected static string DescribeWorker(Worker worker) => InvariantText.Of($"worker {worker.Id} at {worker.RaftAddress}");
+
+    /// <summary>Advises to keep a worker's disk if it may hold a shard's last copy; otherwise null.</summary>
+    protected static string? AdviseToKeepDisk(HealthContext context, Worker worker) => context.FindShardThatMayNeedDisk(worker.Id) is var shardId and not 0
+        ? InvariantText.Of($"keep whatever is left of its data directory: no replica of shard {shardId} is proven to hold all vectors, so this may be the last copy. See docs/vectron-workers.md")
+        : null;
 }

@@ -136,6 +136,6 @@ internal enum MessageCode
     DeciderHasSpace, DeciderSpacePromised, DeciderNoSpace, DeciderAvoidedAfterFailedStart,
 
     // The remaining codes were added at feature level 4. Add new codes at the end.
-    MembersNotHeardSinceMove,
+    MembersNotHeardSinceMove, TooFewProvenCopies,
     PoorIndexFound, IndexGoodAgain, ConfirmedIndexPoor,
 }

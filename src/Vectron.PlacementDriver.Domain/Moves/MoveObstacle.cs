@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
@@ -125,9 +126,9 @@ public static class MoveObstacle
             return MessageCode.NoLiveMajority.With(replicas.Length, liveCount);
         }
 
-        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle)
+        if ((CopyRule.FindObstacleToLeaving(state, shard, move) ?? FindStaleMajorityObstacle(state, shard, move)) is { } obstacle)
         {
-            return copyObstacle;
+            return obstacle;
         }
 
         if (!isSourceLive)
@@ -139,6 +140,19 @@ public static class MoveObstacle
         return otherLiveCount < requiredLiveCount
             ? MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount)
             : FindRecentRestartObstacle(state, shard, move) ?? FindLeaderObstacle(state, shard);
+    }
+
+    // A member counts as live for half a minute after its death, and a silent source may still vote. So a replica is
+    // removed only after a majority of the remaining members has reported since the removal became due.
+    private static CodedMessage? FindStaleMajorityObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var remainingCount = shard.Replicas.Length - 1;
+        var heardCount = state.GetReplicas(shard).Count(
+            replica => replica.IsLive && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs && move.GetEvidence(replica.WorkerId).RunningSinceUnixMs != 0,
+            exceptId: move.SourceId);
+        return heardCount > remainingCount / 2 || state.FeatureLevel < FeatureLevels.ProvenRemovals
+            ? null
+            : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
     }
 
     // Before a membership change, also check the time of the worker's last heartbeat. The Healthy flag can be outdated,

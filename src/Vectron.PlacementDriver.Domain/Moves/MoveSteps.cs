@@ -46,7 +46,7 @@ internal static class MoveSteps
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
-    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, ShardLeadership.AddView(shard) with
+    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, ShardLeadership.AddView(shard).WithNewcomer(draft, shard.Move!.TargetId) with
     {
         Move = draft.FeatureLevel < FeatureLevels.CompleteCopies
             ? shard.Move
@@ -72,7 +72,7 @@ internal static class MoveSteps
     public static void CompleteCatchUp(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        shard = CopyProof.MarkCompleteIfProven(draft, shard, move.TargetId);
+        shard = CopyProof.Evaluate(draft.GetReplica(shard, move.TargetId));
         if (move.SourceId != 0 && shard.Replicas.Contains(move.SourceId))
         {
             EnterPhase(draft, shard, MovePhase.RemovalDue);

@@ -143,10 +143,8 @@ public static class MoveTimeouts
             }
         }
 
-        // Do not roll back a new replica that was complete before its worker restarted. It will be checked again soon,
-        // and a removed member cannot rejoin.
         return nowUnixMs >= move.DeadlineUnixMs
-            && !state.GetReplica(shard, move.TargetId).WasComplete
+            && !CopyRule.MayYetBeProven(state.GetReplica(shard, move.TargetId))
             && CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle
             ? new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, copyObstacle)
             : RetryIfOverdue(move, nowUnixMs);

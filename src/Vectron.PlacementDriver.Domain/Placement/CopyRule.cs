@@ -1,117 +1,110 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Decides which replicas may be removed. A replica that might be complete is never replaced by one that might be
-/// empty. <see cref="CopyProof"/> explains why a new replica can be empty.
+/// Asks <see cref="RemovalTable"/> when a move is planned, and again just before it removes its source. This class only
+/// works out what is known about the replacement at that time.
 /// </summary>
 internal static class CopyRule
 {
-    // While a shard's log index is below this value, a new replica can still read the whole log. The value is lower
-    // than the compaction threshold, because the log keeps growing between the removal of a silent replica and the
-    // addition of its replacement.
-    private const ulong SafeReplacementIndex = 50;
-
-    /// <summary>Whether a new replica might lack vectors, or might never be proven complete.</summary>
+    /// <summary>Whether a new replica might lack vectors, or might never be proven.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
     /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
-    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
-        MayGetEmptySnapshot(state, shard, target, CopyProof.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
+    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) => IsLegacy(state)
+        ? Level3CopyRule.NewReplicaMayBeEmpty(state, shard, target)
+        : CopyProof.IsRequired(state)
+            && !WillGetAllVectors(state, shard, target)
+            && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
 
-    // Whether a new replica might get a snapshot without vectors. Reported vector counts are ignored, because they can
-    // only be compared after the new replica exists.
-    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactionIndex) =>
-        CopyProof.IsRequired(state)
-        && !(CopyProof.GetHighestAppliedIndex(state, shard) is var highestIndex && highestIndex > 0 && highestIndex < compactionIndex)
-        && !CopyProof.WasNeverWrittenTo(state, shard)
-        && !(CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && target?.HasFullSnapshots != false);
-
-    /// <summary>Whether a replica may be replaced by one on another worker.</summary>
+    /// <summary>Whether a move may start to replace or remove a replica.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
     /// <param name="kind">The reason for the move.</param>
     /// <param name="sourceId">The worker that would lose its replica.</param>
-    /// <param name="target">The worker that would get a replica; null for none.</param>
-    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
-        sourceId == 0 || (CopyMarks.CanRemoveReplica(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target));
+    /// <param name="target">The worker that would get a replica; null for none, or if none is chosen yet.</param>
+    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
+    {
+        if (IsLegacy(state))
+        {
+            return Level3CopyRule.MayReplace(state, shard, kind, sourceId, target);
+        }
+
+        // A live source stays until its replacement is proven, so it is enough that a proof is possible.
+        var source = state.GetReplica(shard, sourceId);
+        var replacement = !source.IsLive ? ForecastReplacement(state, shard, target)
+            : kind == MoveKind.Trim || NewReplicaMayBeEmpty(state, shard, target) ? Replacement.None
+            : Replacement.Proven;
+        return sourceId == 0 || RemovalTable.Decide(source, replacement).AllowsRemoval();
+    }
 
     /// <summary>Explains why <see cref="MayReplace"/> does not allow a replica to be replaced.</summary>
     public static CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId) =>
-        CopyMarks.FindObstacleToRemoval(state, shard, workerId) ?? MessageCode.CopyUnproven.With(shard.Id);
+        FindMarkObstacle(state, shard, workerId)
+        ?? (!IsLegacy(state) && shard.Replicas.Length > shard.ReplicationFactor && shard.Move is null or { TargetId: 0 }
+            ? MessageCode.TooFewProvenCopies.With(shard.Id, workerId, RemovalTable.CountProvenOthers(state.GetReplica(shard, workerId)), shard.ReplicationFactor)
+            : MessageCode.CopyUnproven.With(shard.Id));
 
-    /// <summary>
-    /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
-    /// </summary>
-    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) =>
-        !CopyMarks.CanRemoveReplica(state, shard, workerId) || (!IsSafeToRemove(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex));
+    /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
+    public static CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId) =>
+        (IsLegacy(state)
+            ? !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId)
+            : RemovalTable.Decide(state.GetReplica(shard, workerId), Replacement.None) == RemovalVerdict.KeptForMark)
+        ? MessageCode.ShardHasMarkedReplica.With(CopyMarks.FindMarkedReplica(shard), shard.Id)
+        : null;
+
+    /// <summary>Whether a replica would be kept if its worker went silent, because its replacement might be empty.</summary>
+    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) => IsLegacy(state)
+        ? Level3CopyRule.IsKeptWhileSilent(state, shard, workerId)
+        : !RemovalTable.Decide(state.GetReplica(shard, workerId), ForecastReplacement(state, shard, target: null)).AllowsRemoval();
 
     /// <summary>Finds the reason why the source of a move must not leave the shard yet; null if it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (!move.IsRollBack && CopyMarks.FindObstacleToRemoval(state, shard, move.SourceId) is { } obstacle)
+        if (IsLegacy(state))
         {
-            return obstacle;
+            return Level3CopyRule.FindObstacleToLeaving(state, shard, move);
         }
 
-        if (IsOnlyCompleteCopy(state, shard, move.SourceId))
+        var (source, target) = (state.GetReplica(shard, move.SourceId), state.GetReplica(shard, move.TargetId));
+        var hasTargetJoined = shard.Replicas.Contains(move.TargetId);
+        var replacement = hasTargetJoined && target is { IsProven: true, IsLive: true } ? Replacement.Proven
+            : source.IsLive ? Replacement.None
+            : ForecastReplacement(state, shard, target.Worker);
+        return RemovalTable.Decide(source, replacement) switch
         {
-            return move.TargetId != 0 ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id) : MessageCode.CopyUnproven.With(shard.Id);
-        }
-
-        if (!CopyProof.IsRequired(state) || move.IsRollBack || IsSafeToRemove(state, shard, move.SourceId)
-            || (shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId)))
-        {
-            return null;
-        }
-
-        return state.IsLive(shard, move.SourceId) && move.TargetId != 0
-            ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
-            : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), SafeReplacementIndex) ? MessageCode.CopyUnproven.With(shard.Id) : null;
+            var verdict when verdict.AllowsRemoval() => null,
+            RemovalVerdict.KeptAsUnproven when hasTargetJoined => MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id),
+            _ => ExplainWhyKept(state, shard, move.SourceId),
+        };
     }
 
     /// <summary>
-    /// Whether the move's new replica caught up but could not be proven complete. Called when the move is rolled back.
+    /// Whether a move should keep waiting for its new replica instead of being rolled back, because heartbeats may yet
+    /// prove the replica. A removed member cannot rejoin.
+    /// </summary>
+    public static bool MayYetBeProven(in Replica target) => target.WasComplete && (target.HasProof || target.VectorCount is not null);
+
+    /// <summary>
+    /// Whether the move's new replica caught up but seems to lack vectors. Called when the move is rolled back.
     /// </summary>
     public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
         CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !state.GetReplica(shard, move.TargetId).IsRecordedAsComplete;
 
-    private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
-        (kind is MoveKind.Repair or MoveKind.Trim && IsSafeToRemove(state, shard, sourceId))
-        || (!(kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
-            && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex)));
+    private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 
-    // A replica can be removed in three cases: (1) its disk is lost; (2) it was never proven complete, and another
-    // replica is complete; (3) enough complete replicas remain. Case 2 does not apply to an initial member that is
-    // offline. An initial member that starts late no longer counts as complete, but it might still have received the
-    // whole log.
-    private static bool IsSafeToRemove(IPlacementState state, Shard shard, ulong workerId)
-    {
-        var otherCompleteCount = 0;
-        foreach (var id in shard.Replicas)
-        {
-            otherCompleteCount += id != workerId && state.IsComplete(shard, id) ? 1 : 0;
-        }
+    private static Replacement ForecastReplacement(IPlacementState state, Shard shard, Worker? target) =>
+        WillGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
 
-        return state.FindWorker(workerId) is not { IsRetired: false }
-            || (otherCompleteCount > 0 && !state.GetReplica(shard, workerId).WasComplete && !IsOfflineInitialMember(state, shard, workerId))
-            || otherCompleteCount >= shard.ReplicationFactor;
-    }
-
-    // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new
-    // replica must copy from it.
-    private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
-        && state.GetReplica(shard, workerId).WasComplete
-        && !state.GetReplicas(shard).Any(other => other.WasComplete, exceptId: workerId)
-        && !(CopyProof.GetHighestAppliedIndex(state, shard) is > 0 and < CopyProof.CompactionStartIndex)
-        && !CopyProof.WasNeverWrittenTo(state, shard);
-
-    private static bool IsOfflineInitialMember(IPlacementState state, Shard shard, ulong workerId) =>
-        shard.BootstrapMembers.Contains(workerId) && !state.IsLive(shard, workerId);
+    // Vector counts do not help here, because they can be compared only after the new replica exists.
+    private static bool WillGetAllVectors(IPlacementState state, Shard shard, Worker? target) =>
+        (CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && target?.HasFullSnapshots != false) || CopyProof.WasNeverWrittenTo(state, shard);
 }

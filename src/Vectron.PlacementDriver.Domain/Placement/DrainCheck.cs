@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -33,7 +32,7 @@ internal static class DrainCheck
         // Use CannotDrainCopies if a target was rejected because a new replica there might not get the shard's data.
         return firstStuckShard is null
             ? null
-            : (BasicWorkers.FindObstacle(draft, firstStuckShard) ?? CopyMarks.FindObstacleToRemoval(draft, firstStuckShard, worker.Id)) is { } obstacle
+            : (BasicWorkers.FindObstacle(draft, firstStuckShard) ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id)) is { } obstacle
             ? MessageCode.CannotDrainBecause.With(worker.Id, obstacle)
             : otherWorkers.Workers.Any(otherWorker => DeciderChain.FindObjectingDecider(CreateRequest(context, firstStuckShard, otherWorker, worker)) is CopyDecider)
             ? MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id)

@@ -82,9 +82,9 @@ public static class ReshapeRule
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.FullSnapshots);
             }
 
-            // Every replica of the old shard must be complete, because the new shards may copy from any of them. The
+            // Every replica of the old shard must be proven, because the new shards may copy from any of them. The
             // old shard is deleted afterwards, so any vectors that were not copied would be lost.
-            if (!state.IsComplete(origin, id))
+            if (!state.GetReplica(origin, id).IsProven)
             {
                 return MessageCode.ReplicaMightLackVectors.With(id, origin.Id);
             }

@@ -149,6 +149,7 @@ public sealed record ImportCluster(
                 BootstrapMembers = imported.Replicas,
                 Bootstrapped = true,
                 CompleteCopies = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindCompleteCopies(imported) : null,
+                ProvenCopies = draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? FindCompleteCopies(imported) : null,
                 LeaderId = imported.LeaderId,
                 PlacementReason = reason,
             };

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Validation;
 
@@ -30,7 +31,13 @@ public sealed record RaiseFeatureLevel(int Level) : Command
                 SearchCopies.HandleUpgrade(draft);
             }
 
+            var previousLevel = draft.FeatureLevel;
             draft.RaiseFeatureLevel(Level);
+            if (previousLevel < FeatureLevels.ProvenRemovals && Level >= FeatureLevels.ProvenRemovals)
+            {
+                Level3Copies.KeepProofsByFullSnapshots(draft);
+            }
+
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }
 

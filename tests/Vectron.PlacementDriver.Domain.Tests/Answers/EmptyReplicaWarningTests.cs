@@ -53,7 +53,7 @@ public sealed class EmptyReplicaWarningTests
         forecast.UnrepairableShards.Should().BeEmpty();
         forecast.Sentences.TakeLast(2).Should().Equal(
             "Shard 1 would never be repaired, because new replicas might be empty; run 'vectron-pd doctor' for details.",
-            "The selected workers may stop. To remove them for good, drain them first.");
+            "The selected workers may stop. Keep their disks: they cannot be drained, because new replicas might be empty.");
     }
 
     [Fact]

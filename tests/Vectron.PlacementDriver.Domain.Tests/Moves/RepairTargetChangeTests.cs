@@ -70,6 +70,7 @@ public sealed class RepairTargetChangeTests
     private static TestCluster CreateClusterWithRemovalInProgress()
     {
         var cluster = CreateClusterAwaitingRemoval();
+        MoveScenario.SendHeartbeat(cluster, 3, epoch: 1);
         MoveScenario.SendHeartbeat(cluster, 2, epoch: 1);
         cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.Removing);
         return cluster;

@@ -42,9 +42,9 @@ public sealed class CopyRuleTests
 
     [Theory]
     [InlineData(0, true)]
-    [InlineData(99, true)]
+    [InlineData(1, false)]
     [InlineData(100, false)]
-    public void DrainWorker_IsAcceptedOnlyBeforeTheLogIsCompacted(ulong index, bool isAccepted)
+    public void DrainWorker_IsAcceptedOnlyBeforeTheFirstWrite(ulong index, bool isAccepted)
     {
         var newCluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1 });
         newCluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
@@ -70,7 +70,7 @@ public sealed class CopyRuleTests
 
         ReportAppliedIndex(index: 0);
 
-        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeFalse("the log indexes reported before the restart show that the log was compacted");
+        cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeFalse("the log indexes reported before the restart show that the shard was written");
     }
 
     [Fact]

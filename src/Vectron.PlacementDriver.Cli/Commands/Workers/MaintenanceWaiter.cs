@@ -74,9 +74,10 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     private static string? FindObstacle(CanStopResponse stopImpact) =>
-        !stopImpact.CanStop ? $"{stopImpact.ShardsLosingQuorum} shard(s) would lose their majority, such as shard {stopImpact.LosingQuorum[0]}"
+        stopImpact.ShardsLosingQuorum > 0 ? $"{stopImpact.ShardsLosingQuorum} shard(s) would lose their majority, such as shard {stopImpact.LosingQuorum[0]}"
         : stopImpact.ShardsLosingQuorumWithMaintenance > 0
             ? $"{stopImpact.ShardsLosingQuorumWithMaintenance} shard(s) would lose their majority, because another of their workers is in maintenance too"
         : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {stopImpact.ShardsRouted} shard(s) with no other complete, serving replica"
+        : !stopImpact.CanStop ? $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}"
         : null;
 }

@@ -12,6 +12,6 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is drained and holds no replicas",
-            InvariantText.Of($"stop it and run 'vectron-pd worker remove {worker.Id}'. If you want to reuse the worker instead, stop it, empty its data directory, run 'vectron-pd worker disk-lost {worker.Id}', and start it"))
+            AdviseToKeepDisk(context, worker) ?? InvariantText.Of($"stop it and run 'vectron-pd worker remove {worker.Id}'. If you want to reuse the worker instead, stop it, empty its data directory, run 'vectron-pd worker disk-lost {worker.Id}', and start it"))
         : null;
 }

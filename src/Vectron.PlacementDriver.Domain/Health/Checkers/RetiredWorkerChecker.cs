@@ -14,6 +14,6 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is retired, with {Wording.FormatCount(worker.Shards.Count, "replica")} still to replace",
-            "run 'vectron-pd moves' to follow the repair; if no other worker is eligible, stop this worker, empty its data directory and start it: it gets a new id and can take the replicas")
+            AdviseToKeepDisk(context, worker) ?? "run 'vectron-pd moves' to follow the repair; if no other worker is eligible, stop this worker, empty its data directory and start it: it gets a new id and can take the replicas")
         : null;
 }

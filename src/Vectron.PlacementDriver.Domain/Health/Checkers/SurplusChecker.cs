@@ -34,15 +34,17 @@ internal sealed class SurplusChecker : ShardChecker
         .Where(shard => shard.Replicas.Length > shard.ReplicationFactor)
         .OrderBy(shard => shard.Replicas.Length);
 
-    // Chooses the replica to remove. In order of preference: a replica that may be empty, a replica that must leave
-    // its worker anyway, the replica in the most crowded zone or rack, a follower, and the replica on the worker with
-    // the most replicas.
+    // Chooses the replica to remove. In order of preference: a replica that may be empty, one that is not proven,
+    // one that must leave its worker anyway, the replica in the most crowded zone or rack, a follower, and the replica
+    // on the worker with the most replicas.
     private static ulong ChooseReplicaToRemove(MovePlanning planning, Shard shard)
     {
         var snapshot = planning.Snapshot;
         var rules = snapshot.FindCollection(shard.Collection)?.Placement;
         return shard.Replicas.Select(id => snapshot.Workers[id]).MaxBy(worker => (
             snapshot.GetReplica(shard, worker).Copy.Allows(Permission.Remove),
+            snapshot.GetReplica(shard, worker).IsNewcomer,
+            !snapshot.GetReplica(shard, worker).IsProven,
             worker.IsDraining,
             rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),

@@ -91,7 +91,7 @@ public static class SteadyHeartbeat
         foreach (var replica in state.GetReplicas(shard))
         {
             if (replica is { Worker: null } or { HasJustRestarted: true }
-                || !(state.Settings.TrustsReplicas || (replica.IsRecordedAsComplete && !CopyEvidence.MayBeCutOff(replica))))
+                || !(state.Settings.TrustsReplicas || (!NeedsFreshReports(replica) && !CopyEvidence.MayBeCutOff(replica))))
             {
                 return false;
             }
@@ -99,4 +99,7 @@ public static class SteadyHeartbeat
 
         return true;
     }
+
+    // Vector counts can prove a replica, but only if the stored counts of the others are current.
+    private static bool NeedsFreshReports(in Replica replica) => !replica.HasProof && (!replica.IsRecordedAsComplete || replica.VectorCount is not null);
 }

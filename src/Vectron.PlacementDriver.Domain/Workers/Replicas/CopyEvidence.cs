@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -9,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 /// <summary>
-/// Uses heartbeats to decide whether a worker's replicas still count as complete. See <see cref="CopyRule"/>.
+/// Applies <see cref="CopyProof"/> and <see cref="CopyGuess"/> to a worker's replicas when its heartbeat arrives.
 /// </summary>
 internal static class CopyEvidence
 {
@@ -52,6 +51,14 @@ internal static class CopyEvidence
             return;
         }
 
+        foreach (var id in worker.Shards)
+        {
+            if (draft.FindShard(id) is { } shard)
+            {
+                Update(draft, shard, CopyProof.RevokeIfWritesWereMissed(draft.GetReplica(shard, before)));
+            }
+        }
+
         if (worker.EarlierIndexes is { } earlierIndexes && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
         {
             foreach (var (shardId, appliedIndex) in earlierIndexes)
@@ -82,7 +89,7 @@ internal static class CopyEvidence
         {
             if (draft.FindShard(id) is { } shard && shard.BootstrapMembers.Contains(workerId))
             {
-                EvaluateCopy(draft, shard, workerId);
+                EvaluateCopy(draft, Update(draft, shard, CopyProof.ProveIfUnwritten(draft.GetReplica(shard, worker))), workerId);
             }
         }
 
@@ -130,7 +137,14 @@ internal static class CopyEvidence
     public static bool MayBeCutOff(in Replica replica) =>
         replica is { Shard.Bootstrapped: true, LeaderView: 0, Worker: { Healthy: true } worker, IsRecordedAsComplete: true }
         && FindAppliedIndex(replica.State, worker, replica.Shard) is not null
-        && !ReceivesFullSnapshots(replica.State, replica.Shard, worker.Id);
+        && !ReceivesFullSnapshots(replica);
+
+    /// <summary>
+    /// Whether the worker has been running since before the shard existed. After a restore or import (recognized by
+    /// the raised shard epoch) this is unknown, so the result is false.
+    /// </summary>
+    public static bool WasRegisteredBeforeShardCreation(in Replica replica) =>
+        replica.Shard.Epoch < EpochBump.Increment && replica.Worker?.RegisteredUnixMs < replica.State.FindCollection(replica.Shard.Collection)?.CreatedUnixMs;
 
     // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
     // checking the hung replica for as long as it makes no progress.
@@ -179,7 +193,7 @@ internal static class CopyEvidence
     // index.
     private static ulong? FindAppliedIndex(IPlacementState state, Worker worker, Shard shard) =>
         ReplicaIndexes.Find(worker.Indexes, shard.Id) is var appliedIndex and > 0 ? appliedIndex
-        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && WasRegisteredBeforeShardCreation(state, worker, shard) ? 0
+        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && WasRegisteredBeforeShardCreation(state.GetReplica(shard, worker)) ? 0
         : null;
 
     // A restarted worker reports no index for a shard until the next write. Until then, keep the index from before the
@@ -189,7 +203,7 @@ internal static class CopyEvidence
         .. earlierIndexes.Where(index => index.Applied > 0
             && ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
             && draft.FindShard(index.ShardId) is { } shard
-            && !CopyProof.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
+            && !CopyGuess.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
             .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
     ];
 
@@ -197,13 +211,20 @@ internal static class CopyEvidence
     // and the leader that it copies from may change.
     private static void EvaluateCopy(PlacementDraft draft, Shard shard, ulong workerId)
     {
-        if (!shard.Retiring
-            && draft.GetReplica(shard, workerId) is { IsCatchingUp: false, IsRecordedAsComplete: false }
-            && CopyProof.MarkCompleteIfProven(draft, shard, workerId) is var evaluated
-            && evaluated != shard)
+        if (draft.GetReplica(shard, workerId) is { Shard.Retiring: false, IsCatchingUp: false } replica)
         {
-            draft.Put(evaluated);
+            Update(draft, shard, CopyProof.Evaluate(replica));
         }
+    }
+
+    private static Shard Update(PlacementDraft draft, Shard shard, Shard updated)
+    {
+        if (!ReferenceEquals(shard, updated))
+        {
+            draft.Put(updated);
+        }
+
+        return updated;
     }
 
     // An initial member that starts after its shard is already serving may get a snapshot instead of the first log
@@ -212,38 +233,25 @@ internal static class CopyEvidence
     {
         if (draft.FindShard(shardId) is { Bootstrapped: true, Retiring: false } shard
             && draft.GetReplica(shard, worker) is { IsInitialMember: true, IsRecordedAsComplete: true, LeaderView: 0, AppliedIndex: 0 }
-            && WasRegisteredBeforeShardCreation(draft, worker, shard)
-            && !ReceivesFullSnapshots(draft, shard, worker.Id))
+            && WasRegisteredBeforeShardCreation(draft.GetReplica(shard, worker))
+            && !ReceivesFullSnapshots(draft.GetReplica(shard, worker)))
         {
-            draft.Put(shard.WithCopyCompleteness(worker.Id, isComplete: false));
+            draft.Put(shard.WithGuess(draft, worker.Id, isComplete: false));
         }
     }
 
-    // A snapshot is complete only if the sender's copy is complete. The sender is normally the leader. But if this
-    // worker is now the leader itself, any other replica may have been the sender.
-    private static bool ReceivesFullSnapshots(IPlacementState state, Shard shard, ulong workerId) =>
-        state.GetReplicas(shard).All(sender => sender.Worker is { HasFullSnapshots: true }
-            && (sender.WorkerId == workerId
-                || (sender.WorkerId != shard.LeaderId && workerId != shard.LeaderId)
-                || sender is { IsRecordedAsComplete: true, IsMarked: false }));
-
-    // Whether the worker has been running since before the shard existed. After a restore or import (recognized by
-    // the raised shard epoch) this is unknown, so the result is false.
-    private static bool WasRegisteredBeforeShardCreation(IPlacementState state, Worker worker, Shard shard) =>
-        shard.Epoch < EpochBump.Increment
-        && state.FindCollection(shard.Collection) is { } collection
-        && worker.RegisteredUnixMs < collection.CreatedUnixMs;
+    private static bool ReceivesFullSnapshots(in Replica replica) => CopyProof.ReceivesFullSnapshots(replica, sender => sender.IsRecordedAsComplete);
 
     // A member that missed more entries than the log retains gets a snapshot instead, which may contain no vectors.
     private static void CheckMissedEntries(PlacementDraft draft, ulong workerId, ulong shardId, ulong appliedIndex)
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard
             && draft.GetReplica(shard, workerId).IsRecordedAsComplete
-            && CopyProof.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
-            && !ReceivesFullSnapshots(draft, shard, workerId))
+            && CopyGuess.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
+            && !ReceivesFullSnapshots(draft.GetReplica(shard, workerId)))
         {
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };
-            draft.Put(shard.WithCopyCompleteness(workerId, isComplete: false) with
+            draft.Put(shard.WithGuess(draft, workerId, isComplete: false) with
             {
                 Move = isSender ? shard.Move! with { SentVectors = false } : shard.Move,
             });

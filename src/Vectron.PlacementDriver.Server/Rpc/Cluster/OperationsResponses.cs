@@ -61,6 +61,7 @@ internal static class OperationsResponses
             CanStop = forecast.CanStop,
             Shards = forecast.ShardCount,
             ShardsLosingQuorum = forecast.ShardsLosingQuorum.Length,
+            ShardsLosingLastCopy = forecast.ShardsLosingLastCopy.Length,
             ShardsLosingRedundancy = forecast.ShardsLosingRedundancy.Length,
             ShardsWithoutQuorumAlready = forecast.ShardsWithoutQuorum.Length,
 
@@ -76,7 +77,9 @@ internal static class OperationsResponses
         };
         response.Sentences.AddRange(forecast.Sentences);
         response.WorkerIds.AddRange(forecast.WorkerIds.Select(id => id.ToString(CultureInfo.InvariantCulture)));
-        response.LosingQuorum.AddRange(forecast.ShardsLosingQuorum.Take(MaxListedItems));
+
+        // Released clients read the first entry of this list whenever the answer is no.
+        response.LosingQuorum.AddRange((forecast.ShardsLosingQuorum.IsEmpty ? forecast.ShardsLosingLastCopy : forecast.ShardsLosingQuorum).Take(MaxListedItems));
         return response;
     }
 

@@ -1,0 +1,42 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+
+namespace Vectron.PlacementDriver.Domain.Moves;
+
+/// <summary>
+/// Decides whether a shard can give up a replica's copy. Repairs, drains, balancing, trims, manual moves and rollbacks
+/// all ask this table. DESIGN.md explains its rows.
+/// </summary>
+internal static class RemovalTable
+{
+    /// <summary>Finds the first row that applies.</summary>
+    public static RemovalVerdict Decide(in Replica replica, Replacement replacement)
+    {
+        var provenOthers = CountProvenOthers(replica);
+        return replica switch
+        {
+            { IsDiskLost: true } => RemovalVerdict.DiskLost,
+            _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
+            _ when CopyMarks.FindMarkedReplica(replica.Shard) != 0 && !(replica.IsMarked && provenOthers > 0) => RemovalVerdict.KeptForMark,
+            _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
+            { IsNewcomer: true } when provenOthers > 0 => RemovalVerdict.NeverProven,
+            _ when provenOthers >= replica.Shard.ReplicationFactor => RemovalVerdict.EnoughProven,
+            _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
+            _ when replacement == Replacement.Assured && provenOthers > 0 => RemovalVerdict.Replaceable,
+            _ => RemovalVerdict.KeptAsUnproven,
+        };
+    }
+
+    /// <summary>Whether the replica may be removed.</summary>
+    public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict is not (RemovalVerdict.KeptForMark or RemovalVerdict.KeptAsUnproven);
+
+    /// <summary>Counts the other proven replicas. One that is not live may be missing writes, so it does not count.</summary>
+    public static int CountProvenOthers(in Replica replica) =>
+        replica.State.GetReplicas(replica.Shard).Count(other => other is { IsProven: true, IsLive: true }, exceptId: replica.WorkerId);
+
+    // A rollback restores the members from before the move, unless the new replica seems to be the only complete one.
+    private static bool IsUnprovenRollBack(in Replica replica) =>
+        replica is { Shard.Move: { IsRollBack: true } move, HasProof: false }
+        && move.SourceId == replica.WorkerId
+        && (!replica.WasComplete || replica.State.GetReplicas(replica.Shard).Any(other => other.WasComplete, exceptId: replica.WorkerId));
+}

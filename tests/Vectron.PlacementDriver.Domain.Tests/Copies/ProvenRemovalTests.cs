@@ -1,0 +1,241 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Copies;
+
+/// <summary>
+/// Guesses steer routes, but only facts allow a removal. The cluster has six workers. Its only shard starts on workers
+/// 1, 2 and 3, and worker 2 leads it.
+/// </summary>
+public sealed class ProvenRemovalTests
+{
+    private TestCluster cluster = CreateCluster(FeatureLevels.Newest);
+
+    private Shard Shard => cluster.Shard(1);
+
+    [Theory]
+    [InlineData(74, true)]
+    [InlineData(127, false)]
+    public void NewReplica_OfAShortLog_IsNeverProven(ulong configChangeId, bool isProbablyComplete)
+    {
+        Report(index: 70, 1, 2, 3);
+
+        AddReplica(sourceId: 0, targetId: 4, index: 70, configChangeId);
+
+        (Replica(4).IsComplete, Replica(4).IsProven).Should().Be((isProbablyComplete, false));
+    }
+
+    [Fact]
+    public void NewReplica_ThatJoinedAnUnwrittenShard_ReplacesTheSource()
+    {
+        AddReplica(sourceId: 1, targetId: 4, index: 0);
+
+        Report(index: 0, 3, 4, 2);
+
+        Replica(4).IsProven.Should().BeTrue();
+        Shard.Replicas.Should().Equal(2, 3, 4);
+    }
+
+    [Fact]
+    public void NewReplica_WhenTheFirstWriteCameBeforeItJoined_IsRolledBack()
+    {
+        AddReplica(sourceId: 1, targetId: 4, index: 10);
+        Report(index: 10, 1, 3, 4, 2);
+        MoveObstacle.Find(cluster.Current, Shard)!.ToString().Should().Contain("worker 4 is not proven");
+
+        cluster.UnixMs = Shard.Move!.DeadlineUnixMs;
+        cluster.Apply(new ReviewMoves([1]));
+        Report(index: 10, 1, 3, 4, 2);
+
+        Shard.Replicas.Should().Equal(1, 2, 3);
+    }
+
+    [Theory]
+    [InlineData(70, true)]
+    [InlineData(71, false)]
+    public void RestartedReplica_KeepsItsProofOnlyIfItMissedNoWrite(ulong index, bool isProven)
+    {
+        Report(index: 70, 1, 2, 3);
+
+        Restart(3, index);
+
+        (Replica(3).IsComplete, Replica(3).IsProven).Should().Be((true, isProven));
+        FindingNames().Contains("copies-unproven").Should().Be(!isProven);
+    }
+
+    [Fact]
+    public void Trim_RemovesUnprovenReplicasFirst()
+    {
+        Report(index: 70, 1, 2, 3);
+        Restart(2, index: 71);
+
+        SetFactor(1);
+
+        MovePlanner.Plan(cluster.Current).Should().ContainSingle().Which.SourceId.Should().Be(2);
+    }
+
+    [Fact]
+    public void Trim_WithoutEnoughProvenReplicas_WaitsForAConfirmation()
+    {
+        Report(index: 70, 1, 2, 3);
+        Restart(1, index: 71);
+        Restart(2, index: 72);
+        Restart(3, index: 73);
+
+        SetFactor(1);
+
+        StartMove(MoveKind.Trim, sourceId: 1, targetId: 0).Message.ToString().Should().Contain("0 of the 1 proven replicas");
+        cluster.Apply(new ConfirmCopies(3, cluster.Current.Revision, [new CheckedShard(1, Shard.Epoch)])).IsAccepted.Should().BeTrue();
+        StartMove(MoveKind.Trim, sourceId: 1, targetId: 0).IsAccepted.Should().BeTrue();
+    }
+
+    [Fact]
+    public void Trim_WaitsUntilAMajorityOfTheRemainingMembersHasReported()
+    {
+        SetFactor(1);
+        cluster.UnixMs += 12_000;
+        StartMove(MoveKind.Trim, sourceId: 1, targetId: 0);
+
+        Report(index: 0, 1, 2);
+        MoveObstacle.Find(cluster.Current, Shard)!.ToString().Should().StartWith("only 1 of the 2 members");
+
+        Report(index: 0, 3, 2);
+        Shard.Replicas.Should().Equal(2, 3);
+    }
+
+    [Theory]
+    [InlineData(70, 1_400, true)]
+    [InlineData(70, 1_399, false)]
+    [InlineData(90, 1_400, false)]
+    public void VectorCount_ProvesAReplicaOnlyIfItIsEqualAtTheSameIndex(ulong index, long vectorCount, bool isProven)
+    {
+        AddReplica(sourceId: 0, targetId: 4, index: 70);
+        ReportVectorCount(2, index: 70, 1_400);
+
+        ReportVectorCount(4, index, vectorCount);
+
+        Replica(4).IsProven.Should().Be(isProven);
+    }
+
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, true)]
+    public void Upgrade_KeepsOnlyProofsThatCannotRestOnAShortLog(bool hadFullSnapshots, bool getsFullSnapshots, bool isProven)
+    {
+        cluster = CreateCluster(FeatureLevels.MarkedCopies, hadFullSnapshots ? [WorkerCapability.FullSnapshots] : []);
+        AddReplica(sourceId: 0, targetId: 4, index: 70);
+        for (var number = 1; number <= 4 && getsFullSnapshots; number++)
+        {
+            Restart(number, index: 70, WorkerCapability.FullSnapshots);
+        }
+
+        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.ProvenRemovals));
+
+        (Replica(1).IsProven, Replica(4).IsComplete, Replica(4).IsProven).Should().Be((true, true, isProven));
+        FindingNames().Contains("copies-unproven").Should().Be(!isProven);
+    }
+
+    [Fact]
+    public void DrainedWorker_WhoseFormerShardHasNoProvenReplica_IsToldToKeepItsDisk()
+    {
+        cluster.Apply(new DrainWorker(6));
+        DrainedWorkerAdvice().Should().Contain("empty its data directory");
+
+        cluster.SetShard(Shard with { ProvenCopies = [], FormerHosts = [new FormerHost(6, "", WasMember: true, 0)] });
+
+        DrainedWorkerAdvice().Should().Contain("may be the last copy").And.NotContain("empty");
+
+        string DrainedWorkerAdvice() => HealthReport.Of(cluster.Current).Findings.Single(finding => finding.CheckName == "worker-drained").Advice;
+    }
+
+    [Fact]
+    public void CanStop_TheWorkerWithTheLastCompleteCopy_SaysNoAndAdvisesNoDrain()
+    {
+        Report(index: 70, 1, 2, 3);
+        cluster.Apply(new MarkCopies(2, [1]));
+        cluster.Apply(new MarkCopies(3, [1]));
+
+        var forecast = StopForecaster.Forecast(cluster.Current, [1]);
+
+        (forecast.CanStop, forecast.ShardsLosingQuorum.Length).Should().Be((false, 0));
+        forecast.Sentences.Should().ContainMatch("*no complete copy left*").And.NotContainMatch("*drain*");
+        StopForecaster.Forecast(cluster.Current, [2]).CanStop.Should().BeTrue();
+    }
+
+    private static TestCluster CreateCluster(int featureLevel, params string[] capabilities)
+    {
+        var created = TestCluster.WithWorkers(0, new() { ShardsPerCollection = 1 }, featureLevel);
+        created.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        for (var number = 1; number <= 6; number++)
+        {
+            created.Register(number, "", capabilities);
+            created.SendHeartbeat((ulong)number);
+        }
+
+        created.UnixMs += 1_000;
+        created.CreateCollection("docs");
+        created.UnixMs += created.Current.Settings.CatchUpIdleMs;
+        foreach (var id in MoveScenario.InitialMembers)
+        {
+            MoveScenario.SendHeartbeat(created, id, epoch: 1);
+        }
+
+        return created;
+    }
+
+    private Replica Replica(ulong workerId) => cluster.Current.GetReplica(Shard, workerId);
+
+    private string[] FindingNames() => [.. HealthReport.Of(cluster.Current).Findings.Select(finding => finding.CheckName)];
+
+    private void SetFactor(int factor) =>
+        cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false)).IsAccepted.Should().BeTrue();
+
+    private CommandOutcome StartMove(MoveKind kind, ulong sourceId, ulong targetId) =>
+        cluster.Apply(new StartMoves([new MoveStart(1, kind, sourceId, targetId, Shard.Epoch, CodedMessage.FromText("why"))]));
+
+    private void Report(ulong index, params ulong[] workerIds)
+    {
+        foreach (var id in workerIds)
+        {
+            MoveScenario.SendHeartbeat(cluster, id, Shard.Epoch, index);
+        }
+    }
+
+    private void ReportVectorCount(ulong workerId, ulong index, long vectorCount) =>
+        cluster.Apply(MoveScenario.CreateHeartbeat(workerId, Shard.Epoch, index, leader: 2) with { ShardLoads = [new ShardLoad(1, vectorCount, 0)] });
+
+    // Restarts a worker. The others reach the given index meanwhile.
+    private void Restart(int number, ulong index, params string[] capabilities)
+    {
+        cluster.UnixMs += 1_000;
+        cluster.Register(number, "", capabilities);
+        Report(index, [.. Shard.Replicas.Remove((ulong)number)]);
+        cluster.UnixMs += 10_000;
+        Report(index, [.. Shard.Replicas]);
+    }
+
+    // Runs a move until its target has caught up.
+    private void AddReplica(ulong sourceId, ulong targetId, ulong index, ulong configChangeId = 7)
+    {
+        StartMove(sourceId == 0 ? MoveKind.FillUp : MoveKind.Drain, sourceId, targetId).IsAccepted.Should().BeTrue();
+        Report(index, 1, 3, targetId, 2, 2);
+        MoveScenario.SendHeartbeat(cluster, 2, Shard.Epoch, index, members: [.. Shard.Replicas], configChangeId);
+        Report(index, targetId);
+        cluster.UnixMs += cluster.Current.Settings.CatchUpWaitMs;
+        Report(index, targetId);
+        Shard.Move?.Phase.Should().Be(MovePhase.RemovalDue);
+    }
+}
