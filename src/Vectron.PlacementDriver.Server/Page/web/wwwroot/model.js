@@ -1,4 +1,4 @@
-// Groups and sorts the state for display. The node evaluates the health of workers and shards; this page only shows it.
+// Groups and sorts the state for display. The node evaluates the health of nodes, workers and shards; this page only shows it.
 // PageShard in the server documents the short field names of a shard (c, s, h, l, m).
 import { store } from "./store.js";
 
@@ -14,9 +14,6 @@ export const LEVEL_DESCRIPTIONS = {
 
 /** Maps each worker status to the level whose colour and symbol it uses. */
 export const WORKER_LEVELS = { up: "full", joining: "reduced", impaired: "reduced", silent: "no_majority", down: "none", retired: "retiring" };
-
-const LAG_WARNING_ENTRIES = 1000;
-const MIN_FREE_DISK_RATIO = 0.1;
 
 let cachedModel = { version: -1 };
 
@@ -42,14 +39,14 @@ function buildModel() {
   for (const shards of byCollection.values()) shards.sort((a, b) => (a.s < b.s ? -1 : 1));
   const counts = Object.fromEntries(Object.entries(store.health.shards).map(([status, n]) => [toLevel(status), n]));
   counts.retiring = store.health.retiring ?? 0;
-  return { version: store.version, counts, levels, leaderCountByWorker, byCollection, movingShards, problems: [...getNodeProblems(), ...getHealthProblems()] };
+  return { version: store.version, counts, levels, leaderCountByWorker, byCollection, movingShards, problems: getProblems() };
 }
 
 function toLevel(status) {
   return status.replace(" ", "_");
 }
 
-function getHealthProblems() {
+function getProblems() {
   const { findings, omitted } = store.health;
   const problems = findings.map(finding => ({
     severity: finding.severity === "error" ? "critical" : "warning",
@@ -61,24 +58,8 @@ function getHealthProblems() {
   return omitted ? [...problems, { severity: "warning", text: `${formatCount(omitted, "more finding")}: run vectron-pd doctor`, link: "#/overview" }] : problems;
 }
 
-function getFindingLink({ shards = [], workers = [] }) {
-  return shards.length ? `#/shards/${shards[0]}` : workers.length ? `#/workers/${workers[0]}` : "#/activity";
-}
-
-// The driver's own nodes are not part of the replicated state, so the health report does not cover them.
-function getNodeProblems() {
-  const problems = [];
-  const addProblem = (severity, text, link = "#/nodes") => problems.push({ severity, degrades: severity === "critical", text, link });
-  const node = store.node;
-  if (node?.waitingFor) addProblem("critical", `Node ${node.id} does not serve: ${node.waitingFor}`);
-  for (const member of store.members) {
-    if (member.problem) addProblem("critical", `Node ${member.id}: ${member.problem}`);
-    else if (member.waitingFor && member.id !== node.id) addProblem("critical", `Node ${member.id} does not serve: ${member.waitingFor}`);
-    else if (getLogLag(member) > LAG_WARNING_ENTRIES) addProblem("warning", `Node ${member.id} is ${getLogLag(member).toLocaleString("en")} entries behind`);
-    for (const notice of member.notices ?? []) addProblem("warning", capitalize(notice), "#/workers");
-    if (member.diskTotal && member.diskFree / member.diskTotal < MIN_FREE_DISK_RATIO) addProblem("warning", `The disk of node ${member.id} is ${Math.round(100 - (100 * member.diskFree) / member.diskTotal)}% full`);
-  }
-  return problems;
+function getFindingLink({ shards = [], workers = [], nodes = [] }) {
+  return shards.length ? `#/shards/${shards[0]}` : workers.length ? `#/workers/${workers[0]}` : nodes.length ? "#/nodes" : "#/activity";
 }
 
 function capitalize(text) {
@@ -89,12 +70,6 @@ function capitalize(text) {
 /** Formats a worker's health, followed by "suspect", "draining" and "in maintenance" where they apply. */
 export function formatWorkerStatus(worker) {
   return [worker.health, worker.suspect && "suspect", worker.draining && "draining", worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
-}
-
-/** Returns the number of entries by which a node's log is behind the leader's log. */
-export function getLogLag(member) {
-  const leader = store.members.find(other => other.id === store.node.leader);
-  return Math.max(0, (leader?.lastIndex ?? store.node.lastIndex ?? 0) - (member.lastIndex ?? 0));
 }
 
 /** Formats a number with its noun, such as "1 shard" or "2 shards". */
