@@ -35,6 +35,7 @@ tests:
             exp_annotations:
               summary: "vectron-pd has no leader: writes and linearizable reads fail"
               description: "A majority of the nodes must run and reach one another on their raft addresses. Each node's /readyz gives the reason."
+              runbook_url: docs/troubleshooting.md#vectronnoleader
 
   - name: shards that two nodes count are counted once
     interval: 15s
@@ -51,6 +52,7 @@ tests:
             exp_annotations:
               summary: "5 shards have lost the majority of their replicas"
               description: "Bring their workers back: the driver cannot repair a shard without a majority."
+              runbook_url: docs/troubleshooting.md#vectronshardscannotwrite
 
   - name: a leader that cannot reach another node
     interval: 15s
@@ -65,6 +67,7 @@ tests:
             exp_annotations:
               summary: "The leader pd1:8001 cannot reach node 3"
               description: "The node is down, or its raft address is unreachable."
+              runbook_url: docs/troubleshooting.md#vectronpeerunreachable
 
   - name: server-side errors
     interval: 15s
@@ -81,6 +84,7 @@ tests:
             exp_annotations:
               summary: "10% of the calls to pd1:8001 fail"
               description: "These are server-side errors. The node logs each one at level debug."
+              runbook_url: docs/troubleshooting.md#vectroncallsfailing
 
   - name: a cluster that was restored, or met a worker that knows better
     interval: 15s
@@ -96,6 +100,7 @@ tests:
             exp_annotations:
               summary: "vectron-pd is frozen: nothing is placed, moved or removed"
               description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/recovery.md."
+              runbook_url: docs/troubleshooting.md#vectronfrozen
 
   - name: disk and queue
     interval: 15s
@@ -113,6 +118,7 @@ tests:
             exp_annotations:
               summary: "5% of the disk of pd1:8001 is free"
               description: "A node whose disk is full stops rather than lose anything."
+              runbook_url: docs/troubleshooting.md#vectrondiskfilling
       - eval_time: 3m
         alertname: VectronQueueFilling
         exp_alerts:
@@ -120,6 +126,7 @@ tests:
             exp_annotations:
               summary: "90% of the write queue of pd1:8001 is in use"
               description: "Writes arrive faster than they are committed; they are refused when the queue is full."
+              runbook_url: docs/troubleshooting.md#vectronqueuefilling
 
   - name: a node that is down
     interval: 15s
@@ -134,6 +141,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 does not answer: a cluster of three cannot tolerate another failure"
               description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+              runbook_url: docs/troubleshooting.md#vectronnodedown
 
   - name: a total outage under another job name, beside a cluster that runs
     interval: 15s
@@ -151,6 +159,7 @@ tests:
             exp_annotations:
               summary: "No node of pods answers"
               description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
+              runbook_url: docs/troubleshooting.md#vectronclusterdown
       - eval_time: 3m
         alertname: VectronNodeDown
         exp_alerts:
@@ -158,6 +167,7 @@ tests:
             exp_annotations:
               summary: "10.0.0.1:8001 does not answer: a cluster of three cannot tolerate another failure"
               description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+              runbook_url: docs/troubleshooting.md#vectronnodedown
 
   - name: no node was ever scraped
     interval: 15s
@@ -171,6 +181,7 @@ tests:
             exp_annotations:
               summary: "No node of the placement driver answers"
               description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
+              runbook_url: docs/troubleshooting.md#vectronclusterdown
 
   - name: a node that runs and does not serve
     interval: 15s
@@ -185,6 +196,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 runs but does not serve"
               description: "Its /readyz gives the reason."
+              runbook_url: docs/troubleshooting.md#vectronnodenotserving
 
   - name: a state that differs, found for the first time
     interval: 15s
@@ -201,6 +213,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 reports a node whose state differs from the majority's"
               description: "The node that differs takes itself out of service. Keep its data directory, which may hold the only copy of some writes, and do what its log says."
+              runbook_url: docs/troubleshooting.md#vectronstatesdiffer
 
   - name: a node far behind
     interval: 15s
@@ -215,6 +228,7 @@ tests:
             exp_annotations:
               summary: "pd2:8001 is far behind in receiving or applying the log"
               description: "Its disk, network or processor cannot keep up. It adds no fault tolerance until it has caught up."
+              runbook_url: docs/troubleshooting.md#vectronpeerlagging
 
   - name: leadership that moves again and again
     interval: 15s
@@ -229,6 +243,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 saw 15 changes of leader in 15 minutes"
               description: "Look for disk stalls, CPU starvation or packet loss. If you cannot fix the cause, raise -election-timeout-min and -election-timeout-max."
+              runbook_url: docs/troubleshooting.md#vectronleadershipunstable
 
   - name: a slow disk
     interval: 15s
@@ -245,6 +260,7 @@ tests:
             exp_annotations:
               summary: "Flushing the log of pd1:8001 takes 497.5 ms at the 99th percentile"
               description: "Every write waits for it. Give the data directory a dedicated disk."
+              runbook_url: docs/troubleshooting.md#vectronflushslow
 
   - name: writes that are refused
     interval: 15s
@@ -259,6 +275,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 refuses 2 writes a second: its queue is full"
               description: "Find the client that sends the writes. -max-queue sets the queue's size."
+              runbook_url: docs/troubleshooting.md#vectronwritesrefused
 
   - name: more calls than can be carried out
     interval: 15s
@@ -274,6 +291,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 refuses 2 reads a second: it cannot keep up"
               description: "Find the client that causes the load, or give the nodes faster machines."
+              runbook_url: docs/troubleshooting.md#vectronoverloaded
 
   - name: shards with fewer live replicas than asked for
     interval: 15s
@@ -288,6 +306,7 @@ tests:
             exp_annotations:
               summary: "7 shards have had reduced redundancy for 15 minutes"
               description: "Replicas are missing, stopped or incomplete. vectron-pd doctor says why they are not repaired."
+              runbook_url: docs/troubleshooting.md#vectronshardsreduced
 
   - name: shards without a leader
     interval: 15s
@@ -302,6 +321,7 @@ tests:
             exp_annotations:
               summary: "3 shards have no serving leader"
               description: "Their workers have not elected or reported one. Check the workers' logs."
+              runbook_url: docs/troubleshooting.md#vectronshardswithoutleader
 
   - name: silent workers
     interval: 15s
@@ -316,6 +336,7 @@ tests:
             exp_annotations:
               summary: "2 workers are silent, down or retired"
               description: "Start them again, or remove those that will not come back."
+              runbook_url: docs/troubleshooting.md#vectronworkersunhealthy
 
   - name: workers that hang
     interval: 15s
@@ -330,6 +351,7 @@ tests:
             exp_annotations:
               summary: "1 workers are impaired: they have hung replicas or get empty lists"
               description: "vectron-pd doctor names them and says what to do."
+              runbook_url: docs/troubleshooting.md#vectronworkersimpaired
 
   - name: an error that the driver does not repair, and one that it does
     interval: 1m
@@ -346,6 +368,7 @@ tests:
             exp_annotations:
               summary: "The check copies-marked has reported errors for 15 minutes, now 2"
               description: "vectron-pd doctor names the shards, workers or nodes, and says why the driver has not repaired them."
+              runbook_url: docs/troubleshooting.md#vectronhealtherror
 
   - name: a lasting warning, but none for a cluster of three workers
     interval: 1m
@@ -361,6 +384,7 @@ tests:
             exp_annotations:
               summary: "The check no-spare has reported warnings for an hour, now 5"
               description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
+              runbook_url: docs/troubleshooting.md#vectronhealthwarning
 
   - name: a snapshot that could not be written
     interval: 15s
@@ -375,6 +399,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 could not write a snapshot: its log grows until it can"
               description: "Its log says why; most often the disk is full."
+              runbook_url: docs/troubleshooting.md#vectronsnapshotfailing
 
   - name: scheduled backups stop on one node, and another takes none
     interval: 1m
@@ -392,6 +417,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 has missed a scheduled backup"
               description: "Its log says why; most often the disk is full or -backup-dir is not writable."
+              runbook_url: docs/troubleshooting.md#vectronbackupold
 
   - name: a log collector is stuck, and later an operator makes a change
     interval: 1m
@@ -407,6 +433,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 has dropped log lines"
               description: "Its standard output is not read or cannot be written. Check the log collector."
+              runbook_url: docs/troubleshooting.md#vectronloglinesdropped
       - {eval_time: 10m, alertname: VectronAuditLinesDropped, exp_alerts: []}
       - eval_time: 16m
         alertname: VectronAuditLinesDropped
@@ -415,6 +442,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 served calls that are missing from its audit log"
               description: "Its standard output is not read or cannot be written. Check the log collector."
+              runbook_url: docs/troubleshooting.md#vectronauditlinesdropped
 
   - name: an upgrade that was never finished
     interval: 15s
@@ -430,3 +458,4 @@ tests:
             exp_annotations:
               summary: "The nodes of vectron-pd have run 2 different versions for an hour"
               description: "Finish the upgrade, or roll it back."
+              runbook_url: docs/troubleshooting.md#vectronversionsdiffer

@@ -13,6 +13,7 @@ groups:
         annotations:
           summary: "No node of {{ or $labels.job \"the placement driver\" }} answers"
           description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
+          runbook_url: docs/troubleshooting.md#vectronclusterdown
 
       - alert: VectronNoLeader
         expr: sum by (job) (vectron_pd_role{role="leader"}) == 0
@@ -21,6 +22,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no leader: writes and linearizable reads fail"
           description: "A majority of the nodes must run and reach one another on their raft addresses. Each node's /readyz gives the reason."
+          runbook_url: docs/troubleshooting.md#vectronnoleader
 
       - alert: VectronNodeDown
         expr: (up == 0 and on (job, instance) last_over_time(vectron_pd_build_info[1d])) or up{job="vectron-pd"} == 0
@@ -29,6 +31,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer: a cluster of three cannot tolerate another failure"
           description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+          runbook_url: docs/troubleshooting.md#vectronnodedown
 
       - alert: VectronNodeNotServing
         expr: vectron_pd_serving == 0
@@ -37,6 +40,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs but does not serve"
           description: "Its /readyz gives the reason."
+          runbook_url: docs/troubleshooting.md#vectronnodenotserving
 
       - alert: VectronStatesDiffer
         # A node's series starts at 1 with its first finding, which increase() does not see.
@@ -48,6 +52,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports a node whose state differs from the majority's"
           description: "The node that differs takes itself out of service. Keep its data directory, which may hold the only copy of some writes, and do what its log says."
+          runbook_url: docs/troubleshooting.md#vectronstatesdiffer
 
       - alert: VectronPeerUnreachable
         expr: vectron_pd_peer_reachable == 0
@@ -56,6 +61,7 @@ groups:
         annotations:
           summary: "The leader {{ $labels.instance }} cannot reach node {{ $labels.peer }}"
           description: "The node is down, or its raft address is unreachable."
+          runbook_url: docs/troubleshooting.md#vectronpeerunreachable
 
       - alert: VectronPeerLagging
         expr: vectron_pd_node_violations{check="lag"} > 0
@@ -64,6 +70,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is far behind in receiving or applying the log"
           description: "Its disk, network or processor cannot keep up. It adds no fault tolerance until it has caught up."
+          runbook_url: docs/troubleshooting.md#vectronpeerlagging
 
       - alert: VectronLeadershipUnstable
         expr: increase(vectron_pd_raft_leader_changes_total[15m]) > 8
@@ -71,6 +78,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} saw {{ $value | humanize }} changes of leader in 15 minutes"
           description: "Look for disk stalls, CPU starvation or packet loss. If you cannot fix the cause, raise -election-timeout-min and -election-timeout-max."
+          runbook_url: docs/troubleshooting.md#vectronleadershipunstable
 
       - alert: VectronFlushSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(vectron_pd_wal_flush_duration_milliseconds_bucket[5m]))) > 200
@@ -79,6 +87,7 @@ groups:
         annotations:
           summary: "Flushing the log of {{ $labels.instance }} takes {{ $value | humanize }} ms at the 99th percentile"
           description: "Every write waits for it. Give the data directory a dedicated disk."
+          runbook_url: docs/troubleshooting.md#vectronflushslow
 
       - alert: VectronQueueFilling
         expr: vectron_pd_proposal_queue_length / vectron_pd_proposal_queue_capacity > 0.8
@@ -87,6 +96,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the write queue of {{ $labels.instance }} is in use"
           description: "Writes arrive faster than they are committed; they are refused when the queue is full."
+          runbook_url: docs/troubleshooting.md#vectronqueuefilling
 
       - alert: VectronWritesRefused
         expr: rate(vectron_pd_proposal_queue_full_total[5m]) > 0
@@ -94,6 +104,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} writes a second: its queue is full"
           description: "Find the client that sends the writes. -max-queue sets the queue's size."
+          runbook_url: docs/troubleshooting.md#vectronwritesrefused
 
       - alert: VectronOverloaded
         expr: sum by (job, instance, what) (rate(vectron_pd_rpc_shed_total[1m])) > 0
@@ -102,6 +113,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} {{ $labels.what }} a second: it cannot keep up"
           description: "Find the client that causes the load, or give the nodes faster machines."
+          runbook_url: docs/troubleshooting.md#vectronoverloaded
 
       - alert: VectronCallsFailing
         expr: >-
@@ -112,6 +124,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.instance }} fail"
           description: "These are server-side errors. The node logs each one at level debug."
+          runbook_url: docs/troubleshooting.md#vectroncallsfailing
 
       - alert: VectronShardsCannotWrite
         expr: sum by (job) (max by (job, level) (vectron_pd_shards_redundancy{level=~"no_majority|none"})) > 0
@@ -120,6 +133,7 @@ groups:
         annotations:
           summary: "{{ $value }} shards have lost the majority of their replicas"
           description: "Bring their workers back: the driver cannot repair a shard without a majority."
+          runbook_url: docs/troubleshooting.md#vectronshardscannotwrite
 
       - alert: VectronShardsReduced
         expr: max by (job) (vectron_pd_shards_redundancy{level="reduced"}) > 0
@@ -128,6 +142,7 @@ groups:
         annotations:
           summary: "{{ $value }} shards have had reduced redundancy for 15 minutes"
           description: "Replicas are missing, stopped or incomplete. vectron-pd doctor says why they are not repaired."
+          runbook_url: docs/troubleshooting.md#vectronshardsreduced
 
       - alert: VectronShardsWithoutLeader
         expr: max by (job) (vectron_pd_shards_without_leader) > 0
@@ -136,6 +151,7 @@ groups:
         annotations:
           summary: "{{ $value }} shards have no serving leader"
           description: "Their workers have not elected or reported one. Check the workers' logs."
+          runbook_url: docs/troubleshooting.md#vectronshardswithoutleader
 
       - alert: VectronWorkersUnhealthy
         expr: max by (job) (sum by (job, instance) (vectron_pd_workers{healthy="false"})) > 0
@@ -144,6 +160,7 @@ groups:
         annotations:
           summary: "{{ $value }} workers are silent, down or retired"
           description: "Start them again, or remove those that will not come back."
+          runbook_url: docs/troubleshooting.md#vectronworkersunhealthy
 
       - alert: VectronWorkersImpaired
         expr: max by (job) (vectron_pd_workers_impaired) > 0
@@ -152,6 +169,7 @@ groups:
         annotations:
           summary: "{{ $value }} workers are impaired: they have hung replicas or get empty lists"
           description: "vectron-pd doctor names them and says what to do."
+          runbook_url: docs/troubleshooting.md#vectronworkersimpaired
 
       - alert: VectronHealthError
         expr: max by (job, check) (vectron_pd_violations{severity="error"}) > 0
@@ -160,6 +178,7 @@ groups:
         annotations:
           summary: "The check {{ $labels.check }} has reported errors for 15 minutes, now {{ $value }}"
           description: "vectron-pd doctor names the shards, workers or nodes, and says why the driver has not repaired them."
+          runbook_url: docs/troubleshooting.md#vectronhealtherror
 
       # Two warnings describe a choice, not a fault: three workers with three replicas ("room"), and a single node.
       - alert: VectronHealthWarning
@@ -169,6 +188,7 @@ groups:
         annotations:
           summary: "The check {{ $labels.check }} has reported warnings for an hour, now {{ $value }}"
           description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
+          runbook_url: docs/troubleshooting.md#vectronhealthwarning
 
       - alert: VectronFrozen
         expr: max by (job) (vectron_pd_frozen) > 0
@@ -176,6 +196,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} is frozen: nothing is placed, moved or removed"
           description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/recovery.md."
+          runbook_url: docs/troubleshooting.md#vectronfrozen
 
       - alert: VectronSnapshotFailing
         expr: increase(vectron_pd_snapshots_failed_total[30m]) > 0
@@ -183,6 +204,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} could not write a snapshot: its log grows until it can"
           description: "Its log says why; most often the disk is full."
+          runbook_url: docs/troubleshooting.md#vectronsnapshotfailing
 
       - alert: VectronBackupOld
         expr: vectron_pd_backup_age_seconds > 2 * vectron_pd_backup_interval_seconds + 300 and vectron_pd_backup_interval_seconds > 0
@@ -190,6 +212,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has missed a scheduled backup"
           description: "Its log says why; most often the disk is full or -backup-dir is not writable."
+          runbook_url: docs/troubleshooting.md#vectronbackupold
 
       - alert: VectronDiskFilling
         expr: vectron_pd_disk_free_bytes / vectron_pd_disk_size_bytes and on (job, instance) vectron_pd_node_violations{check="disk"} > 0
@@ -198,6 +221,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free"
           description: "A node whose disk is full stops rather than lose anything."
+          runbook_url: docs/troubleshooting.md#vectrondiskfilling
 
       - alert: VectronAuditLinesDropped
         expr: increase(vectron_pd_log_lines_dropped_total{kind="audit"}[15m]) > 0
@@ -205,6 +229,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} served calls that are missing from its audit log"
           description: "Its standard output is not read or cannot be written. Check the log collector."
+          runbook_url: docs/troubleshooting.md#vectronauditlinesdropped
 
       - alert: VectronLogLinesDropped
         expr: increase(vectron_pd_log_lines_dropped_total{kind="other"}[15m]) > 0
@@ -212,6 +237,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has dropped log lines"
           description: "Its standard output is not read or cannot be written. Check the log collector."
+          runbook_url: docs/troubleshooting.md#vectronloglinesdropped
 
       - alert: VectronVersionsDiffer
         expr: count by (job) (count by (job, version) (vectron_pd_build_info)) > 1
@@ -220,3 +246,4 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} have run {{ $value }} different versions for an hour"
           description: "Finish the upgrade, or roll it back."
+          runbook_url: docs/troubleshooting.md#vectronversionsdiffer
