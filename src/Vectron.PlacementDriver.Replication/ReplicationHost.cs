@@ -141,6 +141,9 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         backgroundLoops = Task.WhenAll(comparison.RunAsync(node.Lifetime), wipedMemberMonitor.RunAsync(node.Lifetime), unreachableLeader.RunAsync(node.Lifetime));
     }
 
+    /// <summary>Prepares a stop: after the delay, reads and writes that still wait for a leader fail.</summary>
+    public void StopWaitingForLeaderAfter(TimeSpan delay) => leaderMonitor.StopAfter(delay);
+
     /// <summary>Finishes the waiting writes, transfers leadership if possible, and stops taking part in the cluster.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
