@@ -13,15 +13,17 @@ internal sealed class FollowerLink
     /// <summary>The approximate size limit of a request on a slow link, in bytes.</summary>
     public const int SmallRequestBytes = 32 << 10;
 
-    // A request that timed out still fills the link, so the next requests may fail too.
-    private static readonly TimeSpan MaxSilenceWhenSlow = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
 
-    private volatile bool isAnswering;
+    private volatile bool isConnected;
     private volatile bool isSlow;
     private long lastAnswerTimestamp;
 
-    /// <summary>Whether the member answered the last request, or has been silent only briefly on a slow link.</summary>
-    public bool IsAlive => isAnswering || (isSlow && Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp)) < MaxSilenceWhenSlow);
+    /// <summary>
+    /// Whether the member has answered recently, and requests have failed only by timing out since. On a slow link
+    /// other failures do not count either, because a large request can delay a ping and so break the connection.
+    /// </summary>
+    public bool IsAlive => (isConnected || isSlow) && Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp)) < MaxSilence;
 
     /// <summary>If the link is slow, removes the entries that exceed <see cref="SmallRequestBytes"/>. One entry always stays.</summary>
     public void Trim(AppendEntriesRequest request)
@@ -48,14 +50,20 @@ internal sealed class FollowerLink
     public void RecordAnswer(bool hasCaughtUp)
     {
         Volatile.Write(ref lastAnswerTimestamp, Stopwatch.GetTimestamp());
-        isAnswering = true;
+        isConnected = true;
         isSlow &= !hasCaughtUp;
     }
 
     /// <summary>Records that a request of this size has failed.</summary>
     public void RecordFailure(Exception failure, int requestBytes)
     {
-        isSlow |= failure is RpcException { StatusCode: StatusCode.DeadlineExceeded } && requestBytes > SmallRequestBytes;
-        isAnswering &= failure is OperationCanceledException;
+        if (failure is RpcException { StatusCode: StatusCode.DeadlineExceeded })
+        {
+            isSlow |= requestBytes > SmallRequestBytes;
+        }
+        else if (failure is not OperationCanceledException)
+        {
+            isConnected = false;
+        }
     }
 }

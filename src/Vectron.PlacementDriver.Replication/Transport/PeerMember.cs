@@ -141,6 +141,11 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                 replicationState.NextIndex = Math.Max(replicationState.NextIndex, Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
             }
 
+            if (snapshotSender?.OutdatedIndex is > 0 and { } installedIndex)
+            {
+                replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
+            }
+
             return ref replicationState;
         }
     }
@@ -156,6 +161,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
+        snapshotSender!.ForgetOutdatedIndex();
         try
         {
             var result = await CallMemberAsync(

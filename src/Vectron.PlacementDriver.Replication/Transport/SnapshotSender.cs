@@ -21,10 +21,20 @@ internal sealed class SnapshotSender(
     private static readonly TimeSpan DiskFullRetryDelay = TimeSpan.FromSeconds(5);
 
     private long transferIndex;
+    private long outdatedIndex;
     private volatile Task<InstallSnapshotResponse?>? transfer;
 
     /// <summary>Whether a transfer is running.</summary>
     public bool IsSending => transfer is { IsCompleted: false };
+
+    /// <summary>
+    /// The index of a snapshot that reached the member after a newer one had replaced it; 0 for none. The next round
+    /// should continue from this index, because the log after it is usually still there.
+    /// </summary>
+    public long OutdatedIndex => Volatile.Read(ref outdatedIndex);
+
+    /// <summary>Resets <see cref="OutdatedIndex"/>, once a round has used it.</summary>
+    public void ForgetOutdatedIndex() => Volatile.Write(ref outdatedIndex, 0);
 
     /// <summary>
     /// Runs one replication round. If a probe shows that the member still needs the snapshot, this method returns the
@@ -40,6 +50,7 @@ internal sealed class SnapshotSender(
     public async Task<Result<HeartbeatResult>> SendAsync(
         long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken cancellationToken, CancellationToken lifetimeToken)
     {
+        ForgetOutdatedIndex();
         var file = transfer is null or { IsCompleted: true } ? snapshots.OpenCurrent(index) : null;
         try
         {
@@ -131,9 +142,18 @@ internal sealed class SnapshotSender(
         }
 
         transfer = null;
-        return finishedTransfer.GetAwaiter().GetResult() is { } response && transferIndex == index
-            && WireOutcome.FromWire(response.Outcome) is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm
-            ? new Result<HeartbeatResult> { Term = response.Term, Value = WireOutcome.FromWire(response.Outcome) }
-            : null;
+        if (finishedTransfer.GetAwaiter().GetResult() is not { } response
+            || WireOutcome.FromWire(response.Outcome) is not (HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm))
+        {
+            return null;
+        }
+
+        if (transferIndex != index)
+        {
+            Volatile.Write(ref outdatedIndex, transferIndex);
+            return new Result<HeartbeatResult> { Term = response.Term, Value = HeartbeatResult.Rejected };
+        }
+
+        return new Result<HeartbeatResult> { Term = response.Term, Value = WireOutcome.FromWire(response.Outcome) };
     }
 }

@@ -44,6 +44,34 @@ public sealed class SlowFollowerTests
     }
 
     [Fact]
+    public async Task Follower_WhoseSnapshotIsReplacedDuringTheTransfer_NeedsNoSecondOne()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = SnapshotInterval });
+        var (leader, follower, nextSnapshot, transfer) = (cluster.Leader, cluster.Followers.First(), new Stall(), new Stall());
+        await follower.StopAsync();
+        await cluster.PutUntilAsync(() => leader.Raft.SnapshotIndex > SnapshotInterval);
+        var isWritingSnapshot = false;
+        leader.State.BeforeSnapshotWrite = () =>
+        {
+            isWritingSnapshot = true;
+            return nextSnapshot.WaitAsync();
+        };
+        await cluster.PutUntilAsync(() => isWritingSnapshot);
+        follower.Faults.BeforeCall = method => method == "InstallSnapshot" ? transfer.WaitAsync() : Task.CompletedTask;
+        await follower.StartAsync();
+        await transfer.Entered;
+
+        nextSnapshot.Release();
+        await leader.Raft.StateMachine.PendingSnapshot;
+        await cluster.PutKeysAsync(1);
+        await TestWait.UntilAsync(() => leader.Log.HasLineContaining("Installing snapshot", $" {leader.Raft.SnapshotIndex} "));
+        transfer.Release();
+        await cluster.WaitUntilInSyncAsync();
+
+        follower.State.RestoreCount.Should().Be(1);
+    }
+
+    [Fact]
     public async Task Log_ForAFollowerThatNeverCatchesUp_IsKeptOnlyWithinItsBound()
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = SnapshotInterval });
