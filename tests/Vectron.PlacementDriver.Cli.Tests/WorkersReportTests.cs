@@ -13,6 +13,7 @@ public sealed class WorkersReportTests
         var state = new StateView { Workers = { CreateWorker(1), CreateWorker(2), CreateWorker(3), CreateWorker(4) } };
         state.Workers[1].HungShards.AddRange([4UL, 5, 6, 7, 8, 9]);
         state.Workers[3].ShowsLaterState = true;
+        state.Workers[2].Suspect = true;
         (state.Workers[1].Health, state.Workers[3].Health, state.Workers[0].Draining) = ("impaired", "impaired", true);
 
         var report = WorkersReport.Of(
@@ -26,6 +27,7 @@ public sealed class WorkersReportTests
         report.Render(console);
         var lines = output.ToString().Split('\n');
         lines.Count(line => line.Contains(" up, draining ", StringComparison.Ordinal)).Should().Be(1);
+        lines.Count(line => line.Contains(" up, suspect ", StringComparison.Ordinal)).Should().Be(1);
         lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(2).And.OnlyContain(line => line.Length <= 100);
         lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")
             .And.ContainMatch("worker 3: *larger than 4 MiB*")

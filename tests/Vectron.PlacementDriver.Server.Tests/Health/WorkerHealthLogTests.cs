@@ -42,6 +42,20 @@ public sealed class WorkerHealthLogTests
     }
 
     [Fact]
+    public void Update_WorkerIsSuspectForAWhile_LogsItOnce()
+    {
+        var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);
+
+        healthLog.Update(CreateSnapshot(CreateHealthyWorker(1) with { Suspected = true }));
+        healthLog.Update(CreateSnapshot(CreateHealthyWorker(1) with { Suspected = true, LastHeartbeatUnixMs = NowUnixMs - 1 }));
+        healthLog.Update(CreateSnapshot(CreateHealthyWorker(1)));
+
+        logger.Lines.Should().Equal(
+            (LogLevel.Warning, MessagePrefix + "suspect: its connection has closed or its heartbeats are overdue, so routes avoid it"),
+            (LogLevel.Information, MessagePrefix + "up again"));
+    }
+
+    [Fact]
     public void Update_WorkerKeepsRestarting_WarnsOnce()
     {
         var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);

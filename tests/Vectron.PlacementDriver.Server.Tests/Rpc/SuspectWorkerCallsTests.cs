@@ -2,7 +2,10 @@ using System.Net.Sockets;
 using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Page;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Watching;
 using Vectron.PlacementDriver.Testing;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -41,6 +44,9 @@ public sealed class SuspectWorkerCallsTests : ServiceFixture
         (await Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().OnlyContain(worker => worker.Healthy);
         var described = await new Admin.WorkerService.WorkerServiceClient(Server.Channel).DescribeWorkersAsync(new Admin.DescribeWorkersRequest());
         described.Workers.Select(worker => worker.Suspect).Should().Equal(false, true, false);
+        StateMessages.Of(Replication.Current.Workers[2]).Suspect.Should().BeTrue();
+        PageWorker.Of(Replication.Current.Workers[2]).Suspect.Should().BeTrue();
+        StateSummary.Of(Replication.Current).SuspectWorkerCount.Should().Be(1);
 
         await Client.HeartbeatAsync(Heartbeat);
         (await GetAddressesAsync()).Should().Contain("worker-2:9090");
