@@ -1,16 +1,82 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 
 /// <summary>Checks <see cref="SafetyRules"/> for every short sequence of events that can happen to one shard.</summary>
-public sealed class ExhaustiveTests
+public sealed class ExhaustiveTests(ITestOutputHelper output)
 {
-    private const int LevelWithGuesses = FeatureLevels.ProvenRemovals - 1;
+    private const int Level3 = FeatureLevels.ProvenRemovals - 1;
+
+    private static readonly int ExtraDepth = int.Parse(Environment.GetEnvironmentVariable("VECTRON_EXTRA_DEPTH") ?? "0", CultureInfo.InvariantCulture);
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(false, 4, 3, 20, 3, 0)]
+    [InlineData(false, 4, 3, 20, 2, 1)]
+    [InlineData(false, 4, 3, 0, 2, 1)]
+    [InlineData(false, 3, 1, 0, 2, 1)]
+    [InlineData(false, 5, 5, 120, 2, 1)]
+    [InlineData(true, 4, 3, 120, 2, 1)]
+    [InlineData(true, 5, 5, 20, 2, 1)]
+    public void Explore_AtTheNewestLevel_FindsNothing(bool hasFullSnapshots, int workerCount, int replicationFactor, ulong writeCount, int depth, int interruptions) =>
+        AssertSafe(new Explorer(depth + ExtraDepth, interruptions), Start(FeatureLevels.Newest, hasFullSnapshots, workerCount, replicationFactor, writeCount));
 
     [Fact]
-    public void Explore_AtLevel3_FindsThatElectionsAndADrainLoseACopy()
+    [Trait("Category", "Long")]
+    public void Explore_AfterAnUpgradeWithEmptyCopies_FindsNothing()
     {
-        var start = Start(LevelWithGuesses, hasFullSnapshots: false, workerCount: 4, replicationFactor: 3, writeCount: 20);
+        var start = Start(Level3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 1, writeCount: 20);
+        WorldEvent.HoldElections.Apply(start);
+        WorldEvent.SetFactor(3).Apply(start);
+        Explorer.RunUntilRest(start);
+        start.Shard.Replicas.Select(start.Group.IsComplete).Should().Equal(true, false, false);
+        start.Apply(new RaiseFeatureLevel(FeatureLevels.Newest));
+
+        AssertSafe(new Explorer(2 + ExtraDepth, interruptions: 1), start);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Explore_AfterAnUpgradeJustBeforeAnUnsafeRemoval_FindsNothing()
+    {
+        var start = Start(Level3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 3, writeCount: 20);
+        WorldEvent.HoldElections.Apply(start);
+        start.Apply(new DrainWorker(1));
+        for (var i = 0; i < 10 && start.Shard.Move?.Phase != MovePhase.RemovalDue; i++)
+        {
+            start.Tick();
+        }
+
+        start.Shard.Move.Should().BeEquivalentTo(new { Phase = MovePhase.RemovalDue });
+        start.Apply(new RaiseFeatureLevel(FeatureLevels.Newest));
+
+        AssertSafe(new Explorer(2 + ExtraDepth, interruptions: 0), start);
+    }
+
+    [Fact]
+    public void Explore_StopsAndALowerFactorAtTheNewestLevel_FindsNothing() => AssertSafe(
+        new Explorer(3 + ExtraDepth, interruptions: 1) { Filter = IsStopOrFactor3 },
+        Start(FeatureLevels.Newest, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20));
+
+    [Fact]
+    public void Explore_StopsAndALowerFactorAtLevel3_FindsALostMajority()
+    {
+        var start = Start(Level3, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20);
+
+        var counterexample = new Explorer(depth: 3, interruptions: 0) { Filter = IsStopOrFactor3 }.FindCounterexamples(start).First();
+
+        counterexample.Kind.Should().Be(ViolationKind.MajorityLost);
+        counterexample.Events.Should().StartWith("factor 3, worker 1 stops, worker 2 stops");
+    }
+
+    [Fact]
+    public void Explore_AShortLogAtLevel3_FindsThatADrainLosesACopy()
+    {
+        var start = Start(Level3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 3, writeCount: 20);
 
         var counterexample = new Explorer(depth: 2, interruptions: 0).FindCounterexamples(start).First();
 
@@ -18,17 +84,7 @@ public sealed class ExhaustiveTests
         counterexample.Events.Should().StartWith("100 elections, worker 1 is drained");
     }
 
-    [Fact]
-    public void Explore_AtLevel3_FindsThatLoweringTheFactorCostsTheMajority()
-    {
-        var start = Start(LevelWithGuesses, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20);
-        var explorer = new Explorer(depth: 3, interruptions: 0) { Filter = next => next.Name == "factor 3" || next.Name.EndsWith("stops", StringComparison.Ordinal) };
-
-        var counterexample = explorer.FindCounterexamples(start).First();
-
-        counterexample.Kind.Should().Be(ViolationKind.MajorityLost);
-        counterexample.Events.Should().StartWith("factor 3, worker 1 stops, worker 2 stops");
-    }
+    private static bool IsStopOrFactor3(WorldEvent next) => next.Name == "factor 3" || next.Name.EndsWith("stops", StringComparison.Ordinal);
 
     private static World Start(int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor, ulong writeCount)
     {
@@ -41,5 +97,14 @@ public sealed class ExhaustiveTests
         }
 
         return world;
+    }
+
+    private void AssertSafe(Explorer explorer, World start)
+    {
+        string[] counterexamples = [.. explorer.FindCounterexamples(start).Take(5).Select(found => $"{found.Kind}: {found.Events}")];
+
+        output.WriteLine($"{explorer.StateCount} states, {explorer.RemovalCount} of them followed by a removal");
+        Assert.True(counterexamples.Length == 0, string.Join('\n', counterexamples));
+        explorer.RemovalCount.Should().BePositive("a driver that never removes a replica would pass too");
     }
 }

@@ -29,7 +29,10 @@ internal sealed record SafetyRules
             Violation ??= ViolationKind.MajorityLost;
         }
 
-        if (before.Replicas.Except(after.Replicas).Any(id => group.IsComplete(id) && group.HoldsVectors(id))
+        // Without full snapshots, the driver cannot tell a complete newcomer from an empty one until an operator confirms
+        // it. So it may remove a newcomer that was never proven, as long as a complete copy remains.
+        bool IsExcused(ulong id) => !group.HasFullSnapshots && before.Newcomers?.Contains(id) == true && after.Replicas.Any(group.IsComplete);
+        if (before.Replicas.Except(after.Replicas).Any(id => group.IsComplete(id) && group.HoldsVectors(id) && !IsExcused(id))
             && after.Replicas.Count(group.IsComplete) < after.ReplicationFactor)
         {
             CheckRemovalOfNeededCopy(after, group);

@@ -18,6 +18,9 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
 
     public static WorldEvent HoldElections { get; } = new($"{Elections} elections", world => world.Group.HoldElections(Elections));
 
+    public static WorldEvent SetFactor(int factor) => new($"factor {factor}", world =>
+        world.Apply(new SetCollectionPlacement(World.CollectionName, factor, CollectionPlacement.Anywhere, Forced: true)));
+
     /// <summary>Lists the events that can happen next. Of workers in the same situation, only the first is tried.</summary>
     public static IEnumerable<WorldEvent> ListPossible(World world) =>
     [
@@ -77,11 +80,9 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         worker.Id == world.Shard.Move?.SourceId,
         worker.Id == world.Shard.Move?.TargetId,
         world.Shard.BootstrapMembers.Contains(worker.Id),
+        world.Shard.ProvenCopies?.Contains(worker.Id),
         world.State.FindWorker(worker.Id)?.IsDraining,
         world.State.FindWorker(worker.Id)?.RegisteredUnixMs);
-
-    private static WorldEvent SetFactor(int factor) => new($"factor {factor}", world =>
-        world.Apply(new SetCollectionPlacement(World.CollectionName, factor, CollectionPlacement.Anywhere, Forced: true)));
 
     private static void Stop(World world, ModelWorker worker)
     {
