@@ -1,10 +1,13 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -21,19 +24,37 @@ public static class BalanceExplainer
             return $"balancing needs at least two eligible workers, but there {(pool.Count == 1 ? "is only one" : "are none")}{DescribeIneligible(planning)}";
         }
 
+        if (snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.HoldsMoves(snapshot, worker)) is { LastChange: { } change } changed)
+        {
+            return InvariantText.Of($"worker {changed.Id} has just changed its location or size, so balancing waits until {Wording.FormatTime(change.GetHoldEndUnixMs(snapshot))}");
+        }
+
         var target = pool.LeastLoaded;
         if (pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance) is not { } source)
         {
             var (minLoad, maxLoad) = (pool.All.Min(candidate => candidate.Load), pool.All.Max(candidate => candidate.Load));
             return InvariantText.Of($"the replicas are balanced{(pool.HasUniformCapacity ? "" : " by capacity")}: {pool.Count} eligible workers hold ")
                 + (minLoad == maxLoad ? InvariantText.Of($"{maxLoad} each") : InvariantText.Of($"{minLoad} to {maxLoad} each"))
-                + DescribeIneligible(planning);
+                + DescribeIneligible(planning)
+                + DescribeLopsidedCollection(planning);
         }
 
         return InvariantText.Of($"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}, but no replica can move: ")
             + (planning.IsBalancingLimitReached
                 ? InvariantText.Of($"half of max_moves is reserved for repairs and drains, and the rest is in use (moves in progress: {planning.Context.InFlight.Total})")
                 : FindObstacle(planning, source, target));
+    }
+
+    private static string DescribeLopsidedCollection(MovePlanning planning)
+    {
+        if (CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault() is not ({ } collection, var fullest, var emptier))
+        {
+            return "";
+        }
+
+        return $"; collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move: " + (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread
+            ? "collections are balanced only after all driver nodes are upgraded"
+            : FindObstacle(planning, planning.Pool.Find(fullest.Id)!, planning.Pool.Find(emptier.Id)!, collection.Name));
     }
 
     private static string DescribeIneligible(MovePlanning planning)
@@ -50,8 +71,9 @@ public static class BalanceExplainer
     }
 
     // Look first at shards that the target does not hold. The other shards obviously cannot move there.
-    private static string FindObstacle(MovePlanning planning, Candidate source, Candidate target) =>
+    private static string FindObstacle(MovePlanning planning, Candidate source, Candidate target, string? collection = null) =>
         WorkerCopies.GetShards(planning.Snapshot, source.Worker)
+            .Where(shard => collection is null || shard.Collection == collection)
             .OrderBy(shard => shard.IsHost(target.Id))
             .Select(shard => FindObstacle(planning, shard, source, target))
             .FirstOrDefault(obstacle => obstacle is not null)
@@ -60,8 +82,9 @@ public static class BalanceExplainer
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)
     {
         var request = new PlacementRequest(planning.Context, target.Worker, shard, MoveKind.Rebalance, source.Id);
-        return MoveStartRule.FindObstacle(planning.Snapshot, shard)
+        return (MoveStartRule.FindObstacle(planning.Snapshot, shard)
             ?? MoveStartRule.ExplainIfNotIntact(planning.Snapshot, shard)
-            ?? DeciderChain.FindObjectingDecider(request)?.Explain(request);
+            ?? DeciderChain.FindObjectingDecider(request)?.Explain(request))?.ToString()
+            ?? (shard.PlacedByHand?.Contains(source.Id) == true ? InvariantText.Of($"an operator placed shard {shard.Id} on worker {source.Id}") : null);
     }
 }

@@ -19,13 +19,23 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <param name="Moves">The moves, most urgent first.</param>
 public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveStart> Moves)
 {
-    /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
-    public static MovePlan CreateForNextMoves(PlacementSnapshot snapshot) =>
-        Of(snapshot, snapshot.Freeze is null ? MovePlanner.Plan(snapshot with { Pauses = [] }) : []);
+    /// <summary>What a forecast says if it stopped early.</summary>
+    internal const string PartialForecastNote = "The forecast stops here to limit its cost, so more moves may follow.";
 
-    /// <summary>Plans all necessary moves, regardless of the limits on concurrent moves.</summary>
-    public static MovePlan CreateForAllMoves(PlacementSnapshot snapshot) =>
-        Of(snapshot, snapshot.Freeze is null ? MovePlanner.PlanAll(snapshot with { Pauses = [] }) : []);
+    /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
+    public static MovePlan CreateForNextMoves(PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
+        Create(snapshot, enforcesMoveLimits: true, cancellationToken);
+
+    /// <summary>Plans all necessary moves, regardless of the limits on concurrent moves. The result may be partial.</summary>
+    public static MovePlan CreateForAllMoves(PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
+        Create(snapshot, enforcesMoveLimits: false, cancellationToken);
+
+    /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
+    public static ImmutableArray<string> DescribeChange(PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default) =>
+        CreateForAllMoves(after, cancellationToken) is var plan && (plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash) ? plan.Describe(after) : [];
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
@@ -38,8 +48,13 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var (findings, needsMoves) = MoveFindings.Describe(hypothetical ?? snapshot);
         sentences.Add(!Moves.IsEmpty ? $"{Wording.FormatCount(Moves.Length, "move")}: {string.Join(", ", countsByKind)}."
             : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
-            : needsMoves ? "No move can start now."
+            : needsMoves || IsPartial ? "No move can start now."
             : "Nothing has to move.");
+        if (IsPartial)
+        {
+            sentences.Add(PartialForecastNote);
+        }
+
         if (!snapshot.MovingShards.IsEmpty)
         {
             sentences.Add($"Not counted: {Wording.FormatCount(snapshot.MovingShards.Count, "move")} already in progress.");
@@ -105,15 +120,17 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         }
     }
 
-    private static MovePlan Of(PlacementSnapshot snapshot, ImmutableArray<MoveStart> moves)
+    private static MovePlan Create(PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken)
     {
+        var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits, cancellationToken);
+        var moves = snapshot.Freeze is null ? MovePlanner.Plan(planning) : [];
         var text = new StringBuilder();
         foreach (var move in moves)
         {
             text.Append(CultureInfo.InvariantCulture, $"{move.ShardId} {move.Kind} {move.SourceId} {move.TargetId} {move.Epoch}\n");
         }
 
-        return new MovePlan(
-            snapshot.Revision, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString()))), moves);
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
+        return new MovePlan(snapshot.Revision, hash, moves) { IsPartial = planning.IsPartial };
     }
 }

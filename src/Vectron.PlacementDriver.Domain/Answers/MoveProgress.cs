@@ -23,11 +23,15 @@ public sealed record MoveProgress(
     /// <summary>The longest period over which the rate of moves is measured.</summary>
     public const long RecentPeriodMs = 600_000;
 
+    /// <summary>Whether the forecast stopped early, so that <see cref="PlannedCount"/> and <see cref="RemainingBytes"/> are lower bounds.</summary>
+    public bool IsPartial { get; init; }
+
     /// <summary>Computes the progress from a snapshot.</summary>
-    public static MoveProgress Of(PlacementSnapshot snapshot)
+    public static MoveProgress Of(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
-        var plannedMoves = MovePlan.CreateForAllMoves(snapshot).Moves;
+        var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
+        var plannedMoves = plan.Moves;
         var (completed, rate) = (CountCompleted(snapshot), MoveRate.Of(snapshot, RecentPeriodMs));
         var remainingMoves = moving.Length + plannedMoves.Length;
         var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => EstimateReplicaBytes(snapshot, shard.Id))
@@ -38,7 +42,10 @@ public sealed record MoveProgress(
             plannedMoves.Length,
             completed,
             bytes,
-            remainingMoves == 0 ? 0 : rate.CompletedCount == 0 || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : Math.Max(remainingMoves * rate.ElapsedMs / rate.CompletedCount, 1_000));
+            remainingMoves == 0 ? 0 : plan.IsPartial || rate.CompletedCount == 0 || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : Math.Max(remainingMoves * rate.ElapsedMs / rate.CompletedCount, 1_000))
+        {
+            IsPartial = plan.IsPartial,
+        };
     }
 
     /// <summary>Describes the progress in sentences.</summary>
@@ -47,11 +54,16 @@ public sealed record MoveProgress(
         var sentences = ImmutableArray.CreateBuilder<string>();
         var (findings, needsMoves) = MoveFindings.Describe(snapshot);
         sentences.Add(MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty
-            ? needsMoves ? "No move can start now." : "No moves are in progress or needed."
+            ? needsMoves || IsPartial ? "No move can start now." : "No moves are in progress or needed."
             : InvariantText.Of($"{Wording.FormatCount(MovingShards.Length, "move")} in progress, {PlannedCount} more planned, {RecentlyCompletedCount} completed in the last {Wording.FormatDuration(RecentPeriodMs)}."));
+        if (IsPartial)
+        {
+            sentences.Add(MovePlan.PartialForecastNote);
+        }
+
         if (RemainingBytes > 0)
         {
-            sentences.Add($"About {Wording.FormatBytes(RemainingBytes)} remain to be copied.");
+            sentences.Add($"{(IsPartial ? "At least" : "About")} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");
         }
 
         if (RemainingMs != 0)

@@ -22,7 +22,8 @@ public static class ShardExplainer
     /// <param name="candidate">
     /// An optional worker of that state. If given, the result also explains why the shard is or is not on that worker.
     /// </param>
-    public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? candidate = null)
+    /// <param name="cancellationToken">Stops the planning that finds the shard's next move.</param>
+    public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? candidate = null, CancellationToken cancellationToken = default)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         sentences.Add(DescribeShard(snapshot, shard));
@@ -37,8 +38,13 @@ public static class ShardExplainer
             sentences.Add($"It used to be on {Wording.FormatWorkers(formerMembers)}. Former members cannot rejoin it.");
         }
 
+        if (shard.PlacedByHand?.Where(shard.Replicas.Contains).ToArray() is [_, ..] placedByHand)
+        {
+            sentences.Add($"An operator placed it on {Wording.FormatWorkers(placedByHand)}, so balancing leaves it there.");
+        }
+
         sentences.AddRange(ShardLoadDescriber.Describe(snapshot, shard));
-        sentences.AddRange(ShardOutlook.Describe(snapshot, shard));
+        sentences.AddRange(ShardOutlook.Describe(snapshot, shard, cancellationToken));
         ImmutableArray<Decision> decisions = [];
         if (candidate is not null)
         {

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Describes what is wrong with one shard, and what happens to it next.</summary>
 internal static class ShardOutlook
 {
-    public static IEnumerable<string> Describe(PlacementSnapshot snapshot, Shard shard)
+    public static IEnumerable<string> Describe(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
         var tally = ShardTally.Of(snapshot, shard);
@@ -17,7 +17,7 @@ internal static class ShardOutlook
             ? [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(planning.Health, tally))]
             : [];
         return violatedCheckers.Select(checker => Wording.ToSentence(checker.Summarize(planning.Health, [shard.Id]).Problem))
-            .Concat(DescribeWorkInProgress(snapshot, shard) ?? DescribePlannedMove(snapshot, shard) ?? DescribeWaits(planning, shard, violatedCheckers));
+            .Concat(DescribeWorkInProgress(snapshot, shard) ?? DescribePlannedMove(snapshot, shard, cancellationToken) ?? DescribeWaits(planning, shard, violatedCheckers));
     }
 
     private static string[]? DescribeWorkInProgress(PlacementSnapshot snapshot, Shard shard)
@@ -29,7 +29,7 @@ internal static class ShardOutlook
 
         if (shard.Retiring)
         {
-            var pendingWorkerIds = shard.Replicas.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
+            var pendingWorkerIds = shard.Hosts.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
             return [$"{(shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted")} {FormatTimeAgo(shard.RetiringSinceUnixMs)}. It is waiting for {Wording.FormatWorkers(pendingWorkerIds)} to acknowledge that."];
         }
 
@@ -54,9 +54,12 @@ internal static class ShardOutlook
         string FormatTimeAgo(long unixMs) => Wording.FormatDuration(snapshot.ClockUnixMs - unixMs) + " ago";
     }
 
-    private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard)
+    private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
-        if (MovePlanner.PlanAll(snapshot with { Pauses = [] }).FirstOrDefault(start => start.ShardId == shard.Id) is not { } planned)
+        var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
+        var planned = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id)
+            ?? (plan.IsPartial ? MovePlanner.PlanFixes(snapshot, [shard.Id], cancellationToken).FirstOrDefault() : null);
+        if (planned is null)
         {
             return null;
         }
@@ -64,13 +67,20 @@ internal static class ShardOutlook
         return
         [
             $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
-            MovePlanner.Plan(snapshot).Any(IsSameMove) ? "It starts next."
-                : snapshot.Pauses.IsEmpty || MovePlanner.PlanAll(snapshot).Any(IsSameMove) ? "It waits until fewer moves are in progress."
+            MovePlanner.Plan(new MovePlanning(snapshot, enforcesMoveLimits: true, cancellationToken)).Any(IsSameMove) ? "It starts next."
+                : snapshot.MaySchedule(GetSchedulingKind(planned.Kind)) ? "It waits until fewer moves are in progress."
                 : $"It is waiting because an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
         ];
 
         bool IsSameMove(MoveStart start) => start.ShardId == shard.Id && start.Kind == planned.Kind;
     }
+
+    private static SchedulingKind GetSchedulingKind(MoveKind kind) => kind switch
+    {
+        MoveKind.Drain => SchedulingKind.Drain,
+        MoveKind.Rule or MoveKind.Rebalance => SchedulingKind.Rebalance,
+        _ => SchedulingKind.Repair,
+    };
 
     private static IEnumerable<string> DescribeWaits(MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers)
     {

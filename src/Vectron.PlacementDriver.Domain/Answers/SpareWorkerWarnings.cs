@@ -25,7 +25,7 @@ public static class SpareWorkerWarnings
         [
             .. moves.Where(move => move.Kind == MoveKind.Rebalance
                     && snapshot.Shards[move.ShardId] is var shard
-                    && !context.GetMatchingWorkers(shard).HasSpareWorker(shard, excludedWorkerId: move.TargetId))
+                    && !context.GetMatchingWorkers(shard).KeepsSpareWorker(shard))
                 .Select(move => move.ShardId).Order(),
         ];
         return shardIds.Length == 0 ? null : $"{Wording.FormatShards(shardIds)} will have no spare worker: {SpareChecker.ConsequenceMessage}";

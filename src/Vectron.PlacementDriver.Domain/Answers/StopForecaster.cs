@@ -12,17 +12,21 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Checks whether workers can be stopped safely now. The result depends only on the snapshot.</summary>
 public static class StopForecaster
 {
+    // After this many rejected targets, only a few workers are tried for each further shard.
+    private const int MaxRejections = 100_000;
+    private const int SampleSize = 4;
+
     /// <summary>Forecasts what stopping the workers would do to their shards.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="workerIds">The ids of the workers to stop. They must exist in the state.</param>
     /// <returns>The forecast. The cost of computing it grows with the number of shards on these workers.</returns>
     public static StopForecast Forecast(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds)
     {
-        var context = new PlacementContext(snapshot, enforcesMoveLimits: false);
-        ImmutableArray<Worker> otherWorkers = [.. context.Eligible.Where(worker => !workerIds.Contains(worker.Id))];
-        Shard[] shards = [.. new SortedSet<ulong>(workerIds.SelectMany(id => snapshot.Workers[id].Shards)).Select(id => snapshot.Shards[id]).Where(shard => !shard.Retiring)];
+        var context = new PlacementContext(snapshot, enforcesMoveLimits: false) { ExcludedWorkerIds = workerIds };
+        Shard[] shards = [.. workerIds.SelectMany(id => snapshot.Workers[id].Shards).Distinct().Order().Select(id => snapshot.Shards[id]).Where(shard => !shard.Retiring)];
         var (losingQuorum, losingRedundancy, withoutQuorum, unrepairable, keepingReplicas) = (NewIdList(), NewIdList(), NewIdList(), NewIdList(), NewIdList());
         var losingQuorumWithMaintenanceCount = 0;
+        var canReplaceReplicas = CreateReplacementCheck(context, workerIds);
         foreach (var shard in shards)
         {
             var live = CountLiveMembers(snapshot, shard, _ => true);
@@ -38,7 +42,7 @@ public static class StopForecaster
             {
                 keepingReplicas.Add(shard.Id);
             }
-            else if (!CanReplaceReplicas(context, otherWorkers, shard, workerIds))
+            else if (!canReplaceReplicas(shard))
             {
                 unrepairable.Add(shard.Id);
             }
@@ -59,7 +63,7 @@ public static class StopForecaster
             LosingQuorumWithMaintenanceCount = losingQuorumWithMaintenanceCount,
             Sentences = [],
         };
-        return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, otherWorkers) };
+        return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, context.Eligible) };
     }
 
     private static bool HoldLastCompleteCopies(PlacementSnapshot snapshot, Shard shard, ImmutableSortedSet<ulong> workerIds) =>
@@ -69,7 +73,7 @@ public static class StopForecaster
     private static int CountRoutedShards(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds) => workerIds
         .SelectMany(id => WorkerCopies.GetShards(snapshot, snapshot.Workers[id]))
         .DistinctBy(shard => shard.Id)
-        .Count(shard => workerIds.Any(ShardRouter.GetRoute(snapshot, shard).RoutesTo));
+        .Count(shard => ShardRouter.GetRoute(snapshot, shard).Targets.Any(worker => workerIds.Contains(worker.Id)));
 
     private static ImmutableArray<ulong>.Builder NewIdList() => ImmutableArray.CreateBuilder<ulong>();
 
@@ -86,25 +90,21 @@ public static class StopForecaster
         bool IsLive(ulong id) => snapshot.IsLive(shard, id);
     }
 
-    private static bool CanReplaceReplicas(
-        PlacementContext context, ImmutableArray<Worker> otherWorkers, Shard shard, ImmutableSortedSet<ulong> stoppingIds)
+    private static Func<Shard, bool> CreateReplacementCheck(PlacementContext context, ImmutableSortedSet<ulong> stoppingIds)
     {
-        var needed = shard.Replicas.Count(stoppingIds.Contains);
-        if (needed == 0)
+        var rejectionCount = 0;
+        return shard =>
         {
-            return true;
-        }
-
-        var source = shard.Replicas.First(stoppingIds.Contains);
-        foreach (var other in otherWorkers)
-        {
-            var request = new PlacementRequest(context, other, shard, MoveKind.Repair, source);
-            if (DeciderChain.EvaluateShard(request) != Verdict.No && --needed == 0)
+            var sourceIds = shard.Replicas.RemoveAll(id => !stoppingIds.Contains(id));
+            var targets = context.GetMatchingWorkers(shard).EligibleWorkers;
+            var needed = sourceIds.Length;
+            for (var i = 0; needed > 0 && i < targets.Length && (rejectionCount < MaxRejections || i < shard.Replicas.Length + SampleSize); i++)
             {
-                return true;
+                var isRejected = DeciderChain.EvaluateShard(new PlacementRequest(context, targets[i], shard, MoveKind.Repair, sourceIds[0])) == Verdict.No;
+                (needed, rejectionCount) = isRejected ? (needed, rejectionCount + 1) : (needed - 1, rejectionCount);
             }
-        }
 
-        return false;
+            return needed == 0;
+        };
     }
 }

@@ -32,6 +32,8 @@ internal static class WaitExplainer
             WaitReason.NotIntact => $"It must have exactly {Wording.FormatCount(shard.ReplicationFactor, "replica")} first.",
             WaitReason.NeedsOperator => "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, id),
+            WaitReason.WorkerChanged => InvariantText.Of($"Worker {id} has just changed its location or size, which may be a mistake. ")
+                + $"The move starts in {FormatTimeUntil(snapshot, snapshot.Workers[id].LastChange!.GetHoldEndUnixMs(snapshot))}.",
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
             _ => "This kind of move cannot start until all driver nodes are upgraded.",
         };

@@ -58,6 +58,7 @@ internal static class Wording
 
     private static string FormatIdList(string noun, IReadOnlyCollection<ulong> ids) => ids.Count switch
     {
+        0 => $"no {noun}",
         1 => InvariantText.Of($"{noun} {ids.First()}"),
         <= MaxListedIds * 2 => InvariantText.Of($"{noun}s {string.Join(", ", ids.SkipLast(1))} and {ids.Last()}"),
         _ => InvariantText.Of($"{ids.Count} {noun}s"),

@@ -53,9 +53,23 @@ public sealed record CollectionPlacement(
             : MessageCode.LacksZones.With(UseZones);
     }
 
+    /// <summary>Whether a worker satisfies the rules. Unlike <see cref="FindUnmetRequirement"/>, this allocates nothing.</summary>
+    internal bool Allows(Worker worker)
+    {
+        foreach (var required in RequiredCapabilities)
+        {
+            if (!worker.Capabilities.Contains(required))
+            {
+                return false;
+            }
+        }
+
+        return (UseZones.IsEmpty || UseZones.Contains(worker.Location.Zone)) && !AvoidZones.Contains(worker.Location.Zone);
+    }
+
     /// <summary>The workers that satisfy the rules.</summary>
     internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
-        IsUnrestricted ? workers : workers.RemoveAll(worker => FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null);
+        IsUnrestricted ? workers : workers.RemoveAll(worker => !Allows(worker));
 
     /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
     internal CollectionPlacement Normalize() => new(SortDistinct(RequiredCapabilities), SortDistinct(UseZones), SortDistinct(AvoidZones));

@@ -84,7 +84,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             GetReplicationFactor(draft),
             draft.FindShard,
             MovesInFlight.Of(draft).GetProjectedReplicaCount,
-            draft.FeatureLevel);
+            draft.FeatureLevel,
+            draft.AllWorkers);
         if (draft.FeatureLevel >= FeatureLevels.AssignmentListSizeLimit && AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets) is { } workerOverLimit)
         {
             return CommandOutcome.Rejected(

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health.Checkers;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -15,6 +16,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public static class ChangeWarnings
 {
+    // In a cluster with more shards, only the moves of the shards that the change affects are predicted, up to this number.
+    private const int MaxPredictedShards = 1_024;
+
     /// <summary>
     /// Returns the warnings for an accepted command. If the command drains a worker or sets placement rules, this
     /// method plans the resulting moves and scans all shards.
@@ -22,16 +26,23 @@ public static class ChangeWarnings
     /// <param name="command">The command.</param>
     /// <param name="before">The state before the command.</param>
     /// <param name="after">The state after the command.</param>
+    /// <param name="cancellationToken">Stops the planning.</param>
     /// <returns>The warnings; empty if the change is harmless or this kind of command has no warnings.</returns>
-    public static ImmutableArray<string> Of(Command command, PlacementSnapshot before, PlacementSnapshot after) =>
+    public static ImmutableArray<string> Of(Command command, PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default) =>
     [
         .. command switch
         {
             DrainWorker drain => WarnAboutMoves(
-                before, after, SchedulingKind.Drain, planning => new FindingBuilder(planning).Build(new DrainChecker(), [planning.Snapshot.Workers[drain.WorkerId]])),
+                before,
+                after,
+                SchedulingKind.Drain,
+                after.Workers[drain.WorkerId].Shards,
+                planning => new FindingBuilder(planning).Build(new DrainChecker(), [planning.Snapshot.Workers[drain.WorkerId]]),
+                cancellationToken),
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement placement when after.FindCollection(placement.Name) is { } collection =>
-                WarnAboutRules(after, collection).Concat(WarnAboutMoves(before, after, SchedulingKind.Rebalance, planning => FindRemainingViolations(planning, collection))),
+                WarnAboutRules(after, collection).Concat(WarnAboutMoves(
+                    before, after, SchedulingKind.Rebalance, collection.Routes.ShardIds, planning => FindRemainingViolations(planning, collection), cancellationToken)),
             CreateCollection creation when after.FindCollection(creation.Name) is { } collection => WarnAboutCreation(after, collection),
             _ => [],
         },
@@ -70,7 +81,7 @@ public static class ChangeWarnings
     private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)
     {
         var context = new HealthContext(snapshot);
-        Shard[] formerShards = [.. context.Shards.Where(shard => shard.WasMember(workerId) || shard.Move?.SourceId == workerId)];
+        Shard[] formerShards = [.. context.Shards.Where(shard => shard.WasMember(workerId) || (shard.Move?.SourceId == workerId && ObsoleteMoves.FindReason(snapshot, shard) is null))];
         if (formerShards.Length == 0)
         {
             yield break;
@@ -86,9 +97,17 @@ public static class ChangeWarnings
 
     // Compares two forecasts of where the replicas will end up: one with the change, and one without it. This way, the
     // change is not blamed for moves that would have happened anyway.
-    private static IEnumerable<string> WarnAboutMoves(PlacementSnapshot before, PlacementSnapshot after, SchedulingKind kind, Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations)
+    private static IEnumerable<string> WarnAboutMoves(
+        PlacementSnapshot before,
+        PlacementSnapshot after,
+        SchedulingKind kind,
+        IReadOnlyCollection<ulong> affectedShardIds,
+        Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations,
+        CancellationToken cancellationToken)
     {
-        var (oldContext, newContext) = (new HealthContext(PlacementForecast.Predict(before)), new HealthContext(PlacementForecast.Predict(after)));
+        var scope = after.Shards.Count <= MaxPredictedShards ? null : affectedShardIds.Where(before.Shards.ContainsKey).Take(MaxPredictedShards).ToImmutableSortedSet();
+        var oldContext = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
+        var newContext = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
         (Shard Old, Shard New)[] shards = [.. newContext.Shards.Select(shard => (Old: oldContext.Snapshot.FindShard(shard.Id) ?? shard, New: shard))];
         var shardsBySpread = shards.Where(pair => pair.New.Replicas != pair.Old.Replicas && pair.New.Replicas.Length > 1).ToLookup(pair =>
             Topology.SurvivesAnyZoneFailure(oldContext.Snapshot, pair.Old) && !Topology.SurvivesAnyZoneFailure(newContext.Snapshot, pair.New) ? SpreadChange.Exposed
@@ -96,7 +115,10 @@ public static class ChangeWarnings
                 && Topology.CountMaxColocated(newContext.Snapshot, pair.New).CompareTo(Topology.CountMaxColocated(oldContext.Snapshot, pair.Old)) > 0 ? SpreadChange.Crowded
             : SpreadChange.Unchanged,
             pair => pair.New);
-        var remainingViolations = findRemainingViolations(new MovePlanning(newContext.Snapshot, enforcesMoveLimits: false));
+        var remainingViolations = affectedShardIds.Count > MaxPredictedShards
+            ? [InvariantText.Of($"Only {MaxPredictedShards} of the {affectedShardIds.Count} affected shards were checked.")]
+            : findRemainingViolations(new MovePlanning(newContext.Snapshot, enforcesMoveLimits: false, cancellationToken))
+                .Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd());
         var freezeOrPause = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitExplainer.DescribeFreezeOrPause(after, kind) : null;
         return Describe(
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
@@ -104,7 +126,7 @@ public static class ChangeWarnings
                 shardsBySpread[SpreadChange.Crowded],
                 shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.GetMatchingWorkers(pair.New).HasSpareWorker(pair.New) && oldContext.GetMatchingWorkers(pair.Old).HasSpareWorker(pair.Old))
                     .Select(pair => pair.New))
-            .Concat(remainingViolations.Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
+            .Concat(remainingViolations)
             .Concat(freezeOrPause is null ? [] : [freezeOrPause]);
     }
 

@@ -15,6 +15,7 @@ internal static class CheckerList
         new FreezeChecker(),
         new MajorityChecker(),
         new LeaderChecker(),
+        new StartingShardChecker(),
         new LastCopyChecker(),
         new MarkedCopyChecker(),
         new PoorIndexChecker(),
@@ -35,9 +36,12 @@ internal static class CheckerList
         new DiskChecker(),
         new ZoneSpreadChecker(),
         new RackSpreadChecker(),
+        new CollectionSpreadChecker(),
+        new ChangedWorkerChecker(),
         new ZoneLayoutChecker(),
         new UnknownNameChecker(),
         new UnsteadyWorkerChecker(),
+        new SlowWorkerChecker(),
         new DrainedWorkerChecker(),
         new BasicWorkerChecker(),
         new UnverifiedCopyChecker(),
@@ -48,6 +52,7 @@ internal static class CheckerList
         new TrustReplicasChecker(),
         new SpareChecker(),
         new RepairHeadroomChecker(),
+        new NewcomerChecker(),
         new PauseChecker(),
     ];
 }

@@ -43,7 +43,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
                     worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id),
                     checker.FindShardsToMove(planning, worker),
                     shard => checker.PlanFix(planning, worker, shard))
-                : "";
+                : violation.Outlook;
             yield return ToFinding(checker, violation) with { WorkerIds = [worker.Id], Outlook = outlook };
         }
 
@@ -79,7 +79,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
     }
 
     private static Finding ToFinding(Checker checker, Violation violation) =>
-        new(checker.Name, violation.Severity, violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, "", violation.Advice);
+        new(checker.Name, violation.Severity, violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, violation.Outlook, violation.Advice);
 
     private static Finding SummarizeRemaining(Checker checker, Violation[] violations, string noun)
     {

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 
@@ -7,8 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>The input of the checkers: one state, plus derived data that the checkers share. Not thread-safe.</summary>
 internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext placement)
 {
-    private readonly List<(CollectionPlacement Rules, MatchingWorkers Workers)> workersByRules = [];
-    private (string Collection, MatchingWorkers Workers) lastLookup = ("", null!);
+    private readonly SortedDictionary<string, CollectionSpread> spreadsByCollection = new(StringComparer.Ordinal);
     private SortedDictionary<ulong, int>? recentRemovalsByWorker;
     private SortedDictionary<ulong, ulong>? unprovenShardByMember;
     private bool? hasPlacementRules;
@@ -34,29 +34,28 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     public static bool ShouldCheck(Shard shard) => shard is { Retiring: false, IsForming: false };
 
     /// <summary>The workers that satisfy the rules of a shard's collection.</summary>
-    public MatchingWorkers GetMatchingWorkers(Shard shard)
-    {
-        if (lastLookup.Workers is null || (HasPlacementRules && lastLookup.Collection != shard.Collection))
-        {
-            lastLookup = (shard.Collection, GetMatchingWorkers(snapshot.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere));
-        }
-
-        return lastLookup.Workers;
-    }
+    public MatchingWorkers GetMatchingWorkers(Shard shard) => placement.GetMatchingWorkers(shard);
 
     /// <summary>The workers that satisfy the given rules.</summary>
-    public MatchingWorkers GetMatchingWorkers(CollectionPlacement rules)
+    public MatchingWorkers GetMatchingWorkers(CollectionPlacement rules) => placement.GetMatchingWorkers(rules);
+
+    /// <summary>A context for the same state whose spreads count no planned moves.</summary>
+    public HealthContext WithoutPlannedMoves() => new(snapshot, placement);
+
+    /// <summary>The shards that serve a collection.</summary>
+    public IEnumerable<Shard> GetShards(Collection collection) => collection.Routes.ShardIds.Select(id => snapshot.Shards[id]);
+
+    /// <summary>How a collection is spread over its workers. A plan adds its moves to the result.</summary>
+    public CollectionSpread GetSpread(string collectionName)
     {
-        foreach (var cached in workersByRules)
+        if (!spreadsByCollection.TryGetValue(collectionName, out var spread))
         {
-            if (cached.Rules == rules)
-            {
-                return cached.Workers;
-            }
+            var collection = snapshot.Collections[collectionName];
+            var shares = GetMatchingWorkers(collection.Placement).GetShares(collection.ReplicationFactor);
+            spreadsByCollection.Add(collectionName, spread = new CollectionSpread(shares, GetShards(collection), collection.Routes.ShardIds.Length));
         }
 
-        workersByRules.Add((rules, new MatchingWorkers(placement, rules)));
-        return workersByRules[^1].Workers;
+        return spread;
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -22,12 +23,17 @@ internal static class PlacementForecast
     /// Returns the state as it will be after the running moves and all moves that the checkers plan have completed. The
     /// result is approximate: use it only to count replicas.
     /// </summary>
-    public static PlacementSnapshot Predict(PlacementSnapshot snapshot)
+    /// <param name="snapshot">The state.</param>
+    /// <param name="scope">The only shards for which moves are planned; null for all.</param>
+    /// <param name="cancellationToken">Stops the planning.</param>
+    public static PlacementSnapshot Predict(PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
     {
+        // A move that is about to be cancelled only takes the shard away from its target again.
         snapshot = SimulateCompletion(
             snapshot,
-            snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving).Select(shard => (shard.Id, shard.Move!.SourceId, shard.Move.TargetId)));
-        for (var round = 0; round < MaxRounds && MovePlanner.PlanFixes(snapshot) is [_, ..] moves; round++)
+            snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving).Select(shard =>
+                ObsoleteMoves.FindReason(snapshot, shard) is null ? (shard.Id, shard.Move!.SourceId, shard.Move.TargetId) : (shard.Id, shard.Move!.TargetId, 0UL)));
+        for (var round = 0; round < MaxRounds && MovePlanner.PlanFixes(snapshot, scope, cancellationToken) is [_, ..] moves; round++)
         {
             snapshot = SimulateCompletion(snapshot, moves.Select(move => (move.ShardId, move.SourceId, move.TargetId)));
         }
@@ -80,7 +86,7 @@ internal static class PlacementForecast
             LeaderId = shard.LeaderId == sourceId ? replicas.FirstOrDefault() : shard.LeaderId,
             LeaderViews = [],
             Move = null,
-            FormerHosts = sourceId == 0 ? shard.FormerHosts : shard.FormerHosts.Add(new FormerHost(sourceId, "", WasMember: true, UnixMs: 0)),
+            FormerHosts = !shard.IsHost(sourceId) || sourceId == shard.JoiningWorkerId ? shard.FormerHosts : shard.FormerHosts.Add(new FormerHost(sourceId, "", WasMember: true, UnixMs: 0)),
         };
     }
 }

@@ -29,13 +29,16 @@ internal abstract class ShardChecker : Checker
     /// <inheritdoc/>
     public sealed override void Plan(MovePlanning planning)
     {
-        foreach (var shard in FindShardsToFix(planning))
+        var shards = planning.Scope?.Select(id => planning.Snapshot.Shards[id])
+            .Where(shard => HealthContext.ShouldCheck(shard) && IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
+        foreach (var shard in shards ?? FindShardsToFix(planning))
         {
             if (planning.IsMoveLimitReached)
             {
                 return;
             }
 
+            planning.Budget.CountStep();
             PlanFix(planning, shard);
         }
     }

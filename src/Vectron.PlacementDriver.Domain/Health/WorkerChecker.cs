@@ -32,7 +32,11 @@ internal abstract class WorkerChecker : Checker
                     return;
                 }
 
-                PlanFix(planning, worker, shard);
+                if (planning.Scope?.Contains(shard.Id) != false)
+                {
+                    planning.Budget.CountStep();
+                    PlanFix(planning, worker, shard);
+                }
             }
         }
     }

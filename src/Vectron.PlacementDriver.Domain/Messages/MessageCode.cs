@@ -138,4 +138,6 @@ internal enum MessageCode
     // The remaining codes were added at feature level 4. Add new codes at the end.
     MembersNotHeardSinceMove, TooFewProvenCopies,
     PoorIndexFound, IndexGoodAgain, ConfirmedIndexPoor,
+    WorkerRelocated, WorkerResized, LocationOfWorker, SizeOfWorker, PlanLopsidedCollection, DrainEnded, RulesChanged, DiskHasRoomAgain,
+    WorkerChangedSincePlan,
 }

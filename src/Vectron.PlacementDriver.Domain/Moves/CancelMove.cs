@@ -45,15 +45,7 @@ public sealed record CancelMove(ulong ShardId) : Command
             return CommandOutcome.Accepted(targetId);
         }
 
-        // MoveSteps.End may record that the target worker failed to start the shard. Undo that, because a cancellation
-        // is not the target's fault.
-        var startFailedUnixMs = draft.FindWorker(targetId)?.StartFailedUnixMs;
-        MoveSteps.End(draft, shard, isCompleted: false, MessageCode.CancelledByOperator.With());
-        if (startFailedUnixMs is { } previousUnixMs)
-        {
-            draft.Put(draft.FindWorker(targetId)! with { StartFailedUnixMs = previousUnixMs });
-        }
-
+        MoveSteps.Cancel(draft, shard, MessageCode.CancelledByOperator.With(), barsTarget: true);
         return CommandOutcome.Accepted();
     }
 

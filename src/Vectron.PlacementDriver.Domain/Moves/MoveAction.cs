@@ -17,4 +17,7 @@ public enum MoveAction
 
     /// <summary>Keep the move's source, which is still live, and remove a dead replica instead.</summary>
     RemoveInstead,
+
+    /// <summary>End the move, because it is no longer needed. The shard's Raft group has not changed.</summary>
+    Cancel,
 }

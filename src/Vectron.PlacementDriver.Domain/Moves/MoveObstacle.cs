@@ -20,7 +20,7 @@ public static class MoveObstacle
     public static CodedMessage? Find(IPlacementState state, Shard shard) => shard.Move switch
     {
         null => MessageCode.NoMoveUnderWay.With(),
-        { Phase: MovePhase.Starting } move => FindAddObstacle(state, shard, move),
+        { Phase: MovePhase.Starting } move => ObsoleteMoves.FindReason(state, shard) ?? FindAddObstacle(state, shard, move),
         { Phase: MovePhase.Adding } move => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
         { Phase: MovePhase.CatchingUp } move => DescribeCatchUp(move),
         { Phase: MovePhase.RemovalDue } move => FindRemovalObstacle(state, shard, move),

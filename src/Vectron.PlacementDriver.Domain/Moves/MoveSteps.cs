@@ -116,11 +116,34 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         var updated = shard.JoiningWorkerId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
-        draft.Put(updated with { Move = null, Published = null });
+        var placedByHand = isCompleted && move.IsByHand && draft.FeatureLevel >= FeatureLevels.PatientPlanning
+            ? [.. shard.Replicas.Where(id => id == move.TargetId || shard.PlacedByHand?.Contains(id) == true)]
+            : shard.PlacedByHand;
+        draft.Put(updated with { Move = null, Published = null, PlacedByHand = placedByHand });
         RecordStartResult(draft, move, isCompleted);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
         var code = isCompleted ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
         AddHistoryEntry(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
+    }
+
+    /// <summary>Ends a move whose target has not joined. That is not the target's fault, so it is no failed start.</summary>
+    /// <param name="draft">The state.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="reason">Why the move ends.</param>
+    /// <param name="barsTarget">Whether the target does not get this shard for a while, so that the move is not planned again at once.</param>
+    public static void Cancel(PlacementDraft draft, Shard shard, CodedMessage reason, bool barsTarget)
+    {
+        var target = draft.FindWorker(shard.Move!.TargetId);
+        End(draft, shard, isCompleted: false, reason);
+        if (target is not null)
+        {
+            draft.Put(draft.FindWorker(target.Id)! with { StartFailedUnixMs = target.StartFailedUnixMs });
+        }
+
+        if (!barsTarget && draft.FindShard(shard.Id) is { FormerHosts: [.. var earlierHosts, var formerTarget] } ended)
+        {
+            draft.Put(ended with { FormerHosts = earlierHosts.Add(formerTarget with { UnixMs = 0 }) });
+        }
     }
 
     /// <summary>Starts to undo the move by removing the target, which may already have joined the group.</summary>

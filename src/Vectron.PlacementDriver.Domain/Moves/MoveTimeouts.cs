@@ -41,6 +41,7 @@ public static class MoveTimeouts
     /// <param name="nowUnixMs">The current time by the cluster clock, in Unix milliseconds.</param>
     public static MoveVerdict Evaluate(IPlacementState state, Shard shard, long nowUnixMs) => shard.Move switch
     {
+        { Phase: MovePhase.Starting } when ObsoleteMoves.FindReason(state, shard) is { } reason => new MoveVerdict(MoveAction.Cancel, reason),
         { Phase: MovePhase.Starting } move => EvaluateStarting(state, shard, move, nowUnixMs),
         { Phase: MovePhase.Adding or MovePhase.CatchingUp } move => EvaluateAddingOrCatchingUp(state, shard, move, nowUnixMs),
         { Phase: MovePhase.RemovalDue } move => EvaluateRemoval(state, shard, move, nowUnixMs),

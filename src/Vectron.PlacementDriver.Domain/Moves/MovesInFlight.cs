@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
@@ -13,26 +13,26 @@ public sealed class MovesInFlight
     private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
     private readonly SortedDictionary<ulong, int> movesByLeader = [];
     private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone = new(LocationComparer.ByZone);
+    private readonly SortedSet<ulong> slowTargetIds = [];
+    private readonly bool reservesRepairSlots;
+    private MovesInFlight? stalled;
 
-    private MovesInFlight(IPlacementState state) => this.state = state;
+    private MovesInFlight(IPlacementState state, bool reservesRepairSlots) => (this.state, this.reservesRepairSlots) = (state, reservesRepairSlots);
 
     /// <summary>The number of moves in progress.</summary>
     public int Total { get; private set; }
 
     /// <summary>Counts the moves in progress in a state.</summary>
-    public static MovesInFlight Of(IPlacementState state)
+    /// <param name="state">The state.</param>
+    /// <param name="reservesRepairSlots">Whether balancing must leave room for repairs at every limit.</param>
+    public static MovesInFlight Of(IPlacementState state, bool reservesRepairSlots = false)
     {
-        var moves = new MovesInFlight(state);
+        var moves = new MovesInFlight(state, reservesRepairSlots);
         foreach (var id in state.MovingShards)
         {
             if (state.FindShard(id) is { Move: { } move } shard)
             {
-                moves.AddToCounts(
-                    shard,
-                    move.SourceId,
-                    move.TargetId,
-                    isLeaving: shard.IsHost(move.SourceId),
-                    isArriving: move.TargetId != 0 && !shard.IsHost(move.TargetId));
+                moves.AddRunning(shard, move);
             }
         }
 
@@ -64,20 +64,57 @@ public sealed class MovesInFlight
     /// <summary>The size of all replicas that are being moved to a worker.</summary>
     internal ReplicaSize GetIncomingSize(ulong workerId) => countsByWorker.GetValueOrDefault(workerId).IncomingSize;
 
-    /// <summary>Finds a move limit that has been reached. Limits that depend on the target are not checked.</summary>
+    /// <summary>Whether a stalled move is waiting for this worker.</summary>
+    internal bool IsSlowTarget(ulong workerId) => slowTargetIds.Contains(workerId);
+
+    /// <summary>Finds a limit that keeps a move from starting.</summary>
+    /// <param name="kind">The kind of move; null for a new shard.</param>
+    /// <param name="leaderId">The shard's leader; 0 for none.</param>
+    /// <param name="sourceId">The move's source; 0 for none.</param>
+    /// <param name="target">The move's target; null to skip the limits that depend on it.</param>
     /// <returns>The limit that is reached; null if there is none.</returns>
-    internal CodedMessage? FindReachedLimit(ClusterSettings settings, ulong leaderId, ulong sourceId) =>
-        Total >= settings.MaxMoves
-            ? MessageCode.TooManyMoves.With(settings.MaxMoves)
-            : leaderId != 0 && CountForLeader(leaderId) >= settings.MaxMovesPerLeader
-                ? MessageCode.TooManyMovesOfLeader.With(leaderId, settings.MaxMovesPerLeader)
-                : sourceId != 0 && CountForWorker(sourceId) >= settings.MaxMovesPerWorker
-                    ? MessageCode.TooManyMovesOfWorker.With(sourceId, settings.MaxMovesPerWorker)
-                    : null;
+    internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
+    {
+        var settings = state.Settings;
+        var bypassed = kind is MoveKind.Repair or MoveKind.FillUp && !IsSlowTarget(target?.Id ?? 0) ? stalled : null;
+        return IsReached(Total, bypassed?.Total, settings.MaxMoves, out var limit) ? MessageCode.TooManyMoves.With(limit)
+            : leaderId != 0 && IsReached(CountForLeader(leaderId), bypassed?.CountForLeader(leaderId), settings.MaxMovesPerLeader, out limit)
+                ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit)
+            : sourceId != 0 && IsReached(CountForWorker(sourceId), bypassed?.CountForWorker(sourceId), settings.MaxMovesPerWorker, out limit)
+                ? MessageCode.TooManyMovesOfWorker.With(sourceId, limit)
+            : target is null ? null
+            : IsReached(CountForWorker(target.Id), bypassed?.CountForWorker(target.Id), settings.MaxMovesPerWorker, out limit)
+                ? MessageCode.TooManyMovesOfWorker.With(target.Id, limit)
+            : IsReached(CountIntoZone(target.Location), bypassed?.CountIntoZone(target.Location), settings.MaxMovesPerZone, out limit)
+                ? MessageCode.TooManyMovesIntoZone.With(target.Location.Zone, limit)
+            : null;
+
+        // Balancing leaves a quarter of the slots free. If stalled moves hold all slots, a repair gets an extra one.
+        bool IsReached(int count, int? stalledCount, int setting, out int limit)
+        {
+            limit = kind == MoveKind.Rebalance && reservesRepairSlots
+                ? Math.Max(setting * 3 / 4, 1)
+                : Math.Clamp((stalledCount ?? 0) + 1, setting, 2 * setting);
+            return count >= limit;
+        }
+    }
 
     /// <summary>Counts a move that is about to begin.</summary>
     internal void Add(Shard shard, ulong sourceId, ulong targetId) =>
         AddToCounts(shard, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+
+    private void AddRunning(Shard shard, ShardMove move)
+    {
+        AddToCounts(shard, move.SourceId, move.TargetId, isLeaving: shard.IsHost(move.SourceId), isArriving: move.TargetId != 0 && !shard.IsHost(move.TargetId));
+        if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
+        {
+            (stalled ??= new MovesInFlight(state, reservesRepairSlots: false)).Add(shard, move.SourceId, move.TargetId);
+            if (StalledMoves.WaitsForTarget(state, shard))
+            {
+                slowTargetIds.Add(move.TargetId);
+            }
+        }
+    }
 
     private void AddToCounts(Shard shard, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
     {

@@ -36,6 +36,9 @@ public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
                 case MoveAction.GiveUp:
                     MoveSteps.End(draft, shard, isCompleted: false, verdict.Reason!);
                     break;
+                case MoveAction.Cancel:
+                    MoveSteps.Cancel(draft, shard, verdict.Reason!, barsTarget: false);
+                    break;
                 case MoveAction.RollBack:
                     MoveSteps.RollBack(draft, shard, verdict.Reason!);
                     break;

@@ -84,6 +84,9 @@ public sealed record ShardMove
     /// <summary>What the members and the target have reported, in order of their ids.</summary>
     public ImmutableArray<ReplicaEvidence> Evidence { get; init; } = [];
 
+    /// <summary>Whether an operator chose this move.</summary>
+    internal bool IsByHand => Reason.Code == MessageCode.RequestedByOperator;
+
     /// <summary>Returns what a worker has reported; all zeros if it has reported nothing.</summary>
     public ReplicaEvidence GetEvidence(ulong workerId)
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -18,6 +19,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 {
     private const int MaxReasonBytes = 1_000;
+
+    /// <summary>True if an operator asked for balancing, which ends the <see cref="NewcomerWait"/>; otherwise null.</summary>
+    public bool? EndsNewcomerWait { get; init; }
 
     /// <inheritdoc/>
     public override string? Validate()
@@ -40,8 +44,8 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => !Moves.IsDefault && Moves.Any(start => start is { Reason.Code: not null })
-        ? FeatureLevels.CodedMessages
+    public override int GetRequiredFeatureLevel() => EndsNewcomerWait is not null ? FeatureLevels.PatientPlanning
+        : !Moves.IsDefault && Moves.Any(start => start is { Reason.Code: not null }) ? FeatureLevels.CodedMessages
         : FeatureLevels.First;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
@@ -68,7 +72,12 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             startedCount++;
         }
 
-        return startedCount == 0 && firstRefusal is not null
+        if (EndsNewcomerWait == true)
+        {
+            NewcomerWait.End(draft);
+        }
+
+        return startedCount == 0 && firstRefusal is not null && EndsNewcomerWait != true
             ? CommandOutcome.Rejected(RejectionReason.Outdated, firstRefusal)
             : CommandOutcome.Accepted(startedCount);
     }
@@ -91,7 +100,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             : null);
 
     private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start) =>
-        context.InFlight.FindReachedLimit(context.State.Settings, shard.LeaderId, start.SourceId)
+        context.InFlight.FindReachedLimit(start.Kind, shard.LeaderId, start.SourceId)
         ?? (CopyRule.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
             ? null
             : CopyRule.ExplainWhyKept(context.State, shard, start.SourceId));

@@ -31,6 +31,15 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// <summary>How many of the candidate's replicas belong to the collection that is being placed.</summary>
     public int CollectionReplicaCount { get; private set; }
 
+    /// <summary>
+    /// How many replicas of the collection that is being placed the candidate holds beyond its share; null if shares do not
+    /// count. See <see cref="CollectionSpread"/>.
+    /// </summary>
+    public int? Excess { get; set; }
+
+    /// <summary>The load divided by the capacity, as a fixed-point number.</summary>
+    public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(Load, 0) << 96) / capacity;
+
     /// <summary>Whether the candidate's existing replica sets were added with <see cref="AddReplicaSet"/>.</summary>
     public bool HasLoadedReplicaSets { get; set; }
 
@@ -62,6 +71,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     {
         Load++;
         CollectionReplicaCount++;
+        Excess++;
     }
 
     /// <summary>
@@ -78,9 +88,15 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public bool CanOffloadTo(Candidate other) =>
         (UInt128)(uint)Math.Max(Load - 1, 0) * other.Capacity >= (UInt128)(uint)(other.Load + 1) * Capacity;
 
-    /// <summary>Compares load relative to capacity, without division.</summary>
+    /// <summary>Compares the excess, and then the load relative to capacity, without division.</summary>
     public int CompareLoad(Candidate other)
     {
+        // Candidates below their shares get more replicas whatever their load. Letting them tie mixes the replica sets.
+        if (Excess != other.Excess || Excess < 0)
+        {
+            return Nullable.Compare(Excess, other.Excess);
+        }
+
         var comparison = ((UInt128)(uint)Load * other.Capacity).CompareTo((UInt128)(uint)other.Load * Capacity);
         return comparison != 0 ? comparison : CollectionReplicaCount.CompareTo(other.CollectionReplicaCount);
     }

@@ -13,6 +13,9 @@ internal sealed class CandidatePool
     // limit is high enough to find such a candidate. A higher limit would slow down placement in large clusters.
     private const int MaxTiedCandidates = 64;
 
+    private const int MaxSampleSize = 256;
+    private const int MaxSampleSizePerZone = 32;
+
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
     private readonly Candidate[] candidatesById;
     private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation = new(LocationComparer.ByZone);
@@ -21,10 +24,10 @@ internal sealed class CandidatePool
     /// <summary>Builds the pool from workers.</summary>
     /// <param name="workers">The workers that may get replicas, in any order.</param>
     /// <param name="getReplicaCount">Returns how many replicas a worker will hold when all moves are done.</param>
-    /// <param name="featureLevel">The cluster's feature level.</param>
-    public CandidatePool(ImmutableArray<Worker> workers, Func<Worker, int> getReplicaCount, int featureLevel)
+    /// <param name="getCapacity">Returns the capacity of a worker.</param>
+    /// <param name="spread">The collection that is being placed, if its shares come before the load; otherwise null.</param>
+    public CandidatePool(ImmutableArray<Worker> workers, Func<Worker, int> getReplicaCount, Func<Worker, ulong> getCapacity, CollectionSpread? spread = null)
     {
-        var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, featureLevel);
         candidatesById = new Candidate[workers.Length];
         for (var i = 0; i < workers.Length; i++)
         {
@@ -39,7 +42,7 @@ internal sealed class CandidatePool
                 racksByLocation.Add(location, rack = new Rack(zone));
             }
 
-            candidatesById[i] = new Candidate(workers[i], getReplicaCount(workers[i]), getCapacity(workers[i]), rack);
+            candidatesById[i] = new Candidate(workers[i], getReplicaCount(workers[i]), getCapacity(workers[i]), rack) { Excess = spread?.GetExcess(workers[i].Id) };
         }
 
         foreach (var rackGroup in candidatesById.GroupBy(candidate => candidate.Rack))
@@ -85,8 +88,19 @@ internal sealed class CandidatePool
     /// <summary>Adds a replica to a candidate, and keeps the pool sorted.</summary>
     public void AddReplica(Candidate candidate) => UpdateAndReorder(candidate, static one => one.AddReplica());
 
-    /// <summary>Removes a replica from a candidate, and keeps the pool sorted.</summary>
-    public void RemoveReplica(Candidate candidate) => UpdateAndReorder(candidate, static one => one.RemoveReplica());
+    /// <summary>Counts a move, and keeps the pool sorted. Ignores a worker that is not a candidate.</summary>
+    public void MoveReplica(ulong sourceId, ulong targetId)
+    {
+        if (Find(targetId) is { } target)
+        {
+            AddReplica(target);
+        }
+
+        if (Find(sourceId) is { } source)
+        {
+            UpdateAndReorder(source, static one => one.RemoveReplica());
+        }
+    }
 
     private void UpdateAndReorder(Candidate candidate, Action<Candidate> change)
     {
@@ -143,6 +157,15 @@ internal sealed class CandidatePool
 
         return null;
     }
+
+    /// <summary>Lists all candidates of a small pool, or a few lightly loaded ones from each zone of a large pool.</summary>
+    /// <param name="others">Candidates that represent the locations of a shard's other replicas.</param>
+    /// <param name="skipsTheirZones">Whether to leave out the zones of these replicas.</param>
+    public IEnumerable<Candidate> Sample(IReadOnlyList<Candidate> others, bool skipsTheirZones) => Count <= MaxSampleSize
+        ? candidatesById
+        : zones.Where(zone => !skipsTheirZones || HasNoChosenCandidate(zone, others))
+            .SelectMany(zone => zone.Racks.SelectMany(rack => rack.Candidates).Take(MaxSampleSizePerZone))
+            .Take(MaxSampleSize);
 
     // Zones and racks are sorted by their best candidates, so the search can stop at the first zone or rack that is
     // worse than the current best.

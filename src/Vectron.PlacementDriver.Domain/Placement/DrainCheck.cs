@@ -22,7 +22,7 @@ internal static class DrainCheck
         Shard? firstStuckShard = null;
         foreach (var id in worker.Shards)
         {
-            if (draft.FindShard(id) is { Retiring: false } shard && !HasEnoughTargets(context, shard, worker, otherWorkers))
+            if (draft.FindShard(id) is { Retiring: false } shard && !HasEnoughTargets(context, shard, worker))
             {
                 stuckCount++;
                 firstStuckShard ??= shard;
@@ -49,17 +49,17 @@ internal static class DrainCheck
 
     // Requires a target for every replica that is leaving the shard, not only for the drained worker's replica, because
     // two concurrent drains must not rely on the same target.
-    private static bool HasEnoughTargets(PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
+    private static bool HasEnoughTargets(PlacementContext context, Shard shard, Worker drainedWorker)
     {
         var neededTargets = shard.ReplicationFactor - CountRemainingReplicas(context, shard, drainedWorker);
-        foreach (var otherWorker in otherWorkers.Workers)
+        foreach (var otherWorker in context.GetMatchingWorkers(shard).EligibleWorkers)
         {
             if (neededTargets <= 0)
             {
                 return true;
             }
 
-            neededTargets -= DeciderChain.EvaluateShard(CreateRequest(context, shard, otherWorker, drainedWorker)) == Verdict.No ? 0 : 1;
+            neededTargets -= otherWorker.Id == drainedWorker.Id || DeciderChain.EvaluateShard(CreateRequest(context, shard, otherWorker, drainedWorker)) == Verdict.No ? 0 : 1;
         }
 
         return neededTargets <= 0;

@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Chooses workers for the replicas of new shards. Where possible, the replicas of a shard go to different zones, or at
-/// least to different racks. The remaining criteria, in order, are: lowest load relative to capacity, fewest replicas
-/// of the collection, largest zone, fewest shards shared with the workers already chosen, and lowest id.
+/// least to different racks. The remaining criteria, in order, are: furthest below the worker's share of the collection,
+/// lowest load relative to capacity, largest zone, fewest shards shared with the workers already chosen, and lowest id.
 /// </summary>
 /// <remarks>
 /// Each pair of workers should have few shards in common. Then, if two workers fail at once, few shards lose two
@@ -33,6 +33,8 @@ public sealed class ReplicaPlacer
     /// <param name="findShard">Finds the shards that the workers already hold.</param>
     /// <param name="countReplicas">Returns how many replicas a worker will hold when all moves are done.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
+    /// <param name="allWorkers">All workers of the cluster, for estimating unknown sizes; null if there are no others.</param>
+    /// <param name="siblings">The collection's other shards; null for a new collection.</param>
     /// <returns>One replica set per shard; the sets are empty when there is no worker.</returns>
     public static ImmutableArray<ReplicaSet> Place(
         ImmutableArray<Worker> workers,
@@ -40,9 +42,14 @@ public sealed class ReplicaPlacer
         int replicationFactor,
         Func<ulong, Shard?> findShard,
         Func<Worker, int> countReplicas,
-        int featureLevel = FeatureLevels.Newest)
+        int featureLevel = FeatureLevels.Newest,
+        IEnumerable<Worker>? allWorkers = null,
+        IReadOnlyCollection<Shard>? siblings = null)
     {
-        var placer = new ReplicaPlacer(new CandidatePool(workers, countReplicas, featureLevel), findShard);
+        var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, allWorkers ?? workers, featureLevel);
+        var spread = featureLevel < FeatureLevels.CollectionSpread ? null : new CollectionSpread(
+            new FairShares([.. workers.OrderBy(worker => worker.Id)], getCapacity, replicationFactor), siblings ?? [], shardCount + (siblings?.Count ?? 0));
+        var placer = new ReplicaPlacer(new CandidatePool(workers, countReplicas, getCapacity, spread), findShard);
         var sets = ImmutableArray.CreateBuilder<ReplicaSet>(shardCount);
         var reason = CodedMessage.Empty;
         for (var i = 0; i < shardCount; i++)

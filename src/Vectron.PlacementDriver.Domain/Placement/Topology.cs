@@ -34,6 +34,8 @@ internal sealed class Topology
 
     public int RackCount { get; }
 
+    public bool Contains(ulong workerId) => index.IndexOf(workerId) >= 0;
+
     /// <summary>
     /// Counts a shard's replicas in the location's zone, and in its rack. Replicas on the excluded workers are ignored.
     /// </summary>

@@ -13,12 +13,45 @@ internal static class WorkerCapacity
     // Vectron's workers report the memory of their process, about 13 MB, which says nothing about their machine.
     private const long MinPlausibleMemoryBytes = 256L << 20;
 
-    /// <summary>
-    /// Measures capacity by memory, which limits the size of a vector index. If any worker's memory size is missing or
-    /// implausibly small, disk size is used instead. If a disk size is missing too, all workers count as equal.
-    /// </summary>
+    /// <summary>Measures capacity by memory, which limits the size of a vector index, or else by disk size.</summary>
+    /// <param name="eligibleWorkers">The workers that may get replicas now.</param>
+    /// <param name="allWorkers">All workers of the cluster.</param>
+    /// <param name="featureLevel">The cluster's feature level.</param>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
-    public static Func<Worker, ulong> ChooseCapacityFunction(ImmutableArray<Worker> workers, int featureLevel) =>
+    public static Func<Worker, ulong> ChooseCapacityFunction(ImmutableArray<Worker> eligibleWorkers, IEnumerable<Worker> allWorkers, int featureLevel) =>
+        featureLevel >= FeatureLevels.CollectionSpread ? EstimateMissingSizes(allWorkers) : ChooseCommonMeasure(eligibleWorkers, featureLevel);
+
+    /// <summary>The rounded sizes of a worker; 0 for a size that is missing or implausible.</summary>
+    public static (ulong Memory, ulong Disk) Measure(WorkerResources resources) => (
+        resources.MemoryBytes >= MinPlausibleMemoryBytes ? RoundToSignificantBits((ulong)resources.MemoryBytes) : 0,
+        resources.DiskBytes > 0 ? RoundToSignificantBits((ulong)resources.DiskBytes) : 0);
+
+    // A worker without a memory size is assumed to have as much memory per disk as a typical worker. One without any
+    // size counts as a typical worker. Workers that are away count too, so that maintenance changes no capacity.
+    private static Func<Worker, ulong> EstimateMissingSizes(IEnumerable<Worker> workers)
+    {
+        (ulong Memory, ulong Disk)[] sizes = [.. workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false }).Select(worker => Measure(worker.Resources))];
+        if (Array.TrueForAll(sizes, size => size.Memory > 0))
+        {
+            return worker => Math.Max(Measure(worker.Resources).Memory, 1);
+        }
+
+        var typicalMemory = FindMedian(sizes.Select(size => size.Memory));
+        var typicalDisk = FindMedian(sizes.Where(size => size.Memory > 0).Select(size => size.Disk)) ?? FindMedian(sizes.Select(size => size.Disk)) ?? 1;
+        var typical = typicalMemory ?? typicalDisk;
+        return worker => Measure(worker.Resources) switch
+        {
+            ( > 0 and var memory, _) => memory,
+            (_, > 0 and var disk) => (ulong)UInt128.Clamp((UInt128)disk * typical / typicalDisk, 1, long.MaxValue),
+            _ => typical,
+        };
+    }
+
+    private static ulong? FindMedian(IEnumerable<ulong> sizes) =>
+        sizes.Where(size => size > 0).Order().ToArray() is [_, ..] sorted ? sorted[(sorted.Length - 1) / 2] : null;
+
+    // Uses the first size that all workers report. If there is none, they count as equal.
+    private static Func<Worker, ulong> ChooseCommonMeasure(ImmutableArray<Worker> workers, int featureLevel) =>
         workers.All(worker => worker.Resources.MemoryBytes >= (featureLevel >= FeatureLevels.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1))
             ? worker => RoundToSignificantBits((ulong)worker.Resources.MemoryBytes)
             : workers.All(worker => worker.Resources.DiskBytes > 0)

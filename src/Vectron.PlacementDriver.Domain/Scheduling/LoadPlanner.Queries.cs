@@ -34,7 +34,7 @@ internal sealed partial class LoadPlanner
                     continue;
                 }
 
-                if (DonorHasOneMoreReplica(donor, target) && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id)))
+                if (DonorHasOneMoreReplica(donor, target) && KeepsSpread(shard, donor, target) && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id)))
                 {
                     PlanMoveOrSwap(shard, null, donor, target, ExplainQueryOverload(donor, shard));
                     return true;
@@ -44,7 +44,7 @@ internal sealed partial class LoadPlanner
                     swapShard.Id != shard.Id
                     && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id) - loadMap.GetBytes(swapShard.Id))
                     && IsAllowed(swapShard, target, donor)
-                    && HasRoomForSwap(shard, swapShard, donor, target));
+                    && CanSwap(shard, swapShard, donor, target));
                 if (lightShard is not null)
                 {
                     PlanMoveOrSwap(shard, lightShard, donor, target, ExplainQueryOverload(donor, shard));

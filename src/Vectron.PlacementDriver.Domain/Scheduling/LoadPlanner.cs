@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -100,7 +101,7 @@ internal sealed partial class LoadPlanner
             {
                 if (DonorHasOneMoreReplica(donor, target))
                 {
-                    if (byteLoads.ImprovesBalance(donor, target, weight) && byteLoads.CanSpare(donor, weight) && IsAllowed(shard, donor, target))
+                    if (byteLoads.ImprovesBalance(donor, target, weight) && byteLoads.CanSpare(donor, weight) && KeepsSpread(shard, donor, target) && IsAllowed(shard, donor, target))
                     {
                         PlanMoveOrSwap(shard, null, donor, target, ExplainByteOverload(donor));
                         return true;
@@ -138,7 +139,7 @@ internal sealed partial class LoadPlanner
                 && byteLoads.CanSpare(donor, heavyWeight - lightWeight)
                 && IsAllowed(heavyShard, donor, target)
                 && IsAllowed(lightShard, target, donor)
-                && HasRoomForSwap(heavyShard, lightShard, donor, target))
+                && CanSwap(heavyShard, lightShard, donor, target))
             {
                 return lightShard;
             }
@@ -147,8 +148,13 @@ internal sealed partial class LoadPlanner
         return null;
     }
 
-    private bool HasRoomForSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
-        planning.HasRoomForSwap(heavyShard, lightShard, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
+    // A move must not spread a collection worse, because CollectionBalancer would undo it.
+    private bool KeepsSpread(Shard shard, int from, int to) => planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread
+        || (planning.Health.GetSpread(shard.Collection) is var spread && spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to)));
+
+    private bool CanSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
+        (heavyShard.Collection == lightShard.Collection || (KeepsSpread(heavyShard, donor, target) && KeepsSpread(lightShard, target, donor)))
+        && planning.HasRoomForSwap(heavyShard, lightShard, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
 
     // Whether the donor has the same capacity as the target and exactly one more replica. A single move then keeps the
     // replica counts as balanced as before.
@@ -169,7 +175,7 @@ internal sealed partial class LoadPlanner
                 && shard.Replicas.Length == shard.ReplicationFactor
                 && shard.Replicas.Contains(worker.Id)
                 && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length
-                && !planning.IsMoveThrottled(shard, worker.Id)
+                && !planning.IsMoveThrottled(shard, MoveKind.Rebalance, worker.Id)
                 && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {
                 yield return shard;
@@ -178,7 +184,8 @@ internal sealed partial class LoadPlanner
     }
 
     private bool IsAllowed(Shard shard, int donor, int target) =>
-        planning.Evaluate(planning.Pool.All[target].Worker, shard, MoveKind.Rebalance, GetWorkerId(donor)) == Verdict.Yes;
+        planning.MayBalance(shard, GetWorkerId(donor), planning.Pool.All[target].Worker)
+        && planning.Evaluate(planning.Pool.All[target].Worker, shard, MoveKind.Rebalance, GetWorkerId(donor)) == Verdict.Yes;
 
     private void PlanMoveOrSwap(Shard heavyShard, Shard? lightShard, int donor, int target, CodedMessage reason)
     {

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -19,46 +21,57 @@ public static class MovePlanner
     /// </param>
     /// <returns>The moves in order of urgency; empty when nothing has to move or no further move may start.</returns>
     public static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads = null) =>
-        Plan(snapshot, loads, enforcesMoveLimits: true);
+        Plan(new MovePlanning(snapshot, enforcesMoveLimits: true), loads);
 
-    /// <summary>Plans all moves that will eventually be needed, regardless of the limits on concurrent moves.</summary>
+    /// <summary>
+    /// Plans the moves that will eventually be needed, regardless of the limits on concurrent moves, as far as the
+    /// <see cref="PlanBudget"/> allows.
+    /// </summary>
     /// <param name="snapshot">The state.</param>
-    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(snapshot, loads: null, enforcesMoveLimits: false);
+    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(new MovePlanning(snapshot, enforcesMoveLimits: false));
 
-    /// <summary>Plans only the <see cref="SchedulingKind.Rebalance"/> moves that may start now, even if a more urgent move is waiting.</summary>
+    /// <summary>
+    /// Plans the <see cref="SchedulingKind.Rebalance"/> moves that may start now at an operator's request, even if a more
+    /// urgent move is waiting. Does not wait for newcomers.
+    /// </summary>
     /// <param name="snapshot">The state.</param>
-    public static ImmutableArray<MoveStart> PlanRebalance(PlacementSnapshot snapshot)
+    /// <param name="cancellationToken">Stops the planning.</param>
+    public static ImmutableArray<MoveStart> PlanRebalance(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
-        var planning = new MovePlanning(snapshot, enforcesMoveLimits: true);
+        var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: true, cancellationToken);
         PlanViolationFixes(planning, kind => kind == SchedulingKind.Rebalance);
         Balance(planning, loads: null);
         return [.. planning.Moves];
     }
 
-    /// <summary>Plans all moves that fix violations, regardless of pauses and limits.</summary>
-    internal static ImmutableArray<MoveStart> PlanFixes(PlacementSnapshot snapshot)
+    /// <summary>Returns the command for an operator's request to balance; null if it would change nothing.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="cancellationToken">Stops the planning.</param>
+    public static StartMoves? CreateRebalanceCommand(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
-        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
+        var moves = PlanRebalance(snapshot, cancellationToken);
+        var endsWait = moves.IsEmpty
+            ? NewcomerWait.FindAwaited(new HealthContext(snapshot)).Length > 0
+            : snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
+        return moves.IsEmpty && !endsWait ? null : new StartMoves(moves) { EndsNewcomerWait = endsWait ? true : null };
+    }
+
+    /// <summary>Plans the moves that fix violations, regardless of pauses and limits.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="scope">The only shards to fix; null for all.</param>
+    /// <param name="cancellationToken">Stops the planning.</param>
+    internal static ImmutableArray<MoveStart> PlanFixes(PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
+    {
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false, cancellationToken) { Scope = scope };
         PlanViolationFixes(planning, _ => true);
         return [.. planning.Moves];
     }
 
-    private static void PlanViolationFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
+    /// <summary>Adds the moves of all kinds that are not paused to a plan, and returns them.</summary>
+    internal static ImmutableArray<MoveStart> Plan(MovePlanning planning, LoadMap? loads = null)
     {
-        foreach (var checker in CheckerList.All)
-        {
-            if (checker.FixedBy is { } kind && isAllowed(kind))
-            {
-                checker.Plan(planning);
-            }
-        }
-    }
-
-    private static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads, bool enforcesMoveLimits)
-    {
-        var planning = new MovePlanning(snapshot, enforcesMoveLimits);
-        PlanViolationFixes(planning, snapshot.MaySchedule);
-        if (snapshot.MaySchedule(SchedulingKind.Rebalance) && ((planning.Moves.Count == 0 && !planning.HasThrottledMoves) || !enforcesMoveLimits))
+        PlanViolationFixes(planning, planning.Snapshot.MaySchedule);
+        if (planning.Snapshot.MaySchedule(SchedulingKind.Rebalance) && ((planning.Moves.Count == 0 && !planning.HasThrottledMoves) || !planning.Context.EnforcesMoveLimits))
         {
             Balance(planning, loads);
         }
@@ -66,15 +79,41 @@ public static class MovePlanner
         return [.. planning.Moves];
     }
 
-    // Balance replica counts first. Balance loads only if the first step planned no moves, so that the two kinds of
-    // balancing do not interfere with each other. When move limits are not enforced, both steps always run.
-    private static void Balance(MovePlanning planning, LoadMap? loads)
+    /// <summary>
+    /// Spreads the collections, then evens out the replica counts, then the loads. A step waits while the one before it
+    /// has work, so that they do not interfere with each other. In a forecast, all steps run.
+    /// </summary>
+    internal static void Balance(MovePlanning planning, LoadMap? loads)
     {
-        var moveCountBefore = planning.Moves.Count;
+        var (snapshot, moveCountBefore) = (planning.Snapshot, planning.Moves.Count);
+
+        // A changed location or size changes the shares of all workers.
+        if (planning.IsPartial || snapshot.Workers.Values.Any(worker => WorkerChange.HoldsMoves(snapshot, worker)))
+        {
+            return;
+        }
+
+        var isWaiting = snapshot.FeatureLevel >= FeatureLevels.CollectionSpread && CollectionBalancer.Plan(planning);
+        if (isWaiting && planning.Context.EnforcesMoveLimits)
+        {
+            return;
+        }
+
         RebalancePlanner.Plan(planning);
         if (planning.Moves.Count == moveCountBefore || !planning.Context.EnforcesMoveLimits)
         {
-            LoadPlanner.Plan(planning, loads ?? LoadMap.Of(planning.Snapshot));
+            LoadPlanner.Plan(planning, loads ?? LoadMap.Of(snapshot));
+        }
+    }
+
+    private static void PlanViolationFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
+    {
+        foreach (var checker in CheckerList.All)
+        {
+            if (checker.FixedBy is { } kind && isAllowed(kind) && !planning.IsMoveLimitReached)
+            {
+                checker.Plan(planning);
+            }
         }
     }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -12,15 +14,22 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>Collects the moves of one plan, and tracks their effect on the loads and the move limits.</summary>
 internal sealed class MovePlanning
 {
+    // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
+    private const int MaxBusyTargets = 1_000;
+
+    private const int DonorSamplingRatio = 64;
+
+    private readonly List<(MatchingWorkers Workers, CandidatePool Pool)> pools = [];
     private readonly SortedSet<ulong> plannedShardIds = [];
     private readonly SortedDictionary<ulong, bool> isCutOffByWorkerId = [];
-    private CandidatePool? pool;
+    private int busyTargetCount;
     private ulong[]? safeShardIds;
 
-    public MovePlanning(PlacementSnapshot snapshot, bool enforcesMoveLimits)
+    public MovePlanning(PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken = default)
     {
         Snapshot = snapshot;
-        Context = new PlacementContext(snapshot, enforcesMoveLimits);
+        Context = new PlacementContext(snapshot, enforcesMoveLimits, reservesRepairSlots: snapshot.FeatureLevel >= FeatureLevels.RepairsFirst);
+        Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
     }
@@ -33,14 +42,23 @@ internal sealed class MovePlanning
 
     public TargetSearch Targets { get; }
 
+    public PlanBudget Budget { get; }
+
+    /// <summary>The only shards whose violations are fixed; null for all shards.</summary>
+    public ImmutableSortedSet<ulong>? Scope { get; init; }
+
+    /// <summary>Whether this is a forecast that stopped early, so that more moves may be needed.</summary>
+    public bool IsPartial => !Context.EnforcesMoveLimits && Budget.IsExhausted;
+
     /// <summary>The moves planned so far, most urgent first.</summary>
     public List<MoveStart> Moves { get; } = [];
 
     /// <summary>The workers that may get replicas; created when the first target is needed.</summary>
-    public CandidatePool Pool => pool ??= new CandidatePool(Context.Eligible, Context.InFlight.GetProjectedReplicaCount, Snapshot.FeatureLevel);
+    public CandidatePool Pool => GetPool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
 
     /// <summary>Whether no further move may start.</summary>
-    public bool IsMoveLimitReached => Context.EnforcesMoveLimits && Context.InFlight.Total >= Snapshot.Settings.MaxMoves;
+    public bool IsMoveLimitReached =>
+        IsPartial || (Context.EnforcesMoveLimits && (busyTargetCount >= MaxBusyTargets || Context.InFlight.FindReachedLimit(MoveKind.Repair) is not null));
 
     /// <summary>
     /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
@@ -52,7 +70,20 @@ internal sealed class MovePlanning
     public int ThrottledMoveCount { get; private set; }
 
     /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
-    public bool IsBalancingLimitReached => Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
+    public bool IsBalancingLimitReached => IsPartial || (Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2);
+
+    /// <summary>The workers among which the target for a shard is searched.</summary>
+    public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread ? GetPool(Context.GetMatchingWorkers(shard)) : Pool;
+
+    /// <summary>
+    /// Whether to search a donor's shards. After much fruitless work only a sample of the donors is searched. The sample
+    /// changes with the clock, so a later plan finds what this one misses.
+    /// </summary>
+    public bool ShouldTry(Candidate donor) => !Budget.IsExhausted || (donor.Id + (ulong)(Snapshot.ClockUnixMs / 1000)) % DonorSamplingRatio == 0;
+
+    /// <summary>Whether balancing may choose a move by itself. An operator may choose any move that the deciders allow.</summary>
+    public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
+        shard.PlacedByHand?.Contains(sourceId) != true && !NewcomerWait.Holds(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
     /// <summary>Whether a move may be planned for a shard.</summary>
     public bool CanPlanMove(Shard shard) => !plannedShardIds.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
@@ -95,7 +126,7 @@ internal sealed class MovePlanning
         Snapshot.FeatureLevel < FeatureLevels.PlacementFixes ? new Wait(WaitReason.FeatureLevel, shard)
         : CheckIdleAndFullyLive(shard)
             ?? (shard.Replicas.Length != shard.ReplicationFactor ? new Wait(WaitReason.NotIntact, shard)
-            : IsBalancingLimitReached ? RecordThrottledMove(shard)
+            : Context.EnforcesMoveLimits && IsBalancingLimitReached ? RecordThrottledMove(shard)
             : null);
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
@@ -127,41 +158,17 @@ internal sealed class MovePlanning
             return wait;
         }
 
-        var isThrottled = false;
-        var minSeparation = neighbourLimit == (1, 0) ? Separation.Zone : Separation.Worker;
-        var target = FindTarget(CanReceive);
-
-        // A worker that failed to start one shard will probably fail again. Use another worker, unless that would
-        // spread the replicas less widely.
-        if (target is not null && FailedStartDecider.ShouldAvoid(Snapshot, target.Worker))
+        var choice = new TargetChoice(this, shard, kind, sourceId, neighbourLimit);
+        if (choice.Choose() is { } target)
         {
-            var neighbours = CountNeighbours(target);
-            isThrottled = false;
-            target = FindTarget(other => !FailedStartDecider.ShouldAvoid(Snapshot, other.Worker) && CountNeighbours(other).CompareTo(neighbours) <= 0 && CanReceive(other))
-                ?? (isThrottled ? null : target);
+            Add(shard, kind, sourceId, target, reason);
+            return null;
         }
 
-        if (target is null)
-        {
-            return isThrottled ? RecordThrottledMove(shard) : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
-        }
-
-        Add(shard, kind, sourceId, target, reason);
-        return null;
-
-        (int InZone, int InRack) CountNeighbours(Candidate candidate) => Topology.CountNeighbours(Snapshot, shard, candidate.Worker.Location, sourceId);
-
-        Candidate? FindTarget(Func<Candidate, bool> canReceive) => Targets.Find(
-            shard, kind, sourceId, neighbourLimit, canReceive, isAcceptable => Pool.FindBest(GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable));
-
-        bool CanReceive(Candidate candidate)
-        {
-            var verdict = Topology.IsBelowNeighbourLimit(Snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
-                ? Evaluate(candidate.Worker, shard, kind, sourceId)
-                : Verdict.No;
-            isThrottled |= verdict == Verdict.Throttle;
-            return verdict == Verdict.Yes;
-        }
+        busyTargetCount += choice.IsThrottled && Snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? 1 : 0;
+        return choice.IsThrottled ? RecordThrottledMove(shard)
+            : choice.HeldWorkerId != 0 ? new Wait(WaitReason.WorkerChanged, shard, choice.HeldWorkerId)
+            : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
     }
 
     /// <summary>Plans to remove a replica without adding another.</summary>
@@ -179,16 +186,15 @@ internal sealed class MovePlanning
 
     /// <summary>Plans a move to a target that was already chosen. Adds the target's load to the reason text.</summary>
     public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason) =>
-        AddWithFullReason(shard, kind, sourceId, target, MessageCode.PlanTarget.With(reason, target.Id, target.Load, Pool.Count));
+        AddWithFullReason(shard, kind, sourceId, target, MessageCode.PlanTarget.With(reason, target.Id, target.Load, GetPool(shard).Count));
 
     /// <summary>Plans a move to a target that was already chosen. Adds nothing to the reason text.</summary>
     public void AddWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
         RecordMove(shard, kind, sourceId, target.Id, reason);
-        Pool.AddReplica(target);
-        if (sourceId != 0 && Pool.Find(sourceId) is { } source)
+        foreach (var (_, pool) in pools)
         {
-            Pool.RemoveReplica(source);
+            pool.MoveReplica(sourceId, target.Id);
         }
     }
 
@@ -199,9 +205,9 @@ internal sealed class MovePlanning
     public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
         DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
 
-    /// <summary>Whether a concurrency limit forbids a move, regardless of its target.</summary>
-    public bool IsMoveThrottled(Shard shard, ulong sourceId) => Context.EnforcesMoveLimits
-        && Context.InFlight.FindReachedLimit(Snapshot.Settings, shard.LeaderId, sourceId) is not null;
+    /// <summary>Whether a concurrency limit forbids a move. Without a target, the limits on targets are skipped.</summary>
+    public bool IsMoveThrottled(Shard shard, MoveKind kind, ulong sourceId, Worker? target = null) =>
+        Context.EnforcesMoveLimits && Context.InFlight.FindReachedLimit(kind, shard.LeaderId, sourceId, target) is not null;
 
     /// <summary>
     /// Whether two workers may exchange replicas. The caller has checked each of the two moves on its own. This method
@@ -219,29 +225,31 @@ internal sealed class MovePlanning
                 && (firstShard.LeaderId != secondShard.LeaderId || moves.CountForLeader(firstShard.LeaderId) + 2 <= settings.MaxMovesPerLeader));
     }
 
-    /// <summary>
-    /// Returns the locations of the shard's replicas, except the source replica. Each location is represented by a
-    /// <see cref="Candidate"/>.
-    /// </summary>
-    public List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
-    {
-        var others = new List<Candidate>(shard.Replicas.Length);
-        foreach (var id in shard.Replicas)
-        {
-            if (id != sourceId && Pool.FindCandidateAtLocationOf(Snapshot.Workers[id]) is { } other)
-            {
-                others.Add(other);
-            }
-        }
-
-        return others;
-    }
-
     // CopyKept means that the source replica must stay, because its replacement might be empty.
     private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
         !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)
-        : IsMoveThrottled(shard, sourceId) ? RecordThrottledMove(shard)
+        : FindChangedReplica(shard, kind, sourceId) is var changedId and not 0 ? new Wait(WaitReason.WorkerChanged, shard, changedId)
+        : IsMoveThrottled(shard, kind, sourceId) ? RecordThrottledMove(shard)
         : null;
+
+    // A rule is broken by the source alone, but the spread of a shard depends on all its replicas.
+    private ulong FindChangedReplica(Shard shard, MoveKind kind, ulong sourceId) => kind is MoveKind.Rule or MoveKind.Rebalance
+        ? shard.Replicas.FirstOrDefault(id => (kind == MoveKind.Rebalance || id == sourceId) && WorkerChange.HoldsMoves(Snapshot, Snapshot.Workers[id]))
+        : 0;
+
+    private CandidatePool GetPool(MatchingWorkers workers)
+    {
+        foreach (var cached in pools)
+        {
+            if (cached.Workers == workers)
+            {
+                return cached.Pool;
+            }
+        }
+
+        pools.Add((workers, new CandidatePool(workers.EligibleWorkers, Context.InFlight.GetProjectedReplicaCount, Context.GetCapacity)));
+        return pools[^1].Pool;
+    }
 
     private Wait RecordThrottledMove(Shard shard)
     {
@@ -254,5 +262,10 @@ internal sealed class MovePlanning
         Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, reason.ToFeatureLevel(Snapshot.FeatureLevel)));
         plannedShardIds.Add(shard.Id);
         Context.InFlight.Add(shard, sourceId, targetId);
+        Budget.CountMove();
+        if (Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
+        {
+            Health.GetSpread(shard.Collection).AddMove(sourceId, targetId);
+        }
     }
 }

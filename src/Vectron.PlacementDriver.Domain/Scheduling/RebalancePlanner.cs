@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -42,6 +43,7 @@ internal static class RebalancePlanner
             var isThrottled = false;
             if (FindMove(planning, donor, ref isThrottled) is var (shard, target))
             {
+                target = planning.Pool.Find(target.Id)!;
                 donors.Remove(target);
                 planning.Add(shard, MoveKind.Rebalance, donor.Id, target, MessageCode.PlanManyReplicas.With(donor.Id, donor.Load));
                 donors.Add(donor);
@@ -75,6 +77,14 @@ internal static class RebalancePlanner
             return null;
         }
 
+        if (planning.Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
+        {
+            var search = new BalancingSearch(planning, donor, evensTotals: true);
+            var best = planning.ShouldTry(donor) ? search.Find(donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id])) : null;
+            isThrottled = search.IsThrottled;
+            return best;
+        }
+
         foreach (var keepsSpareWorker in (ReadOnlySpan<bool>)[true, false])
         {
             var move = FindMove(planning, donor, keepsSpareWorker, isDonorLeader: false, ref isThrottled)
@@ -103,7 +113,7 @@ internal static class RebalancePlanner
                 continue;
             }
 
-            if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, donor.Id))
+            if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id))
             {
                 isThrottled = true;
             }
@@ -119,7 +129,7 @@ internal static class RebalancePlanner
     private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)
     {
         Candidate? throttledTarget = null;
-        var target = planning.Targets.Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, CanReceive, Search);
+        var target = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: true, CanReceive);
 
         // Wait for the best target instead of using a worse target now.
         var shouldWait = throttledTarget is not null && (target is null || throttledTarget.CompareLoad(target) < 0);
@@ -131,15 +141,6 @@ internal static class RebalancePlanner
             var verdict = donor.CanOffloadTo(candidate) ? planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
             throttledTarget ??= verdict == Verdict.Throttle ? candidate : null;
             return verdict == Verdict.Yes;
-        }
-
-        Candidate? Search(Func<Candidate, bool> isAcceptable)
-        {
-            var otherReplicas = planning.GetOtherReplicaLocations(shard, donor.Id);
-            var minSeparation = otherReplicas.Exists(other => other.Rack == donor.Rack) ? Separation.Worker
-                : otherReplicas.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Separation.Rack
-                : Separation.Zone;
-            return planning.Pool.FindBest(otherReplicas, minSeparation, donor, isAcceptable);
         }
     }
 }

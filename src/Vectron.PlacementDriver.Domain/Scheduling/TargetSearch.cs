@@ -42,10 +42,63 @@ internal sealed class TargetSearch(MovePlanning planning)
             ? null
             : search(candidate =>
             {
+                planning.Budget.CountStep();
                 var isAccepted = isAcceptable(candidate);
                 rejectionCount += isAccepted || rejectionCount >= RejectionsBeforeSampling ? 0 : 1;
                 return isAccepted;
             });
+    }
+
+    /// <summary>Looks for an acceptable worker with a lower rank than a given target. A large cluster is only sampled.</summary>
+    /// <returns>The worker with the lowest rank; the given target if none is better.</returns>
+    public Candidate Improve<TRank>(Shard shard, ulong sourceId, Candidate target, Func<Candidate, TRank> getRank, Func<Candidate, bool> isAcceptable)
+        where TRank : IComparable<TRank>
+    {
+        var others = GetOtherReplicaLocations(shard, sourceId);
+        var (best, bestRank) = (target, getRank(target));
+        foreach (var candidate in planning.GetPool(shard).Sample(others, skipsTheirZones: !others.Exists(other => other.Rack.Zone == target.Rack.Zone)))
+        {
+            if (getRank(candidate) is var rank && rank.CompareTo(bestRank) < 0 && isAcceptable(candidate))
+            {
+                (best, bestRank) = (candidate, rank);
+            }
+        }
+
+        return best;
+    }
+
+    /// <summary>Finds the least loaded acceptable worker that spreads a shard at least as well as the donor does.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="donor">The worker whose replica leaves.</param>
+    /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
+    /// <param name="canReceive">Whether a worker is acceptable.</param>
+    public Candidate? FindForBalancing(Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> canReceive) =>
+        Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, isAcceptable =>
+        {
+            var (pool, others) = (planning.GetPool(shard), GetOtherReplicaLocations(shard, donor.Id));
+            var rack = pool.FindCandidateAtLocationOf(donor.Worker)?.Rack;
+            var minSeparation = others.Exists(other => other.Rack == rack) ? Separation.Worker
+                : others.Exists(other => other.Rack.Zone == rack?.Zone) ? Separation.Rack
+                : Separation.Zone;
+            return pool.FindBest(others, minSeparation, mustBeLighter ? donor : null, isAcceptable);
+        });
+
+    /// <summary>
+    /// Returns the locations of the shard's replicas, except the source replica. Each location is represented by a
+    /// <see cref="Candidate"/>.
+    /// </summary>
+    public List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
+    {
+        var others = new List<Candidate>(shard.Replicas.Length);
+        foreach (var id in shard.Replicas)
+        {
+            if (id != sourceId && planning.GetPool(shard).FindCandidateAtLocationOf(planning.Snapshot.Workers[id]) is { } other)
+            {
+                others.Add(other);
+            }
+        }
+
+        return others;
     }
 
     private bool AcceptsAnySampledWorker(Shard shard, Topology eligibleWorkers, Func<Candidate, bool> isAcceptable)
@@ -53,7 +106,8 @@ internal sealed class TargetSearch(MovePlanning planning)
         var sampleStart = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
         for (var i = 0u; i < Math.Min(SampleSize, eligibleWorkers.Count); i++)
         {
-            if (isAcceptable(planning.Pool.Find(eligibleWorkers.Workers[(int)((sampleStart + i) % (ulong)eligibleWorkers.Count)].Id)!))
+            planning.Budget.CountStep();
+            if (isAcceptable(planning.GetPool(shard).Find(eligibleWorkers.Workers[(int)((sampleStart + i) % (ulong)eligibleWorkers.Count)].Id)!))
             {
                 return true;
             }

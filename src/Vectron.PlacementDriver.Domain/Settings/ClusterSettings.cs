@@ -151,6 +151,13 @@ public sealed record ClusterSettings
     public long? ReserveSpareWorker { get; init; }
 
     /// <summary>
+    /// How long a worker must have been in the cluster before automatic balancing uses it as a shard's last spare worker,
+    /// in milliseconds, 0 to 2,592,000,000; null means <see cref="Scheduling.NewcomerWait.DefaultMs"/>.
+    /// </summary>
+    [SinceLevel(FeatureLevels.PatientPlanning)]
+    public long? NewcomerWaitMs { get; init; }
+
+    /// <summary>
     /// How long a worker must be silent before it is suspect, in milliseconds; 1,000 to 86,400,000. Null means
     /// <see cref="DefaultSuspectAfterMs"/>.
     /// </summary>

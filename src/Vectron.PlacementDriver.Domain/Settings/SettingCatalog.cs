@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Settings;
@@ -120,6 +121,11 @@ public static class SettingCatalog
             settings => settings.ReserveSpareWorker ?? 0,
             (settings, value) => settings with { ReserveSpareWorker = value == 0 ? null : value })
         { SinceFeatureLevel = FeatureLevels.LastSpareWorker },
+        new("newcomer_wait_ms", SettingUnit.Milliseconds, 0, 2_592_000_000,
+            "How long automatic balancing waits before it uses a new worker that is a shard's last spare worker",
+            settings => settings.NewcomerWaitMs ?? NewcomerWait.DefaultMs,
+            (settings, value) => settings with { NewcomerWaitMs = value == NewcomerWait.DefaultMs ? null : value })
+        { SinceFeatureLevel = FeatureLevels.PatientPlanning },
         new("suspect_after_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
             "Silence after which routes avoid a worker; by default 11 s or a third of unhealthy_after_ms, whichever is longer",
             settings => settings.GetSuspectAfterMs(),

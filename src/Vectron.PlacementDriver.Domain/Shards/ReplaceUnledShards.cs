@@ -63,7 +63,14 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         var workers = workersWithoutFailure.Length >= oldShard.ReplicationFactor ? workersWithoutFailure : suitableWorkers;
         workers = FrequentRestartDecider.PreferStableWorkers(draft, workers, oldShard.ReplicationFactor);
         var placement = ReplicaPlacer.Place(
-            workers, 1, oldShard.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).GetProjectedReplicaCount, draft.FeatureLevel)[0];
+            workers,
+            shardCount: 1,
+            oldShard.ReplicationFactor,
+            draft.FindShard,
+            MovesInFlight.Of(draft).GetProjectedReplicaCount,
+            draft.FeatureLevel,
+            draft.AllWorkers,
+            siblings: [.. collection.Routes.ShardIds.Where(id => id != oldShard.Id).Select(id => draft.FindShard(id)!)])[0];
         var newShard = new Shard
         {
             Id = draft.AllocateShardId(),

@@ -110,6 +110,10 @@ public sealed record Shard
     /// <summary>The workers that used to host the shard, in the order in which they left.</summary>
     public ImmutableArray<FormerHost> FormerHosts { get; init; } = [];
 
+    /// <summary>The workers to which an operator moved a replica; null for none. Balancing leaves these replicas alone.</summary>
+    [SinceLevel(FeatureLevels.PatientPlanning)]
+    public ImmutableArray<ulong>? PlacedByHand { get; init; }
+
     /// <summary>
     /// The highest configuration change id that was accepted from the shard's group. Reports with a lower id are
     /// ignored.

@@ -141,6 +141,18 @@ public static class FeatureLevels
     /// <summary>A search-only worker is in a route only while its copy can be complete.</summary>
     public const int SearchCopies = 4;
 
+    /// <summary>Each collection is spread over its workers. A worker of unknown size gets an estimated capacity.</summary>
+    public const int CollectionSpread = 4;
+
+    /// <summary>Balancing leaves room for repairs at every limit, and stalled moves do not block repairs.</summary>
+    public const int RepairsFirst = 4;
+
+    /// <summary>
+    /// The state records new and changed workers and replicas that were placed by hand, so that planners can wait or leave
+    /// them alone. A move is cancelled if its reason is gone.
+    /// </summary>
+    public const int PatientPlanning = 4;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = ProvenRemovals;
 }

@@ -171,6 +171,14 @@ public sealed record Worker
     [SinceLevel(FeatureLevels.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
 
+    /// <summary>When the worker first registered; null if balancing need not wait for it. See <see cref="Scheduling.NewcomerWait"/>.</summary>
+    [SinceLevel(FeatureLevels.PatientPlanning)]
+    public long? JoinedUnixMs { get; init; }
+
+    /// <summary>The last change of the worker's location or size; null for none.</summary>
+    [SinceLevel(FeatureLevels.PatientPlanning)]
+    public WorkerChange? LastChange { get; init; }
+
     /// <summary>True from <see cref="MarkWorkersSuspect"/> until the worker's next heartbeat, otherwise null.</summary>
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public bool? Suspected { get; init; }

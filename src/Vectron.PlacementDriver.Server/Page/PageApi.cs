@@ -1,7 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -9,12 +12,11 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// Handles the web page's API requests, except those that <see cref="PageFeed"/> serves. Uses this node's own state,
 /// without asking the leader.
 /// </summary>
-internal sealed class PageApi(IReplicationHost replication, TimeProvider time)
+internal sealed class PageApi(IReplicationHost replication, ForecastRunner forecasts, TimeProvider time)
 {
     // The progress response is cached for this long, because finding the needed moves is slow in a large cluster.
     private static readonly TimeSpan MaxProgressAge = TimeSpan.FromSeconds(3);
 
-    private readonly Lock sync = new();
     private PageProgress? cachedProgress;
     private long progressTimestamp;
 
@@ -38,32 +40,37 @@ internal sealed class PageApi(IReplicationHost replication, TimeProvider time)
         var workerParameter = context.Request.Query["worker"].ToString();
         if (workerParameter.Length == 0)
         {
-            return WriteJsonAsync(context, PageExplanation.Of(state, shard, null), PageJson.Default.PageExplanation);
+            return ExplainAsync(context, state, shard, worker: null);
         }
 
         return !TryParseId(workerParameter, out var workerId)
             ? WriteErrorAsync(context, StatusCodes.Status400BadRequest, $"worker id '{workerParameter}' must be a whole number")
             : state.FindWorker(workerId) is not { } worker
                 ? WriteErrorAsync(context, StatusCodes.Status404NotFound, $"worker {workerId} not found")
-                : WriteJsonAsync(context, PageExplanation.Of(state, shard, worker), PageJson.Default.PageExplanation);
+                : ExplainAsync(context, state, shard, worker);
     }
 
     /// <summary>Reports the progress of the moves; the response is at most a few seconds old.</summary>
-    public Task ServeProgressAsync(HttpContext context) =>
-        WriteJsonAsync(context, GetProgress(replication.Current), PageJson.Default.PageProgress);
+    public async Task ServeProgressAsync(HttpContext context) =>
+        await WriteJsonAsync(context, await forecasts.RunAsync(GetProgress, context.RequestAborted), PageJson.Default.PageProgress);
 
-    private PageProgress GetProgress(PlacementSnapshot state)
+    // Needs no lock, because forecasts run one at a time.
+    private PageProgress GetProgress(CancellationToken cancellationToken)
     {
-        lock (sync)
+        var state = replication.Current;
+        if (cachedProgress is null || (cachedProgress.Revision != state.Revision && time.GetElapsedTime(progressTimestamp) >= MaxProgressAge))
         {
-            if (cachedProgress is null || (cachedProgress.Revision != state.Revision && time.GetElapsedTime(progressTimestamp) >= MaxProgressAge))
-            {
-                cachedProgress = PageProgress.Of(state);
-                progressTimestamp = time.GetTimestamp();
-            }
-
-            return cachedProgress;
+            cachedProgress = PageProgress.Of(state, cancellationToken);
+            progressTimestamp = time.GetTimestamp();
         }
+
+        return cachedProgress;
+    }
+
+    private async Task ExplainAsync(HttpContext context, PlacementSnapshot state, Shard shard, Worker? worker)
+    {
+        var explanation = await forecasts.ShareAsync(state, (shard.Id, worker?.Id), token => PageExplanation.Of(state, shard, worker, token), context.RequestAborted);
+        await WriteJsonAsync(context, explanation, PageJson.Default.PageExplanation);
     }
 
     private static bool TryParseId(string? text, out ulong id) =>

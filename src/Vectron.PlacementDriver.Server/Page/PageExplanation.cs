@@ -25,9 +25,10 @@ internal sealed record PageExplanation(
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
     /// <param name="candidate">If not null, the explanation also says why the shard is or is not on this worker.</param>
-    public static PageExplanation Of(PlacementSnapshot state, Shard shard, Worker? candidate)
+    /// <param name="cancellationToken">Stops the planning.</param>
+    public static PageExplanation Of(PlacementSnapshot state, Shard shard, Worker? candidate, CancellationToken cancellationToken)
     {
-        var explanation = ShardExplainer.Explain(state, shard, candidate);
+        var explanation = ShardExplainer.Explain(state, shard, candidate, cancellationToken);
         return new PageExplanation(
             shard.Id,
             state.Revision,

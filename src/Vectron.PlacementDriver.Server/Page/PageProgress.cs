@@ -13,9 +13,9 @@ internal sealed record PageProgress(
     long Revision, int Moving, int Wanted, int Completed, IReadOnlyList<string> Sentences)
 {
     /// <summary>Computes the progress from a state.</summary>
-    public static PageProgress Of(PlacementSnapshot state)
+    public static PageProgress Of(PlacementSnapshot state, CancellationToken cancellationToken)
     {
-        var progress = MoveProgress.Of(state);
+        var progress = MoveProgress.Of(state, cancellationToken);
         return new PageProgress(
             state.Revision, progress.MovingShards.Length, progress.PlannedCount, progress.RecentlyCompletedCount, progress.Describe(state));
     }

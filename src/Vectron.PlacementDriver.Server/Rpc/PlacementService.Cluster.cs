@@ -2,7 +2,6 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -40,18 +39,18 @@ internal sealed partial class PlacementService
                 RejectionReason.FailedPrecondition, "rebalancing is paused: resume it first"));
         }
 
-        // Rebalancing counts as started even if the state machine refuses some moves, because those moves were valid
-        // when they were planned.
-        var moves = MovePlanner.PlanRebalance(snapshot);
-        if (!moves.IsEmpty)
+        var (command, message) = await calls.ForecastAsync(snapshot, request, context, token =>
         {
-            _ = await calls.ProposeAsync(new StartMoves(moves), request, context);
+            var planned = MovePlanner.CreateRebalanceCommand(snapshot, token);
+            return (planned, planned is { Moves.IsEmpty: false } ? SpareWorkerWarnings.DescribeAfterMoves(snapshot, planned.Moves) ?? "" : BalanceExplainer.Explain(snapshot));
+        });
+        if (command is not null)
+        {
+            _ = await calls.ProposeAsync(command, request, context);
         }
 
-        return new RebalanceResponse
-        {
-            Started = !moves.IsEmpty,
-            Message = moves.IsEmpty ? BalanceExplainer.Explain(snapshot) : SpareWorkerWarnings.DescribeAfterMoves(snapshot, moves) ?? "",
-        };
+        // Rebalancing counts as started even if the state machine refuses some moves, because those moves were valid
+        // when they were planned.
+        return new RebalanceResponse { Started = command is { Moves.IsEmpty: false }, Message = message };
     }
 }

@@ -63,6 +63,7 @@ internal static class RpcSetup
             .AddSingleton<CollectionService>()
             .AddSingleton<OperationsService>()
             .AddSingleton<ReplicationCalls>()
+            .AddSingleton<ForecastRunner>()
             .AddSingleton<StaleReads>()
             .AddHostedService(provider => provider.GetRequiredService<StaleReads>())
             .AddSingleton<AssignmentCache>()

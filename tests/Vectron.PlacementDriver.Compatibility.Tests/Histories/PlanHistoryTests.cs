@@ -9,22 +9,43 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Until the feature level is raised, this build must plan the same moves as the released version. There are two
-/// reasons. Nodes that still run the released version must be able to read the reason for each move. And an operator
-/// must be able to postpone new behaviour.
+/// Up to feature level 3, this build must plan the same moves as the released version. At later levels the moves may
+/// differ, but they must be valid, and nodes that still run the released version must be able to read them.
 /// </summary>
 public sealed class PlanHistoryTests
 {
     private const int EntriesBetweenPlans = 5;
+    private const int LastLevelWithFixedPlans = 3;
 
     /// <summary>
     /// The feature levels of the released versions, except level 1. <see cref="PlannedReasonTests"/> covers that level.
     /// </summary>
-    public static TheoryData<int> ReleasedLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct()];
+    public static TheoryData<int> ReleasedLevels => [.. Levels];
+
+    public static TheoryData<int> LevelsWithFixedPlans => [.. Levels.Where(level => level <= LastLevelWithFixedPlans)];
+
+    private static IEnumerable<int> Levels => Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct();
 
     [Theory]
     [MemberData(nameof(ReleasedLevels))]
-    public void Plan_AtAReleasedFeatureLevel_HasTheSameMovesAsTheRelease(int level)
+    public void Plan_AtAReleasedFeatureLevel_HasOnlyMovesThatTheReleaseAccepts(int level)
+    {
+        var plans = CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{level}.entries.gz")).SelectMany(Plan).Where(plan => plan.State.Freeze is null);
+
+        Assert.All(plans, plan =>
+        {
+            var machine = new PlacementStateMachine();
+            machine.Restore(plan.State);
+            var outcome = machine.Apply(new CommandBatch(plan.State.ClockUnixMs, [new Proposal(Guid.Empty, plan.Command)]), plan.State.AppliedIndex + 1)[0];
+
+            Assert.Null(plan.Command.CheckFeatureLevel(plan.State));
+            Assert.True(outcome.Id == (ulong)plan.Command.Moves.Length, $"{plan.Position}: {outcome.Id} of {plan.Command.Moves.Length} moves started. {outcome.Message}");
+        });
+    }
+
+    [Theory]
+    [MemberData(nameof(LevelsWithFixedPlans))]
+    public void Plan_UpToFeatureLevel3_HasTheSameMovesAsTheRelease(int level)
     {
         var goldenPath = GoldenFiles.GetPath($"histories/level-{level}.plans.gz");
         var plans = CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{level}.entries.gz")).SelectMany(GetPlans).ToArray();
@@ -45,7 +66,14 @@ public sealed class PlanHistoryTests
     }
 
     // Returns one line per non-empty plan, serialized as the leader would write it to the log.
-    private static IEnumerable<string> GetPlans(CommandHistory history)
+    private static IEnumerable<string> GetPlans(CommandHistory history) => Plan(history).Select(plan =>
+    {
+        var json = new ArrayBufferWriter<byte>();
+        CommandBatchCodec.WriteProposals([new Proposal(Guid.Empty, plan.Command)], plan.State.FeatureLevel, json);
+        return $"{plan.Position}: {Encoding.UTF8.GetString(json.WrittenSpan)}";
+    });
+
+    private static IEnumerable<(string Position, PlacementSnapshot State, StartMoves Command)> Plan(CommandHistory history)
     {
         var replay = new HistoryReplay();
         foreach (var (index, entry) in history.Entries)
@@ -53,9 +81,7 @@ public sealed class PlanHistoryTests
             var shouldPlan = index % EntriesBetweenPlans == 0 || entry.Contains("\"startMoves\"", StringComparison.Ordinal);
             if (shouldPlan && MovePlanner.Plan(replay.State) is { IsEmpty: false } moves)
             {
-                var json = new ArrayBufferWriter<byte>();
-                CommandBatchCodec.WriteProposals([new Proposal(Guid.Empty, new StartMoves(moves))], replay.State.FeatureLevel, json);
-                yield return $"{history.Name}, before entry {index}: {Encoding.UTF8.GetString(json.WrittenSpan)}";
+                yield return ($"{history.Name}, before entry {index}", replay.State, new StartMoves(moves));
             }
 
             _ = replay.Apply(index, entry);

@@ -55,7 +55,7 @@ public sealed class DrainAndBalanceTests
     [Fact]
     public void Shards_CreatedWithTooFewWorkers_GetTheMissingReplicasWhenWorkersJoin()
     {
-        var (cluster, workers) = MoveTestCluster.Create(1);
+        var (cluster, workers) = MoveTestCluster.Create(1, MoveTestCluster.Settings with { NewcomerWaitMs = 0 });
         cluster.Current.MisreplicatedShards.Should().HaveCount(8);
         cluster.Register(2);
         cluster.Register(3);

@@ -34,6 +34,9 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
     /// <summary>Workers that fail to start any shard that they are not already running.</summary>
     public SortedSet<ulong> FailingToStart { get; } = [];
 
+    /// <summary>Workers whose replicas never get beyond the first log entry.</summary>
+    public SortedSet<ulong> FallingBehind { get; } = [];
+
     /// <summary>Workers whose heartbeat responses get lost.</summary>
     public SortedSet<ulong> LosingResponses { get; } = [];
 
@@ -104,7 +107,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             Memberships = [.. running.Where(entry => isMembershipReportDue && entry.Group.Leader == id).Select(
                 entry => new ShardMembershipReport(entry.Shard, entry.Group.ConfigChangeId, [.. entry.Group.Members]))],
             Progress = [.. running.Select(
-                entry => new ShardProgressReport(entry.Shard, entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
+                entry => new ShardProgressReport(entry.Shard, FallingBehind.Contains(id) ? 1 : entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
             ShardLoads = ShardLoadProvider is null ? [] : [.. running.Select(entry => ShardLoadProvider(id, entry.Shard))],
         });
         RecordSilentWorkers();

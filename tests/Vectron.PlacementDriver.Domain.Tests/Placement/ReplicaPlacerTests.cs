@@ -148,7 +148,7 @@ public sealed class ReplicaPlacerTests
     }
 
     [Fact]
-    public void Place_NewWorkerAmongLoadedWorkers_GetsAReplicaOfEveryNewShard()
+    public void Place_NewWorkerAmongLoadedWorkers_GetsItsShareOfTheNewCollectionRoundedUp()
     {
         var cluster = TestCluster.WithWorkers(4);
         cluster.CreateCollection("a");
@@ -157,7 +157,7 @@ public sealed class ReplicaPlacerTests
 
         cluster.CreateCollection("b");
 
-        cluster.Worker(5).Shards.Should().HaveCount(16);
+        cluster.Worker(5).Shards.Should().HaveCount(10, "48 replicas are spread over 5 workers");
     }
 
     [Fact]

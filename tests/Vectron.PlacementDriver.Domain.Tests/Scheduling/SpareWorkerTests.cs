@@ -105,7 +105,7 @@ public sealed class SpareWorkerTests
 
     private static (TestCluster Cluster, SimulatedWorkers Workers) CreateClusterAndAddFourthWorker()
     {
-        var (cluster, workers) = MoveTestCluster.Create(3);
+        var (cluster, workers) = MoveTestCluster.Create(3, MoveTestCluster.Settings with { NewcomerWaitMs = 0 });
         cluster.Register(4);
         workers.SendHeartbeat(4);
         return (cluster, workers);

@@ -10,7 +10,7 @@ internal sealed class LeaderChecker : ShardChecker
 
     public override bool DegradesCluster => true;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLeader;
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLeader && !StartingShardChecker.IsStarting(context.Snapshot, tally);
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.Shard.LeaderId == 0

@@ -15,7 +15,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        context.HasPlacementRules && FindViolatingReplicas(context.Snapshot, tally.Shard, context.GetMatchingWorkers(tally.Shard).Rules).Any();
+        context.HasPlacementRules && BreaksRules(context.Snapshot, tally.Shard, context.GetMatchingWorkers(tally.Shard).Rules);
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         $"the collection's rules forbid {Wording.FormatWorkers([.. FindViolatingReplicas(snapshot, tally.Shard, GetRules(snapshot, tally.Shard)).Select(replica => replica.WorkerId)])}";
@@ -50,7 +50,20 @@ internal sealed class PlacementRuleChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
         .Where(collection => !collection.Placement.IsUnrestricted)
         .SelectMany(collection => collection.Routes.ShardIds.Select(id => planning.Snapshot.Shards[id])
-            .Where(shard => FindViolatingReplicas(planning.Snapshot, shard, collection.Placement).Any()));
+            .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement)));
+
+    private static bool BreaksRules(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            if (!rules.Allows(snapshot.Workers[id]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private static CollectionPlacement GetRules(PlacementSnapshot snapshot, Shard shard) => snapshot.Collections[shard.Collection].Placement;
 

@@ -59,22 +59,17 @@ internal sealed class RedundancyChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
-        var shardsByUrgency = new SortedSet<(bool HasNoDeadReplica, int LiveCount, ulong ShardId)>();
-        foreach (var worker in snapshot.Workers.Values)
-        {
-            foreach (var id in worker.IsDown ? worker.Shards : RunningReplicas.GetStoppedShardIds(worker))
-            {
-                if (snapshot.FindShard(id) is { } shard && shard.Replicas.Contains(worker.Id) && snapshot.IsDead(shard, worker.Id))
-                {
-                    shardsByUrgency.Add((false, snapshot.CountLiveReplicas(shard), id));
-                }
-            }
-        }
+        var deadReplicas = snapshot.Workers.Values
+            .SelectMany(worker => worker.IsDown ? worker.Shards : RunningReplicas.GetStoppedShardIds(worker), (worker, id) => (WorkerId: worker.Id, Shard: snapshot.FindShard(id)))
+            .Where(replica => replica.Shard is { } shard && shard.Replicas.Contains(replica.WorkerId) && snapshot.IsDead(shard, replica.WorkerId));
+        var missingReplicas = snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLiveReplicas(shard) == shard.Replicas.Length);
 
-        shardsByUrgency.UnionWith(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
-            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLiveReplicas(shard) == shard.Replicas.Length)
-            .Select(shard => (true, shard.Replicas.Length, shard.Id)));
-        return shardsByUrgency.Select(entry => snapshot.Shards[entry.ShardId]);
+        // After a zone has failed this is a long list, of which a plan needs only the start. So it is sorted by groups.
+        return deadReplicas.GroupBy(replica => snapshot.CountLiveReplicas(replica.Shard!), replica => replica.Shard!.Id).OrderBy(group => group.Key)
+            .Concat(missingReplicas.GroupBy(shard => shard.Replicas.Length, shard => shard.Id).OrderBy(group => group.Key))
+            .SelectMany(group => group.Order().Distinct())
+            .Select(id => snapshot.Shards[id]);
     }
 
     private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)

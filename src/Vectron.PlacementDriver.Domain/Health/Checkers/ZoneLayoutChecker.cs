@@ -22,9 +22,12 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
             yield break;
         }
 
+        // Zones of the same name in different regions are different zones.
+        var hasRegions = workers.Workers.Any(worker => worker.Location.Region != workers.Workers[0].Location.Region);
         (string Name, ulong[] WorkerIds)[] zones =
         [
-            .. workers.Workers.GroupBy(worker => worker.Location.Zone, StringComparer.Ordinal).Select(zone => (zone.Key, zone.Select(worker => worker.Id).ToArray())),
+            .. workers.Workers.GroupBy(worker => hasRegions && worker.Location is { Zone.Length: > 0 } location ? $"{location.Region}/{location.Zone}" : worker.Location.Zone, StringComparer.Ordinal)
+                .Select(zone => (zone.Key, zone.Select(worker => worker.Id).ToArray())),
         ];
         var largestZone = zones.MaxBy(zone => zone.WorkerIds.Length);
         foreach (var (name, workerIds) in zones.Length < 2 ? [] : zones)
@@ -42,7 +45,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
                     Severity.Warning,
                     $"zone {QuotedText.Of(name)} has only {Wording.FormatWorkers(workerIds)}, but zone {QuotedText.Of(largestZone.Name)} has "
                         + $"{Wording.FormatCount(largestZone.WorkerIds.Length, "worker")}, so the small zone may get far more replicas per worker",
-                    "check the spelling of the zone, or add workers to it");
+                    $"check the spelling of the zone{(hasRegions ? " and its region" : "")}, or add workers to it");
             }
         }
     }

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -14,18 +13,12 @@ internal sealed class CollectionRulesDecider : IDecider
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request) =>
-        FindRules(request) is { IsUnrestricted: false } rules
-        && rules.FindUnmetRequirement(request.Worker.Capabilities, request.Worker.Location.Zone) is not null
-            ? Verdict.No
-            : Verdict.Yes;
+        request.Context.GetMatchingWorkers(request.Shard!).Rules.Allows(request.Worker) ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>
         // Either name the requirement that the worker does not meet, or say that it meets all of them.
-        FindRules(request)?.FindUnmetRequirement(request.Worker.Capabilities, request.Worker.Location.Zone) is { } unmetRequirement
+        request.Context.GetMatchingWorkers(request.Shard!).Rules.FindUnmetRequirement(request.Worker.Capabilities, request.Worker.Location.Zone) is { } unmetRequirement
             ? MessageCode.DeciderLacks.With(request.Worker.Id, unmetRequirement, request.Shard!.Collection)
             : MessageCode.DeciderHasAll.With(request.Worker.Id, request.Shard!.Collection);
-
-    private static CollectionPlacement? FindRules(in PlacementRequest request) =>
-        request.Context.State.FindCollection(request.Shard!.Collection)?.Placement;
 }

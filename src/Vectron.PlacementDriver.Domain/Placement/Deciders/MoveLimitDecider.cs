@@ -20,20 +20,7 @@ internal sealed class MoveLimitDecider : IDecider
         FindReachedLimit(request) ?? MessageCode.DeciderMovesInFlight.With(
             request.Context.InFlight.Total, request.Context.InFlight.CountForWorker(request.Worker.Id), request.Worker.Id);
 
-    private static CodedMessage? FindReachedLimit(in PlacementRequest request)
-    {
-        var (context, shard) = (request.Context, request.Shard!);
-        if (!context.EnforcesMoveLimits)
-        {
-            return null;
-        }
-
-        var (moves, settings) = (context.InFlight, context.State.Settings);
-        return moves.FindReachedLimit(settings, shard.LeaderId, request.SourceId)
-            ?? (moves.CountForWorker(request.Worker.Id) >= settings.MaxMovesPerWorker
-                ? MessageCode.TooManyMovesOfWorker.With(request.Worker.Id, settings.MaxMovesPerWorker)
-                : moves.CountIntoZone(request.Worker.Location) >= settings.MaxMovesPerZone
-                    ? MessageCode.TooManyMovesIntoZone.With(request.Worker.Location.Zone, settings.MaxMovesPerZone)
-                    : null);
-    }
+    private static CodedMessage? FindReachedLimit(in PlacementRequest request) => request.Context.EnforcesMoveLimits
+        ? request.Context.InFlight.FindReachedLimit(request.Kind, request.Shard!.LeaderId, request.SourceId, request.Worker)
+        : null;
 }

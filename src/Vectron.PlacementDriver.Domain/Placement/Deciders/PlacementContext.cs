@@ -12,7 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 public sealed class PlacementContext
 {
     private readonly SortedDictionary<ulong, long> listBytesByWorkerId = [];
-    private readonly List<(CollectionPlacement Rules, ImmutableArray<Worker> Workers)> eligibleByRules = [];
+    private readonly List<MatchingWorkers> workersByRules = [];
+    private (string Collection, MatchingWorkers? Workers) lastLookup;
+    private Func<Worker, ulong>? getCapacity;
     private ImmutableArray<Worker> eligibleWorkers;
 
     /// <summary>Creates the context for a state.</summary>
@@ -20,11 +22,12 @@ public sealed class PlacementContext
     /// <param name="enforcesMoveLimits">
     /// Whether the limits on concurrent moves apply. False when planning all the moves that are eventually needed.
     /// </param>
-    public PlacementContext(IPlacementState state, bool enforcesMoveLimits = true)
+    /// <param name="reservesRepairSlots">Whether balancing must leave room for repairs at every limit.</param>
+    public PlacementContext(IPlacementState state, bool enforcesMoveLimits = true, bool reservesRepairSlots = false)
     {
         State = state;
         EnforcesMoveLimits = enforcesMoveLimits;
-        InFlight = MovesInFlight.Of(state);
+        InFlight = MovesInFlight.Of(state, reservesRepairSlots);
     }
 
     /// <summary>The state.</summary>
@@ -36,6 +39,9 @@ public sealed class PlacementContext
     /// <summary>The moves in progress, including those of the plan that is being made.</summary>
     public MovesInFlight InFlight { get; }
 
+    /// <summary>Workers that do not count as eligible, because they are about to stop.</summary>
+    internal ImmutableSortedSet<ulong> ExcludedWorkerIds { get; init; } = [];
+
     /// <summary>The workers that all worker deciders accept, in order of their ids.</summary>
     public ImmutableArray<Worker> Eligible
     {
@@ -44,31 +50,41 @@ public sealed class PlacementContext
             if (eligibleWorkers.IsDefault)
             {
                 eligibleWorkers = [.. State.AllWorkers.Where(worker =>
-                    DeciderChain.EvaluateWorker(new PlacementRequest(this, worker)) == Verdict.Yes)];
+                    !ExcludedWorkerIds.Contains(worker.Id) && DeciderChain.EvaluateWorker(new PlacementRequest(this, worker)) == Verdict.Yes)];
             }
 
             return eligibleWorkers;
         }
     }
 
-    /// <summary>Returns the eligible workers that satisfy a collection's rules, in order of their ids.</summary>
-    internal ImmutableArray<Worker> GetEligible(CollectionPlacement rules)
+    /// <summary>The capacity of a worker relative to the others, at least 1.</summary>
+    internal ulong GetCapacity(Worker worker) =>
+        (getCapacity ??= WorkerCapacity.ChooseCapacityFunction(Eligible, State.AllWorkers, State.FeatureLevel))(worker);
+
+    /// <summary>The workers that satisfy the rules of a shard's collection.</summary>
+    internal MatchingWorkers GetMatchingWorkers(Shard shard)
     {
-        if (rules.IsUnrestricted)
+        if (lastLookup.Workers is null || lastLookup.Collection != shard.Collection)
         {
-            return Eligible;
+            lastLookup = (shard.Collection, GetMatchingWorkers(State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere));
         }
 
-        foreach (var cached in eligibleByRules)
+        return lastLookup.Workers;
+    }
+
+    /// <summary>The workers that satisfy the given rules.</summary>
+    internal MatchingWorkers GetMatchingWorkers(CollectionPlacement rules)
+    {
+        foreach (var cached in workersByRules)
         {
             if (cached.Rules == rules)
             {
-                return cached.Workers;
+                return cached;
             }
         }
 
-        eligibleByRules.Add((rules, rules.Filter(Eligible)));
-        return eligibleByRules[^1].Workers;
+        workersByRules.Add(new MatchingWorkers(this, rules));
+        return workersByRules[^1];
     }
 
     /// <summary>

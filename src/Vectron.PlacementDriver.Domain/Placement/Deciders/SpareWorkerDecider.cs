@@ -26,18 +26,7 @@ internal sealed class SpareWorkerDecider : IDecider
         var rules = context.State.FeatureLevel >= FeatureLevels.LastSpareWorker && context.State.FindCollection(shard.Collection) is { } collection
             ? collection.Placement
             : CollectionPlacement.Anywhere;
-        var spareCount = context.GetEligible(rules).Length;
-        foreach (var hostId in shard.Hosts)
-        {
-            spareCount -= IsEligible(context, rules, hostId) ? 1 : 0;
-        }
-
-        foreach (var formerHost in shard.FormerHosts)
-        {
-            spareCount -= formerHost.WasMember && !shard.IsHost(formerHost.WorkerId) && IsEligible(context, rules, formerHost.WorkerId) ? 1 : 0;
-        }
-
-        return spareCount;
+        return context.GetMatchingWorkers(rules).CountSpareWorkers(shard);
     }
 
     /// <inheritdoc/>
@@ -56,9 +45,4 @@ internal sealed class SpareWorkerDecider : IDecider
 
     private static bool ReservesSpareWorker(IPlacementState state) =>
         state.FeatureLevel < FeatureLevels.LastSpareWorker || state.Settings.ReserveSpareWorker == 1;
-
-    private static bool IsEligible(PlacementContext context, CollectionPlacement rules, ulong workerId) =>
-        context.State.FindWorker(workerId) is { } worker
-        && rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is null
-        && DeciderChain.EvaluateWorker(new PlacementRequest(context, worker)) == Verdict.Yes;
 }

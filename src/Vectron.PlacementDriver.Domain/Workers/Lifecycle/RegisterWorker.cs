@@ -89,6 +89,7 @@ public sealed record RegisterWorker(
             Indexes = null,
             RetiredSinceUnixMs = 0,
             LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
+            JoinedUnixMs = before.RegisteredUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.PatientPlanning ? draft.ClockUnixMs : before.JoinedUnixMs,
         };
         if (worker.HasFullSnapshots && !before.HasFullSnapshots && !before.Shards.IsEmpty)
         {
@@ -97,6 +98,7 @@ public sealed record RegisterWorker(
 
         SearchCopies.HandleRestart(draft, before);
         RecordRegistration(draft, before, worker.Id);
+        worker = WorkerChange.Record(draft, before, worker);
         draft.PutAndIndex(worker);
         MoveEvidence.ClearEvidence(draft, worker);
         if (worker.IsSearchOnly != before.IsSearchOnly)

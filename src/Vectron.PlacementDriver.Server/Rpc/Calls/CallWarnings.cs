@@ -8,11 +8,17 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>Logs the <see cref="ChangeWarnings"/> of a call, and stores them for the call's response.</summary>
-internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
+/// <remarks>
+/// Warnings that need a forecast are found before the change is proposed. Otherwise a call could time out although its
+/// change was committed.
+/// </remarks>
+internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvider time, ILogger logger)
 {
     // Only a sample of the CreateCollection calls is checked and logged, because gateways create collections in bulk
     // and the CreateCollection response has no field for warnings.
     private static readonly TimeSpan CreationSampleInterval = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan MaxForecastTime = TimeSpan.FromSeconds(5);
 
     private readonly Lock sync = new();
     private long? lastCreationSampleTimestamp;
@@ -21,20 +27,44 @@ internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
     public static ImmutableArray<string> Of(ServerCallContext call) =>
         call.UserState.TryGetValue(typeof(CallWarnings), out var warnings) ? (ImmutableArray<string>)warnings : [];
 
-    /// <summary>Whether a command should be checked for warnings.</summary>
-    public bool ShouldCheck(Command command, ServerCallContext call) => command switch
-    {
-        CreateCollection { Options: null } => DryRunContext.Of(call) is not null || ShouldSampleCreation(),
-        CreateCollection or SetCollectionPlacement or DrainWorker or UndrainWorker => true,
-        _ => false,
-    };
+    /// <summary>Whether the warnings about a command must be found with <see cref="ForecastAsync"/>.</summary>
+    public static bool NeedsForecast(Command command) => command is SetCollectionPlacement or DrainWorker or UndrainWorker;
 
-    /// <summary>
-    /// Finds the warnings about an accepted command, and logs the warnings unless the call is a dry run.
-    /// </summary>
-    public void Record(Command command, PlacementSnapshot before, PlacementSnapshot after, ServerCallContext call)
+    /// <summary>Finds the warnings about a command on a copy of the state. Uses at most half of the call's remaining time.</summary>
+    public async Task<ImmutableArray<string>> ForecastAsync(Command command, PlacementSnapshot state, ServerCallContext call)
     {
-        ImmutableArray<string> warnings = [.. ChangeWarnings.Of(command, before, after)];
+        var now = time.GetUtcNow();
+        using var timeout = new CancellationTokenSource(TimeSpan.FromTicks(Math.Clamp((call.Deadline - now.UtcDateTime).Ticks / 2, 1, MaxForecastTime.Ticks)), time);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.CancellationToken);
+        try
+        {
+            return await forecasts.ShareAsync(state, command, FindWarnings, cancellation.Token);
+        }
+        catch (OperationCanceledException) when (!call.CancellationToken.IsCancellationRequested)
+        {
+            return ["The driver was too busy to check the effects of this change. 'vectron-pd plan' and 'vectron-pd doctor' show them."];
+        }
+
+        ImmutableArray<string> FindWarnings(CancellationToken token) =>
+            DryRunContext.ApplyToCopy(command, state, now.ToUnixTimeMilliseconds()) is ({ IsAccepted: true }, var copy) ? ChangeWarnings.Of(command, state, copy.Current, token) : [];
+    }
+
+    /// <summary>Stores the warnings about an accepted command, and logs them unless the call is a dry run.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="forecast">The result of <see cref="ForecastAsync"/>; empty if the command needs none.</param>
+    /// <param name="after">The state after the command.</param>
+    /// <param name="call">The call.</param>
+    public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
+    {
+        // The warnings about a creation only describe the new shards, which needs no planning.
+        var warnings = command is CreateCollection creation && (creation.Options is not null || DryRunContext.Of(call) is not null || ShouldSampleCreation())
+            ? ChangeWarnings.Of(command, after, after)
+            : forecast;
+        if (warnings.IsEmpty)
+        {
+            return;
+        }
+
         call.UserState[typeof(CallWarnings)] = warnings;
         if (DryRunContext.Of(call) is null)
         {

@@ -39,20 +39,30 @@ internal sealed class DryRunContext(bool includePlan)
     /// <summary>Returns the call's dry-run context; null if the call is not a dry run.</summary>
     public static DryRunContext? Of(ServerCallContext call) => call.Method == DryRunMethod ? (DryRunContext)call.UserState[typeof(DryRunContext)] : null;
 
+    /// <summary>Applies a command to a copy of a state.</summary>
+    public static (CommandOutcome Outcome, PlacementStateMachine Copy) ApplyToCopy(Command command, PlacementSnapshot state, long nowUnixMs)
+    {
+        var copy = new PlacementStateMachine();
+        copy.Restore(state);
+        var outcome = command.CheckFeatureLevel(state)
+            ?? copy.Apply(new CommandBatch(nowUnixMs, [new Proposal(Guid.Empty, command)]), state.AppliedIndex + 1).Single();
+        return (outcome, copy);
+    }
+
     /// <summary>Runs a command on a copy of the state.</summary>
     /// <param name="command">The command.</param>
     /// <param name="before">The state, which is not changed.</param>
     /// <param name="nowUnixMs">The current wall-clock time, in Unix milliseconds.</param>
-    public CommittedCommand Run(Command command, PlacementSnapshot before, long nowUnixMs)
+    /// <param name="forecasts">Runs the planning.</param>
+    /// <param name="cancellationToken">Stops the planning.</param>
+    public async Task<CommittedCommand> RunAsync(Command command, PlacementSnapshot before, long nowUnixMs, ForecastRunner forecasts, CancellationToken cancellationToken)
     {
         response.Revision = before.Revision;
-        var copy = new PlacementStateMachine();
-        copy.Restore(before);
-        var outcome = copy.Apply(
-            new CommandBatch(nowUnixMs, [new Proposal(Guid.Empty, command)]), before.AppliedIndex + 1).Single();
+        var (outcome, copy) = ApplyToCopy(command, before, nowUnixMs);
         if (outcome.IsAccepted)
         {
             RecordChanges(before, copy.Current, copy.LastChanges!);
+            response.Plan.AddRange(includePlan ? await forecasts.RunAsync(token => MovePlan.DescribeChange(before, copy.Current, token), cancellationToken) : []);
         }
 
         return new CommittedCommand(outcome, copy.Current);

@@ -12,10 +12,10 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key. Reports
 /// the applied index in a response trailer.
 /// </summary>
-internal sealed class ReplicationCalls(IReplicationHost replication, StaleReads staleReads, TimeProvider time, ILogger<ReplicationCalls> logger)
+internal sealed class ReplicationCalls(IReplicationHost replication, StaleReads staleReads, ForecastRunner forecasts, TimeProvider time, ILogger<ReplicationCalls> logger)
 {
     private readonly SharedDeadline sharedDeadline = new(DefaultDeadline, time);
-    private readonly CallWarnings warnings = new(time, logger);
+    private readonly CallWarnings warnings = new(forecasts, time, logger);
 
     /// <summary>How long a call without a deadline may take.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(30);
@@ -63,7 +63,7 @@ internal sealed class ReplicationCalls(IReplicationHost replication, StaleReads 
         if (DryRunContext.Of(call) is { } dryRun)
         {
             var state = await ReadAsync(call);
-            return dryRun.Run(command, state, time.GetUtcNow().ToUnixTimeMilliseconds());
+            return await dryRun.RunAsync(command, state, time.GetUtcNow().ToUnixTimeMilliseconds(), forecasts, call.CancellationToken);
         }
 
         // Writes ignore the consistency header, but an invalid value is still an error.
@@ -79,20 +79,20 @@ internal sealed class ReplicationCalls(IReplicationHost replication, StaleReads 
     /// </summary>
     public async ValueTask<CommittedCommand> ExecuteCommandAsync(Command command, IMessage request, ServerCallContext call)
     {
-        var before = warnings.ShouldCheck(command, call) ? replication.Current : null;
+        var forecast = CallWarnings.NeedsForecast(command) ? await warnings.ForecastAsync(command, await ReadAsync(call), call) : [];
         var committed = await ProposeAsync(command, request, call);
         if (!committed.Outcome.IsAccepted)
         {
             throw RpcStatus.Rejected(committed.Outcome);
         }
 
-        if (before is not null)
-        {
-            warnings.Record(command, before, committed.Snapshot, call);
-        }
-
+        warnings.Record(command, forecast, committed.Snapshot, call);
         return committed;
     }
+
+    /// <summary>Computes an answer that plans moves, or shares an earlier one. See <see cref="ForecastRunner"/>.</summary>
+    public Task<T> ForecastAsync<T>(PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
+        where T : notnull => forecasts.ShareAsync(state, question, compute, call.CancellationToken);
 
     // A stopped node must not serve reads: it has left the cluster, or its state cannot be trusted.
     private PlacementSnapshot ReadLocalState() => replication.Status is { Role: RaftRole.Stopped } stopped

@@ -48,7 +48,7 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
         ValidateTimeoutOrder(snapshot.Settings, changes);
         if (request.DryRun)
         {
-            return SettingDescription.Of(snapshot.Revision, changes);
+            return command.CheckFeatureLevel(snapshot) is { } refusal ? throw RpcStatus.Rejected(refusal) : SettingDescription.Of(snapshot.Revision, changes);
         }
 
         var committed = await calls.ExecuteCommandAsync(command, request, context);

@@ -35,7 +35,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
                 ? $"shard {request.ShardId} is gone: it was split, merged, or deleted with its collection, and its workers have dropped it"
                 : $"shard {request.ShardId} not found");
         var worker = workerId == 0 ? null : snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
-        return OperationsResponses.Of(ShardExplainer.Explain(snapshot, shard, worker));
+        return await calls.ForecastAsync(snapshot, request, context, token => OperationsResponses.Of(ShardExplainer.Explain(snapshot, shard, worker, token)));
     }
 
     /// <inheritdoc/>
@@ -47,10 +47,13 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         validator.EnsureValid();
         var snapshot = await calls.ReadAsync(context);
         EnsureWorkersExist(snapshot, drainingIds.Union(downIds));
-        var hypotheticalState = drainingIds.IsEmpty && downIds.IsEmpty ? null : MovePlan.CreateHypotheticalState(snapshot, drainingIds, downIds);
-        var isFullPlan = request.Whole || hypotheticalState is not null;
-        var plan = isFullPlan ? MovePlan.CreateForAllMoves(hypotheticalState ?? snapshot) : MovePlan.CreateForNextMoves(snapshot);
-        return OperationsResponses.Of(plan, snapshot, hypotheticalState, canApply: !isFullPlan);
+        return await calls.ForecastAsync(snapshot, request, context, token =>
+        {
+            var hypotheticalState = drainingIds.IsEmpty && downIds.IsEmpty ? null : MovePlan.CreateHypotheticalState(snapshot, drainingIds, downIds);
+            var isFullPlan = request.Whole || hypotheticalState is not null;
+            var plan = isFullPlan ? MovePlan.CreateForAllMoves(hypotheticalState ?? snapshot, token) : MovePlan.CreateForNextMoves(snapshot, token);
+            return OperationsResponses.Of(plan, snapshot, hypotheticalState, canApply: !isFullPlan);
+        });
     }
 
     /// <inheritdoc/>
@@ -62,7 +65,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         }
 
         var snapshot = await calls.ReadAsync(context);
-        var plan = MovePlan.CreateForNextMoves(snapshot);
+        var plan = await calls.ForecastAsync(snapshot, typeof(MovePlan), context, token => MovePlan.CreateForNextMoves(snapshot, token));
         if (plan.Hash != request.Hash)
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(
@@ -120,14 +123,14 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var allWorkerIds = requestedIds.Union(workerIdsInZone);
         return allWorkerIds.IsEmpty
             ? throw RpcStatus.InvalidArgument("worker_ids or zone is required")
-            : OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds), snapshot.Revision);
+            : await calls.ForecastAsync(snapshot, request, context, _ => OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds), snapshot.Revision));
     }
 
     /// <inheritdoc/>
     public override async Task<GetProgressResponse> GetProgress(GetProgressRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return OperationsResponses.Of(MoveProgress.Of(snapshot), snapshot);
+        return await calls.ForecastAsync(snapshot, request, context, token => OperationsResponses.Of(MoveProgress.Of(snapshot, token), snapshot));
     }
 
     /// <inheritdoc/>

@@ -1,0 +1,32 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers whose location or size has changed. See <see cref="WorkerChange"/>.</summary>
+internal sealed class ChangedWorkerChecker : WorkerChecker
+{
+    public override string Name => "worker-changed";
+
+    public override bool CanBlockMoves => true;
+
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var (snapshot, holdsMoves) = (context.Snapshot, WorkerChange.HoldsMoves(context.Snapshot, worker));
+        var formerLocation = worker.LastChange?.FindReportedLocation(snapshot);
+        if (formerLocation is null && !holdsMoves)
+        {
+            return null;
+        }
+
+        var change = formerLocation is null ? "location or size" : $"location from {WorkerChange.Describe(formerLocation)} to {WorkerChange.Describe(worker.Location)}";
+        return new Violation(
+            Severity.Warning,
+            $"{DescribeWorker(worker)} changed its {change}",
+            InvariantText.Of($"if that is a mistake, restart the worker with its former settings; 'vectron-pd history --worker {worker.Id}' shows them"))
+        {
+            Outlook = holdsMoves ? $"Balancing and the moves that this causes wait until {Wording.FormatTime(worker.LastChange!.GetHoldEndUnixMs(snapshot))}." : "",
+        };
+    }
+}

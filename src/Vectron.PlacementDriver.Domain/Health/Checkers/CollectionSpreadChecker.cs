@@ -1,0 +1,63 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports collections of which one worker holds much more than its share, while another could take a replica.</summary>
+internal sealed class CollectionSpreadChecker : ClusterChecker
+{
+    private const int TolerancePercent = 10;
+    private const int MaxPairsToTry = 1_000;
+
+    public override string Name => "collection-spread";
+
+    /// <summary>Finds the lopsided collections, each with its fullest worker and a worker that could take a replica.</summary>
+    public static IEnumerable<(Collection Collection, Worker Fullest, Worker Emptier)> FindLopsided(HealthContext context)
+    {
+        foreach (var collection in context.Snapshot.Collections.Values)
+        {
+            var spread = context.GetSpread(collection.Name);
+            var workers = context.GetMatchingWorkers(collection.Placement).Eligible;
+            var (workerId, _) = spread.Holders
+                .Where(holder => holder.Excess >= 2 && holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent && workers.Contains(holder.WorkerId))
+                .DefaultIfEmpty().MaxBy(holder => holder.Excess);
+            if (context.Snapshot.FindWorker(workerId) is { } fullest && FindEmptierWorker(context, collection, fullest) is { } emptier)
+            {
+                yield return (collection, fullest, emptier);
+            }
+        }
+    }
+
+    // The shared context also counts the moves that other findings have planned for their outlook, but they may never start.
+    public override IEnumerable<Violation> Check(HealthContext context) => Describe(context.WithoutPlannedMoves());
+
+    private static IEnumerable<Violation> Describe(HealthContext context)
+    {
+        foreach (var (collection, fullest, emptier) in FindLopsided(context))
+        {
+            var spread = context.GetSpread(collection.Name);
+            yield return new Violation(
+                Severity.Warning,
+                InvariantText.Of($"collection {QuotedText.Of(collection.Name)} is lopsided: worker {fullest.Id} holds {spread.GetCount(fullest.Id)} of its replicas ")
+                    + InvariantText.Of($"although its share is {spread.GetShare(fullest.Id)}, and worker {emptier.Id} holds {spread.GetCount(emptier.Id)}"),
+                "run 'vectron-pd rebalance', which evens this out or says why no replica can move");
+        }
+    }
+
+    // Zones and racks come before shares, so a worker counts only if a move to it would keep the shard's spread.
+    private static Worker? FindEmptierWorker(HealthContext context, Collection collection, Worker fullest)
+    {
+        var (snapshot, spread) = (context.Snapshot, context.GetSpread(collection.Name));
+        var shards = context.GetShards(collection).Where(shard => shard.Replicas.Contains(fullest.Id)).ToArray();
+        var maxExcess = spread.GetExcess(fullest.Id) - 2;
+        return context.GetMatchingWorkers(collection.Placement).Eligible.Workers
+            .Where(worker => spread.GetExcess(worker.Id) <= maxExcess)
+            .SelectMany(_ => shards, (worker, shard) => (Worker: worker, Shard: shard))
+            .Take(MaxPairsToTry)
+            .FirstOrDefault(pair => !pair.Shard.IsHost(pair.Worker.Id)
+                && Topology.CountNeighbours(snapshot, pair.Shard, pair.Worker.Location, fullest.Id).CompareTo(Topology.CountNeighbours(snapshot, pair.Shard, fullest.Location, fullest.Id)) <= 0)
+            .Worker;
+    }
+}

@@ -1,0 +1,27 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Scheduling;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports that balancing waits for new workers. See <see cref="NewcomerWait"/>.</summary>
+internal sealed class NewcomerChecker : ClusterChecker
+{
+    public override string Name => "balancing-waits";
+
+    public override bool CanBlockMoves => true;
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        if (NewcomerWait.FindAwaited(context) is [_, ..] workerIds)
+        {
+            var endUnixMs = workerIds.Max(id => NewcomerWait.GetEndUnixMs(context.Snapshot, context.Snapshot.Workers[id]));
+            yield return new Violation(
+                Severity.Warning,
+                $"balancing does not use up {Wording.FormatWorkers(workerIds)} yet: a new worker that is a shard's last spare worker may be needed to replace an old one",
+                "to replace a worker, drain it now; to grow the cluster, wait or run 'vectron-pd rebalance'")
+            {
+                Outlook = $"Balancing waits until {Wording.FormatTime(endUnixMs)}; 'vectron-pd rebalance' starts it at once.",
+            };
+        }
+    }
+}

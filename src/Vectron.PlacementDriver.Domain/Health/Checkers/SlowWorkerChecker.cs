@@ -1,0 +1,31 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that stalled moves are waiting for. See <see cref="StalledMoves"/>.</summary>
+internal sealed class SlowWorkerChecker : WorkerChecker
+{
+    public override string Name => "worker-slow";
+
+    public override bool CanBlockMoves => true;
+
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var snapshot = context.Snapshot;
+        if (worker.MovingShards.IsEmpty
+            || worker.MovingShards.Select(id => snapshot.Shards[id])
+                .Where(shard => shard.Move?.TargetId == worker.Id && StalledMoves.WaitsForTarget(snapshot, shard)).ToArray() is not [_, ..] shards)
+        {
+            return null;
+        }
+
+        var longestWaitMs = snapshot.ClockUnixMs - shards.Min(shard => shard.Move!.PhaseSinceUnixMs);
+        return new Violation(
+            Severity.Warning,
+            $"{DescribeWorker(worker)} holds up {Wording.FormatCount(shards.Length, "move")}: after {Wording.FormatDuration(longestWaitMs)} "
+                + $"it has not caught up with {Wording.FormatShards([.. shards.Select(shard => shard.Id)])}",
+            "'vectron-pd moves' shows its progress; unless the shards are large, check its log, disk and network");
+    }
+}

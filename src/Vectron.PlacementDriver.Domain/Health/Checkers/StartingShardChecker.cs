@@ -1,0 +1,26 @@
+using Vectron.PlacementDriver.Domain.Answers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports the shards of a new collection that have not elected their first leader yet. That is no outage.</summary>
+internal sealed class StartingShardChecker : ShardChecker
+{
+    // A worker gets a new shard with one heartbeat and reports its leader with a later one, after an election.
+    private const long MinStartTimeMs = 30_000;
+
+    public override string Name => "shards-starting";
+
+    /// <summary>Whether a shard is still within the time that it normally needs to elect its first leader.</summary>
+    public static bool IsStarting(PlacementSnapshot snapshot, in ShardTally tally) =>
+        tally is { Shard.Bootstrapped: false, Health: < ShardHealth.NoMajority }
+        && snapshot.ClockUnixMs - snapshot.FindCollection(tally.Shard.Collection)?.CreatedUnixMs < Math.Max(snapshot.Settings.UnhealthyAfterMs, MinStartTimeMs);
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => IsStarting(context.Snapshot, tally);
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no leader yet";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Warning,
+        $"{Wording.FormatShards(shardIds, "is", "are")} new and still starting",
+        "wait a few seconds: a new shard takes writes once it has elected a leader");
+}

@@ -1,0 +1,47 @@
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Moves;
+
+/// <summary>Finds moves whose reason is gone. Finishing such a move would bar its source from the shard for nothing.</summary>
+internal static class ObsoleteMoves
+{
+    /// <summary>Explains why a shard's move is no longer needed.</summary>
+    /// <returns>Null if it is still needed, or if the shard's leader has already been sent other replicas.</returns>
+    public static CodedMessage? FindReason(IPlacementState state, Shard shard)
+    {
+        if (state.FeatureLevel < FeatureLevels.PatientPlanning
+            || shard.Move is not { Phase: MovePhase.Starting, RemovesFirst: false } move
+            || state.FindCollection(shard.Collection)?.Placement is not { } rules
+            || state.FindWorker(move.TargetId) is not { } target)
+        {
+            return null;
+        }
+
+        if (!rules.Allows(target))
+        {
+            return MessageCode.RulesChanged.With(shard.Collection);
+        }
+
+        // A planner's reason has the cause of the move as its first argument, and then says why it chose the target.
+        var cause = move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var first, ..] } ? first.Message?.Code : null;
+        return state.FindWorker(move.SourceId) switch
+        {
+            null when cause == MessageCode.PlanReplicasWanted && shard.Replicas.Length >= shard.ReplicationFactor =>
+                MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor),
+            { IsDraining: false } source when rules.Allows(source) && !move.IsByHand => cause switch
+            {
+                MessageCode.DeciderDraining => MessageCode.DrainEnded.With(source.Id),
+                MessageCode.PlanLack => MessageCode.RulesChanged.With(shard.Collection),
+                MessageCode.PlanFullDisk when source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent => MessageCode.DiskHasRoomAgain.With(source.Id),
+                _ => move.Kind == MoveKind.Rebalance ? FindChange(move, source) ?? FindChange(move, target) : null,
+            },
+            _ => null,
+        };
+    }
+
+    private static CodedMessage? FindChange(ShardMove move, Worker worker) =>
+        worker.LastChange?.UnixMs > move.StartedUnixMs ? MessageCode.WorkerChangedSincePlan.With(worker.Id) : null;
+}

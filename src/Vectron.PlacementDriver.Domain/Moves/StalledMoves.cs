@@ -1,0 +1,27 @@
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Moves;
+
+/// <summary>
+/// Finds moves that have been in one phase for too long. They may still succeed, and a rollback would bar the target from
+/// the shard for good. So they continue, but they must not hold up repairs.
+/// </summary>
+internal static class StalledMoves
+{
+    /// <summary>Whether a move is stalled.</summary>
+    public static bool IsStalled(IPlacementState state, ShardMove move)
+    {
+        // A target that reports no progress has to wait for a fixed time, which is not a delay.
+        var settings = state.Settings;
+        var fixedWaitMs = move.Phase == MovePhase.CatchingUp && move.GetEvidence(move.TargetId).AppliedIndex == 0
+            ? Math.Max(settings.CatchUpWaitMs, settings.CatchUpIdleMs)
+            : 0;
+        return state.ClockUnixMs - move.PhaseSinceUnixMs >= fixedWaitMs + Math.Min(settings.MovePatienceMs, 2 * settings.UnhealthyAfterMs);
+    }
+
+    /// <summary>Whether a shard's move is stalled because its target is slow to start the replica or to catch up.</summary>
+    public static bool WaitsForTarget(IPlacementState state, Shard shard) =>
+        shard is { IsMoving: true, Move: { } move }
+        && (move.Phase == MovePhase.CatchingUp || (move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0))
+        && IsStalled(state, move);
+}

@@ -1,0 +1,89 @@
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Placement;
+
+/// <summary>
+/// Counts the replicas of one collection on each worker, as they will be when all moves are done. A worker's excess is
+/// its count minus its share, rounded down. So the collection is spread evenly if every excess is 0 or 1. Not thread-safe.
+/// </summary>
+internal sealed class CollectionSpread
+{
+    private readonly FairShares shares;
+    private readonly int shardCount;
+
+    // Sorted by id. Lists are much faster to build than a tree, and every plan counts all collections.
+    private readonly List<ulong> workerIds = [];
+    private readonly List<int> counts = [];
+
+    /// <summary>Counts the replicas.</summary>
+    /// <param name="shares">The workers' shares.</param>
+    /// <param name="shards">The collection's shards that have been placed.</param>
+    /// <param name="shardCount">The number of shards, including those that are about to be placed.</param>
+    public CollectionSpread(FairShares shares, IEnumerable<Shard> shards, int shardCount)
+    {
+        (this.shares, this.shardCount) = (shares, shardCount);
+        var replicas = new List<ulong>(shardCount * 3);
+        foreach (var shard in shards)
+        {
+            var holderIds = shard.Move is { } move ? shard.Replicas.Remove(move.SourceId).Remove(move.TargetId).Add(move.TargetId) : shard.Replicas;
+            replicas.AddRange(holderIds.AsSpan());
+        }
+
+        replicas.Sort();
+        foreach (var id in replicas)
+        {
+            Add(workerIds is [.., var last] && last == id ? workerIds.Count - 1 : ~workerIds.Count, id, 1);
+        }
+    }
+
+    /// <summary>The workers that hold replicas of the collection or did so before a planned move, with their excess.</summary>
+    public IEnumerable<(ulong WorkerId, int Excess)> Holders => workerIds.Select((id, position) => (id, counts[position] - GetShare(id)));
+
+    /// <summary>The number of replicas on a worker.</summary>
+    public int GetCount(ulong workerId) => workerIds.BinarySearch(workerId) is >= 0 and var position ? counts[position] : 0;
+
+    /// <summary>A worker's share, rounded down.</summary>
+    public int GetShare(ulong workerId) => shares.GetShare(workerId, shardCount);
+
+    /// <summary>How many replicas a worker holds beyond its share; negative if it holds fewer.</summary>
+    public int GetExcess(ulong workerId) => GetCount(workerId) - GetShare(workerId);
+
+    /// <summary>The lowest excess among the given workers; <see cref="int.MaxValue"/> if there are none.</summary>
+    public int FindLowestExcess(Topology workers)
+    {
+        var lowest = int.MaxValue;
+        foreach (var id in shares.LargestFirst)
+        {
+            // No later worker can be further below its share.
+            if (-GetShare(id) >= lowest)
+            {
+                break;
+            }
+
+            lowest = workers.Contains(id) ? Math.Min(lowest, GetExcess(id)) : lowest;
+        }
+
+        return lowest;
+    }
+
+    /// <summary>Counts a planned move. Either id may be 0.</summary>
+    public void AddMove(ulong sourceId, ulong targetId)
+    {
+        Add(workerIds.BinarySearch(sourceId), sourceId, -1);
+        Add(workerIds.BinarySearch(targetId), targetId, 1);
+    }
+
+    // The position is the result of a binary search.
+    private void Add(int position, ulong workerId, int count)
+    {
+        if (position >= 0)
+        {
+            counts[position] += count;
+        }
+        else if (workerId != 0)
+        {
+            workerIds.Insert(~position, workerId);
+            counts.Insert(~position, count);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Placement;
+
+/// <summary>
+/// Each worker's share of a collection's replicas. Shares are proportional to capacity, but zones come first: no zone
+/// gets more replicas of a shard than an even spread needs. With only one zone, that applies to its racks.
+/// </summary>
+internal sealed class FairShares
+{
+    // Shares are fixed-point numbers. They are rounded up, so that a whole share stays whole.
+    private const int FractionBits = 32;
+
+    private readonly WorkerIndex index;
+    private readonly long[] replicasPerShard;
+
+    /// <summary>Computes the shares.</summary>
+    /// <param name="workers">The workers, in order of their ids.</param>
+    /// <param name="getCapacity">Returns the capacity of a worker.</param>
+    /// <param name="replicationFactor">Replicas per shard.</param>
+    public FairShares(ImmutableArray<Worker> workers, Func<Worker, ulong> getCapacity, int replicationFactor)
+    {
+        index = new WorkerIndex([.. workers]);
+        replicasPerShard = new long[workers.Length];
+        ulong[] capacities = [.. workers.Select(getCapacity)];
+        var zones = Enumerable.Range(0, workers.Length).ToLookup(position => (Parent: workers[position].Location.Region, Name: workers[position].Location.Zone));
+        var domains = (zones.Count > 1 ? zones : Enumerable.Range(0, workers.Length).ToLookup(position => (Parent: "", Name: workers[position].Location.Rack)))
+            .Select(domain => (Positions: domain, Capacity: domain.Aggregate(UInt128.Zero, (sum, position) => sum + capacities[position])))
+            .OrderByDescending(domain => domain.Capacity).ToArray();
+
+        // Workers without a zone or rack could be anywhere, so they do not allow a wider spread.
+        var namedDomainCount = Math.Max(domains.Count(domain => domain.Positions.Key.Name.Length > 0), 1);
+        var maxPerDomain = (uint)((replicationFactor + namedDomainCount - 1) / namedDomainCount);
+        var (replicasLeft, capacityLeft) = ((uint)replicationFactor, domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity));
+        foreach (var (positions, capacity) in domains)
+        {
+            var isCapped = positions.Key.Name.Length > 0 && replicasLeft * capacity > maxPerDomain * capacityLeft;
+            var (replicas, sharedBy) = isCapped ? (maxPerDomain, capacity) : (replicasLeft, capacityLeft);
+            (replicasLeft, capacityLeft) = isCapped ? (replicasLeft - maxPerDomain, capacityLeft - capacity) : (replicasLeft, capacityLeft);
+            foreach (var position in positions)
+            {
+                var share = ((((UInt128)replicas * capacities[position]) << FractionBits) + sharedBy - 1) / sharedBy;
+                replicasPerShard[position] = Math.Min((long)share, 1L << FractionBits);
+            }
+        }
+
+        LargestFirst = [.. Enumerable.Range(0, workers.Length).OrderByDescending(position => replicasPerShard[position]).Select(position => workers[position].Id)];
+    }
+
+    /// <summary>The ids of the workers, in descending order of their shares.</summary>
+    public ImmutableArray<ulong> LargestFirst { get; }
+
+    /// <summary>A worker's share of a collection with this many shards, rounded down; 0 for other workers.</summary>
+    public int GetShare(ulong workerId, int shardCount) =>
+        index.IndexOf(workerId) is >= 0 and var position ? (int)((replicasPerShard[position] * shardCount) >> FractionBits) : 0;
+}

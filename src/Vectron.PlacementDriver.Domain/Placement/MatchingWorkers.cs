@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Placement;
+
+/// <summary>The workers that satisfy the placement rules of a collection. Not thread-safe.</summary>
+internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacement rules)
+{
+    private readonly SortedDictionary<int, FairShares> sharesByReplicationFactor = [];
+    private ImmutableArray<Worker>? eligible;
+    private WorkerIndex? eligibleIndex;
+    private Topology? known;
+    private Topology? eligibleTopology;
+    private Topology? stable;
+    private Topology? withDiskSpace;
+
+    public CollectionPlacement Rules => rules;
+
+    /// <summary>
+    /// The matching workers that could hold replicas, including those that are down, draining or full.
+    /// </summary>
+    public Topology Known => known ??= new(rules.Filter([.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
+
+    /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
+    public ImmutableArray<Worker> EligibleWorkers => eligible ??= rules.Filter(context.Eligible);
+
+    /// <summary>The <see cref="EligibleWorkers"/> by zone and rack.</summary>
+    public Topology Eligible => eligibleTopology ??= EligibleWorkers.Length == Known.Count ? Known : new(EligibleWorkers);
+
+    /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
+    public Topology GetMoveTargets(MoveKind kind) => kind == MoveKind.Rebalance
+        ? withDiskSpace ??= Exclude(GetMoveTargets(MoveKind.Repair), worker => DiskSpaceDecider.IsTooFullToBalance(context, worker))
+        : stable ??= Exclude(Eligible, worker => worker.IsUnstableAt(context.State.ClockUnixMs));
+
+    /// <summary>The workers' shares of a collection. A worker that is silent or in maintenance keeps its share.</summary>
+    public FairShares GetShares(int replicationFactor)
+    {
+        if (!sharesByReplicationFactor.TryGetValue(replicationFactor, out var shares))
+        {
+            shares = new FairShares(Known.Workers.RemoveAll(worker => worker.IsDown || worker.IsDraining), context.GetCapacity, replicationFactor);
+            sharesByReplicationFactor.Add(replicationFactor, shares);
+        }
+
+        return shares;
+    }
+
+    /// <summary>Whether some eligible worker was never a member of the shard, and so could replace a dead replica.</summary>
+    public bool HasSpareWorker(Shard shard) => HasSpareWorkers(shard, 1);
+
+    /// <summary>Whether a shard has a spare worker left after one more move.</summary>
+    public bool KeepsSpareWorker(Shard shard) => HasSpareWorkers(shard, 2);
+
+    /// <summary>Counts the eligible workers that were never members of the shard, and are not the target of its move.</summary>
+    public int CountSpareWorkers(Shard shard)
+    {
+        var index = eligibleIndex ??= new WorkerIndex([.. EligibleWorkers]);
+        var spareCount = EligibleWorkers.Length - (shard.Move is { } move && !shard.IsHost(move.TargetId) ? CountIfEligible(move.TargetId) : 0);
+        foreach (var hostId in shard.Hosts)
+        {
+            spareCount -= CountIfEligible(hostId);
+        }
+
+        foreach (var formerHost in shard.FormerHosts)
+        {
+            spareCount -= formerHost.WasMember && !shard.IsHost(formerHost.WorkerId) ? CountIfEligible(formerHost.WorkerId) : 0;
+        }
+
+        return spareCount;
+
+        int CountIfEligible(ulong workerId) => index.IndexOf(workerId) >= 0 ? 1 : 0;
+    }
+
+    // In a large cluster there is no need to count. A move involves at most two workers besides the replicas.
+    private bool HasSpareWorkers(Shard shard, int count) =>
+        EligibleWorkers.Length >= shard.Replicas.Length + shard.FormerHosts.Length + 2 + count || CountSpareWorkers(shard) >= count;
+
+    private static Topology Exclude(Topology all, Predicate<Worker> isExcluded) =>
+        all.Workers.RemoveAll(isExcluded) is var remaining && remaining.Length == all.Count ? all : new Topology(remaining);
+}

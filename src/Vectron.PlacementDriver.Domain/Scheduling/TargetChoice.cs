@@ -1,0 +1,127 @@
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Scheduling;
+
+/// <summary>Chooses the target of one move that fixes a violation.</summary>
+/// <param name="planning">The plan.</param>
+/// <param name="shard">The shard.</param>
+/// <param name="kind">The kind of move.</param>
+/// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
+/// <param name="neighbourLimit">The target must have fewer neighbours than this; null for no limit.</param>
+internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind kind, ulong sourceId, (int InZone, int InRack)? neighbourLimit)
+{
+    private readonly PlacementSnapshot snapshot = planning.Snapshot;
+
+    /// <summary>Whether a limit on concurrent moves is the reason why no target was chosen.</summary>
+    public bool IsThrottled { get; private set; }
+
+    /// <summary>A worker that could be the target if it had not just changed; 0 for none. See <see cref="WorkerChange"/>.</summary>
+    public ulong HeldWorkerId { get; private set; }
+
+    /// <summary>Returns the target; null if the move must wait.</summary>
+    public Candidate? Choose() => snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseBySpread() : ChooseFirstFree();
+
+    // The criteria, in order: spread over zones and racks, not being avoided, not being busy, share of the collection, load.
+    private Candidate? ChooseBySpread()
+    {
+        if (Find(candidate => Evaluate(candidate) != Verdict.No) is not { } target)
+        {
+            return null;
+        }
+
+        var neighbours = CountNeighbours(target);
+        if (ShouldAvoid(target))
+        {
+            target = Find(other => !ShouldAvoid(other) && IsSpreadAsWell(other) && Evaluate(other) != Verdict.No, neighbours) ?? target;
+        }
+
+        var isAvoided = ShouldAvoid(target);
+        var free = Evaluate(target) == Verdict.Yes ? target : Find(IsFreeAndAsGood, neighbours);
+        if (free is null)
+        {
+            // A slow worker may stay busy for a long time. A missing replica is worse than a crowded zone.
+            IsThrottled = true;
+            return kind is MoveKind.Repair or MoveKind.FillUp && planning.Context.InFlight.IsSlowTarget(target.Id)
+                ? Find(other => !ShouldAvoid(other) && Evaluate(other) == Verdict.Yes)
+                : null;
+        }
+
+        var spread = planning.Health.GetSpread(shard.Collection);
+        return !isAvoided && spread.GetCount(free.Id) == 0 && planning.GetPool(shard).HasUniformCapacity ? free : planning.Targets.Improve(
+            shard, sourceId, free, candidate => (spread.GetExcess(candidate.Id), candidate.RelativeLoad), IsFreeAndAsGood);
+
+        bool IsSpreadAsWell(Candidate other) => CountNeighbours(other).CompareTo(neighbours) <= 0;
+
+        bool IsFreeAndAsGood(Candidate other) =>
+            !planning.IsMoveThrottled(shard, kind, sourceId, other.Worker) && (isAvoided || !ShouldAvoid(other)) && IsSpreadAsWell(other) && Evaluate(other) == Verdict.Yes;
+    }
+
+    // The choice below FeatureLevels.RepairsFirst.
+    private Candidate? ChooseFirstFree()
+    {
+        var target = Find(IsFree);
+        if (target is null || !ShouldAvoid(target))
+        {
+            return target;
+        }
+
+        var neighbours = CountNeighbours(target);
+        IsThrottled = false;
+        return Find(other => !ShouldAvoid(other) && CountNeighbours(other).CompareTo(neighbours) <= 0 && IsFree(other)) ?? (IsThrottled ? null : target);
+
+        bool IsFree(Candidate candidate)
+        {
+            var verdict = Evaluate(candidate);
+            IsThrottled |= verdict == Verdict.Throttle;
+            return verdict == Verdict.Yes;
+        }
+    }
+
+    // A worker that failed to start one shard or is slow with it will probably do the same again.
+    private bool ShouldAvoid(Candidate candidate) => FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
+        || planning.Context.InFlight.IsSlowTarget(candidate.Id)
+        || WorkerChange.HoldsMoves(snapshot, candidate.Worker);
+
+    // A location that has only just changed may be wrong, so it does not count as an improvement yet.
+    private (int InZone, int InRack) CountNeighbours(Candidate candidate)
+    {
+        var neighbours = Topology.CountNeighbours(snapshot, shard, candidate.Worker.Location, sourceId);
+        return WorkerChange.HoldsMoves(snapshot, candidate.Worker)
+            && candidate.Worker.LastChange!.FormerLocation is { } formerLocation
+            && Topology.CountNeighbours(snapshot, shard, formerLocation, sourceId) is var formerNeighbours
+            && formerNeighbours.CompareTo(neighbours) > 0
+            ? formerNeighbours
+            : neighbours;
+    }
+
+    private Verdict Evaluate(Candidate candidate)
+    {
+        var verdict = Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
+            ? planning.Evaluate(candidate.Worker, shard, kind, sourceId)
+            : Verdict.No;
+        if (verdict != Verdict.No && kind is MoveKind.Rule or MoveKind.Rebalance && WorkerChange.HoldsMoves(snapshot, candidate.Worker))
+        {
+            HeldWorkerId = candidate.Id;
+            return Verdict.No;
+        }
+
+        return verdict;
+    }
+
+    private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? maxNeighbours = null)
+    {
+        var minSeparation = neighbourLimit == (1, 0) || maxNeighbours == (0, 0) ? Separation.Zone : Separation.Worker;
+        return planning.Targets.Find(
+            shard,
+            kind,
+            sourceId,
+            neighbourLimit,
+            canReceive,
+            isAcceptable => planning.GetPool(shard).FindBest(planning.Targets.GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable));
+    }
+}

@@ -1,0 +1,60 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers;
+
+/// <summary>
+/// A change of a worker's location or size. It may be a mistake, such as a restart without a variable, and a replica can
+/// never move back. So planners hold the moves that the change causes for the down time.
+/// </summary>
+/// <param name="UnixMs">When the worker registered with the new values, by the cluster clock.</param>
+public sealed record WorkerChange(long UnixMs)
+{
+    private const long ReportingPeriodMs = 86_400_000;
+
+    /// <summary>Where the worker used to be; null if only its size changed, or if it has returned there.</summary>
+    public WorkerLocation? FormerLocation { get; init; }
+
+    /// <summary>Whether the moves that a worker's last change causes must still wait.</summary>
+    internal static bool HoldsMoves(IPlacementState state, Worker worker) => worker.LastChange?.GetHoldEndUnixMs(state) > state.ClockUnixMs;
+
+    /// <summary>Records in the history what a registration changes, and returns the worker with that change.</summary>
+    internal static Worker Record(PlacementDraft draft, Worker before, Worker after)
+    {
+        var isRelocated = before.Location != after.Location;
+        var isResized = WorkerCapacity.Measure(before.Resources) != WorkerCapacity.Measure(after.Resources);
+        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || before.RegisteredUnixMs == 0 || !(isRelocated || isResized))
+        {
+            return after;
+        }
+
+        if (isRelocated)
+        {
+            draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.WorkerRelocated.With(after.Id, Describe(before.Location), Describe(after.Location)), after.Id);
+        }
+
+        if (isResized)
+        {
+            draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.WorkerResized.With(after.Id, Describe(before.Resources), Describe(after.Resources)), after.Id);
+        }
+
+        var formerLocation = before.LastChange?.FindReportedLocation(draft) ?? before.Location;
+        return after with { LastChange = new WorkerChange(draft.ClockUnixMs) { FormerLocation = formerLocation == after.Location ? null : formerLocation } };
+    }
+
+    /// <summary>Names a location.</summary>
+    internal static CodedMessage Describe(WorkerLocation location) => MessageCode.LocationOfWorker.With(location.Region, location.Zone, location.Rack);
+
+    /// <summary>When the moves that the change causes may start, by the cluster clock.</summary>
+    internal long GetHoldEndUnixMs(IPlacementState state) => UnixMs + state.Settings.EffectiveDownAfterMs;
+
+    /// <summary>The former location, until a day after the hold has ended; otherwise null.</summary>
+    internal WorkerLocation? FindReportedLocation(IPlacementState state) =>
+        state.ClockUnixMs < GetHoldEndUnixMs(state) + ReportingPeriodMs ? FormerLocation : null;
+
+    private static CodedMessage Describe(WorkerResources resources) =>
+        MessageCode.SizeOfWorker.With(Wording.FormatBytes(resources.MemoryBytes), Wording.FormatBytes(resources.DiskBytes));
+}

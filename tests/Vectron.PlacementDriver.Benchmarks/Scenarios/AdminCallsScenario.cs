@@ -1,0 +1,88 @@
+using System.Globalization;
+using Grpc.Core;
+using Vectron.PlacementDriver.Benchmarks.Results;
+using Vectron.PlacementDriver.Benchmarks.States;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
+
+/// <summary>
+/// Measures what each admin call costs in a large cluster that needs far more moves than a forecast can hold. The server runs
+/// in this process with its log in memory, so the figures include the client. It is a follower, so that no leader task runs.
+/// </summary>
+internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admin call with 10,000 workers, 100,000 shards, a zone down and rules")
+{
+    private const int WorkerCount = 10_000;
+    private const int WarmUpCalls = 2;
+
+    // Lets the server's background work on a new state end before a call is measured.
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromMilliseconds(300);
+
+    /// <inheritdoc/>
+    public override async Task RunAsync(ScenarioRun run)
+    {
+        var host = new InMemoryReplicationHost(TimeProvider.System);
+        host.UpdateStatus(status => status with { Role = RaftRole.Follower });
+        var balanced = SyntheticState.GetOrCreate(Math.Min(WorkerCount, run.MaxWorkers), run.ReportProgress).StateMachine.Current;
+        await using var server = await RunningServer.StartAsync(host, TimeProvider.System);
+        var (times, sizes) = (new List<Figure>(), new List<Figure>());
+        var revision = balanced.Revision;
+        foreach (var avoidedZone in new[] { "z0", "z1" })
+        {
+            var state = CreateState(balanced, avoidedZone);
+            foreach (var (name, call) in AdminCalls.List(server))
+            {
+                var (milliseconds, megabytes, result) = (new List<double>(), new List<double>(), StatusCode.OK);
+                for (var round = -WarmUpCalls; round < run.Rounds; round++)
+                {
+                    // A new revision keeps the server from sharing an earlier answer.
+                    host.Restore(state with { Revision = revision += 100, AppliedIndex = host.Status.LastIndex, ClockUnixMs = host.NowUnixMs });
+                    await Task.Delay(round < 0 ? TimeSpan.Zero : SettlingTime, run.Cancellation);
+                    var (processorTime, bytes) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes());
+                    result = await CallAsync(call);
+                    milliseconds.Add((Environment.CpuUsage.TotalTime - processorTime).TotalMilliseconds);
+                    megabytes.Add((GC.GetTotalAllocatedBytes() - bytes) / 1e6);
+                }
+
+                times.Add(new Figure($"processor time of the costliest admin call ({name})", milliseconds[WarmUpCalls..], "ms") { AtMost = 500 });
+                sizes.Add(new Figure($"memory that an admin call allocates at most ({name})", megabytes[WarmUpCalls..], "MB") { AtMost = 200 });
+                run.ReportProgress(FormattableString.Invariant($"z0 down, {avoidedZone} forbidden, {name}: {times[^1].Value:F0} ms, {sizes[^1].Value:F0} MB, {result}"));
+            }
+        }
+
+        run.Record(times.MaxBy(figure => figure.Value)!);
+        run.Record(sizes.MaxBy(figure => figure.Value)!);
+    }
+
+    // A refusal has a cost too, so it is measured like an answer.
+    private static async Task<StatusCode> CallAsync(Func<Task> call)
+    {
+        try
+        {
+            await call();
+            return StatusCode.OK;
+        }
+        catch (RpcException refusal) when (refusal.StatusCode is StatusCode.FailedPrecondition or StatusCode.Aborted)
+        {
+            return refusal.StatusCode;
+        }
+    }
+
+    private static PlacementSnapshot CreateState(PlacementSnapshot balanced, string avoidedZone)
+    {
+        var state = balanced with
+        {
+            Settings = balanced.Settings with { TrustReplicas = 1, MaxShards = 1_000_000 },
+            Workers = balanced.Workers.SetItems(balanced.Workers.Values.Select(worker => KeyValuePair.Create(
+                worker.Id, worker with { Location = new WorkerLocation("", string.Create(CultureInfo.InvariantCulture, $"z{worker.Id % 3}"), "") }))),
+            Collections = balanced.Collections.SetItems(balanced.Collections.Values.Select(collection => KeyValuePair.Create(
+                collection.Name, collection with { Placement = new CollectionPlacement([], [], [avoidedZone]) }))),
+        };
+        return MovePlan.CreateHypotheticalState(state, [], new SortedSet<ulong>(state.Workers.Keys.Where(id => id % 3 == 0)));
+    }
+}

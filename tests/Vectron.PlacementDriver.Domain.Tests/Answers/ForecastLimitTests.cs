@@ -1,0 +1,83 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Health;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Answers;
+
+/// <summary>Tests the bounds of forecasts, and answers about shards that are just starting or ending.</summary>
+public sealed class ForecastLimitTests
+{
+    [Fact]
+    public void MoreMovesThanAForecastHolds_AreCutOffButEveryShardIsStillExplained()
+    {
+        var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 4_096, ReplicationFactor = 1 });
+        for (var number = 1; number <= 8; number++)
+        {
+            cluster.Register(number, zone: number <= 4 ? "old" : "new");
+            cluster.SendHeartbeat((ulong)number);
+            if (number == 4)
+            {
+                cluster.CreateCollection("first");
+                cluster.CreateCollection("second");
+            }
+        }
+
+        cluster.ReportLeaders();
+        var (before, rule) = (cluster.Current, new SetCollectionPlacement("second", 1, new CollectionPlacement([], [], ["old"]), Forced: false));
+        cluster.Apply(rule);
+        cluster.Apply(rule with { Name = "first" });
+
+        var progress = MoveProgress.Of(cluster.Current);
+
+        progress.PlannedCount.Should().BeInRange(1_000, 8_000);
+        progress.Describe(cluster.Current).Should().Contain(MovePlan.PartialForecastNote);
+        ShardExplainer.Explain(cluster.Current, cluster.Shard(8_192)).Sentences.Should().ContainMatch("A * of shard 8192 * is due*");
+        ChangeWarnings.Of(rule, before, cluster.Current).Should().Equal("Only 1024 of the 4096 affected shards were checked.");
+    }
+
+    [Fact]
+    public void CancelledCall_StopsTheForecast()
+    {
+        var (cluster, _) = MoveTestCluster.Create(5);
+        cluster.Apply(new DrainWorker(1));
+
+        var forecast = () => MoveProgress.Of(cluster.Current, new CancellationToken(canceled: true));
+
+        forecast.Should().Throw<OperationCanceledException>();
+    }
+
+    [Fact]
+    public void Explain_DeletedShardThatOnlyAMovesTargetStillHosts_NamesThatWorker()
+    {
+        var (cluster, _) = MoveTestCluster.Create(4, new ClusterSettings { ShardsPerCollection = 1 });
+        cluster.Apply(new MoveReplica(1, 1, 4)).IsAccepted.Should().BeTrue();
+        cluster.DeleteCollection("docs");
+        foreach (var id in cluster.Shard(1).Replicas)
+        {
+            cluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, cluster.Shard(1).Epoch)] });
+        }
+
+        ShardExplainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(4)).Sentences.Should().ContainMatch("*It is waiting for worker 4 to acknowledge that.");
+    }
+
+    [Fact]
+    public void NewCollection_IsAnOutageOnlyIfItStaysWithoutLeaders()
+    {
+        var cluster = TestCluster.WithWorkers(4);
+        cluster.CreateCollection("docs");
+        HealthReport.Of(cluster.Current).IsDegraded.Should().BeFalse();
+        cluster.Current.GetFinding("shards-starting")!.Count.Should().Be(16);
+
+        cluster.UnixMs += 30_000;
+        cluster.SendHeartbeat(1);
+
+        cluster.Current.GetFinding("shards-starting").Should().BeNull();
+        cluster.Current.GetFinding("shards-leaderless")!.Severity.Should().Be(Severity.Error);
+    }
+}

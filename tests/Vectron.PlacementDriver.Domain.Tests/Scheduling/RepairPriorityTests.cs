@@ -1,0 +1,59 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Health;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
+
+/// <summary>Tests that other moves never keep repairs from starting.</summary>
+public sealed class RepairPriorityTests
+{
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(2, 120_000)]
+    [InlineData(1, 120_000)]
+    public void SlowNewcomer_IsNamedAndHoldsUpOnlyItsOwnShards(int maxMovesPerLeader, long deathDelayMs)
+    {
+        var (cluster, workers) = MoveTestCluster.Create(5, MoveTestCluster.Settings with { ShardsPerCollection = 20, MaxMovesPerLeader = maxMovesPerLeader });
+        cluster.Register(6);
+        workers.FallingBehind.Add(6);
+        workers.RunFor(5_000 + deathDelayMs);
+        cluster.Current.MovingShards.Should().NotBeEmpty();
+
+        workers.DeadWorkers.Add(5);
+        workers.RunFor(900_000);
+
+        workers.Violations.Should().BeEmpty();
+        cluster.Worker(5).Shards.Should().BeSubsetOf(cluster.Worker(6).Shards);
+        cluster.Current.GetFindingsText("worker-slow").Should().Match("worker 6 at * holds up * moves*");
+    }
+
+    [Fact]
+    public void Balancing_LeavesRoomAtEveryLimit()
+    {
+        var (cluster, workers) = MoveTestCluster.Create(12, MoveTestCluster.Settings with { ShardsPerCollection = 64 });
+        cluster.Register(13);
+        workers.SendHeartbeat(13);
+
+        var moves = MovePlanner.Plan(cluster.Current);
+
+        moves.Should().HaveCount(6, "a worker takes part in at most 8 moves");
+        moves.Select(move => cluster.Shard(move.ShardId).LeaderId).Should().OnlyHaveUniqueItems("a leader has at most 2 moves");
+    }
+
+    [Theory]
+    [InlineData("a b c a b c", 1)]
+    [InlineData("a b c a b c c", 2)]
+    public void Repair_WaitsForABusyTargetOnlyIfTheFreeOnesAreInWorseZones(string locations, int expectedMoves)
+    {
+        var fleet = new Fleet(locations).CreateCollection();
+        fleet.Cluster.Apply(new UpdateSettings([new SettingValue("max_moves_per_worker", 1), new SettingValue("max_moves_per_leader", 16)]));
+        var state = MovePlan.CreateHypotheticalState(fleet.State, [], [3]);
+
+        var moves = MovePlanner.Plan(state);
+
+        moves.Should().HaveCount(expectedMoves).And.OnlyContain(move => move.Kind == MoveKind.Repair && state.Workers[move.TargetId].Location.Zone == "c");
+    }
+}
