@@ -129,5 +129,6 @@ internal static class Scrubber
         }
     }
 
-    private static string Describe(PlacementDriverException failure) => failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+    private static string Describe(PlacementDriverException failure) =>
+        failure.StatusCode == StatusCode.Unimplemented ? "it runs an older version" : failure.Detail.Length > 0 ? failure.Detail : failure.Message;
 }
