@@ -65,14 +65,31 @@ public sealed class ReconnectionTests
         (await inFlight).Collections.Should().Equal("docs");
     }
 
+    [Fact]
+    public async Task ConcurrentCalls_WhileTheConnectionIsReplacedOften_AllGetTheServersAnswer()
+    {
+        await using var server = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable, "from the server");
+        using var node = new DriverNode(server.Address, new PlacementDriverClientOptions { ConnectTimeout = TimeSpan.FromMinutes(1) }, security: null, time);
+
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(async () =>
+        {
+            for (var i = 0; i < 25; i++)
+            {
+                time.Advance(TimeSpan.FromMinutes(1));
+                var call = () => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync.WaitAsync(TimeSpan.FromMinutes(1));
+                (await call.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be("from the server");
+            }
+        })));
+    }
+
     private sealed class ManualTimeProvider : TimeProvider
     {
         private long timestamp;
 
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-        public override long GetTimestamp() => timestamp;
+        public override long GetTimestamp() => Interlocked.Read(ref timestamp);
 
-        public void Advance(TimeSpan duration) => timestamp += duration.Ticks;
+        public void Advance(TimeSpan duration) => Interlocked.Add(ref timestamp, duration.Ticks);
     }
 }

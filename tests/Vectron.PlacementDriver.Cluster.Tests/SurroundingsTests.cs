@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>A node survives signals that are meant for other servers, and a log that nobody reads.</summary>
+/// <summary>A node survives signals that are meant for other servers, a log that nobody reads, and the loss of its cluster.</summary>
 [Trait("Category", "Long")]
 public sealed partial class SurroundingsTests
 {
@@ -63,6 +63,30 @@ public sealed partial class SurroundingsTests
             Directory.Delete(directory, recursive: true);
         }
     }
+
+    [Fact]
+    public async Task Follower_StoppedWhileCallsWaitForALeader_FailsThemAndExitsWithZero()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(3);
+        var leader = await cluster.GetLeaderAsync();
+        var follower = cluster.Nodes.First(node => node != leader);
+        using var http = new HttpClient();
+        var metrics = new Uri($"http://{follower.Addresses.Http}/metrics");
+        _ = await http.GetStringAsync(metrics);
+        await Task.WhenAll(cluster.Nodes.Where(node => node != follower).Select(node => node.KillAsync()));
+
+        var calls = Task.WhenAll(
+            follower.GetCollectionNamesAsync(),
+            follower.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" }).ResponseAsync);
+        await Eventually.TrueAsync(async () => calls.IsCompleted || CallsInFlightRegex().IsMatch(await http.GetStringAsync(metrics)), () => follower.Output);
+        follower.SendSignal(Signals.Terminate);
+
+        (await follower.WaitForExitAsync()).Should().Be(0, follower.Output);
+        (await FluentActions.Awaiting(() => calls).Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.Unavailable);
+    }
+
+    [GeneratedRegex(@"^vectron_pd_rpc_in_flight\S* [1-9]", RegexOptions.Multiline)]
+    private static partial Regex CallsInFlightRegex();
 
     [GeneratedRegex("""vectron_pd_log_lines_dropped_total\{[^}]*kind="other"[^}]*\} [1-9]""")]
     private static partial Regex DroppedLinesRegex();

@@ -108,7 +108,8 @@ internal sealed class SnapshotSender(
     {
         try
         {
-            var response = await SendAsync(file, header, lifetimeToken);
+            using var content = file;
+            var response = await channel.InstallSnapshotAsync(header, content, lifetimeToken);
             TransportLog.SnapshotSent(logger, header.SnapshotIndex, peer.NodeId);
             ReplicationMetrics.SnapshotsSent.Add(1);
             return response;
@@ -123,14 +124,6 @@ internal sealed class SnapshotSender(
             }
 
             return null;
-        }
-    }
-
-    private async Task<InstallSnapshotResponse> SendAsync(FileStream file, SnapshotHeader header, CancellationToken lifetimeToken)
-    {
-        using (file)
-        {
-            return await channel.InstallSnapshotAsync(header, file, lifetimeToken);
         }
     }
 
