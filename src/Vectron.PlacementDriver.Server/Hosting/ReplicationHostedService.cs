@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -8,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// if the log or the state machine fails.
 /// </summary>
 internal sealed partial class ReplicationHostedService(
-    ReplicationHost replication, LogQueue logQueue, ILoggerFactory loggerFactory)
+    ReplicationHost replication, PlacementDriverOptions options, IHostApplicationLifetime lifetime, LogQueue logQueue, ILoggerFactory loggerFactory)
     : IHostedLifecycleService
 {
     // Keep the log category name from the first release, because operators filter by it.
@@ -25,6 +26,10 @@ internal sealed partial class ReplicationHostedService(
     {
         await replication.StartAsync(cancellationToken);
         _ = ExitOnFailureAsync();
+
+        // A node that was removed or cut off never hears from a leader again. Its calls must fail before CallDrain
+        // gives up on them.
+        _ = lifetime.ApplicationStopping.Register(() => replication.StopWaitingForLeaderAfter(options.ShutdownTimeout / 4));
     }
 
     /// <inheritdoc/>
