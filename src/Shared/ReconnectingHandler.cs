@@ -20,8 +20,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
     private readonly TimeSpan minInterval;
     private readonly TimeProvider time;
     private readonly Lock sync = new();
-    private HttpMessageInvoker current;
-    private long createdTimestamp;
+    private Connections current;
     private bool isDisposed;
 
     /// <summary>Creates the handler. It connects on first use.</summary>
@@ -32,29 +31,29 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
     public ReconnectingHandler(Func<HttpMessageHandler> createHandler, Func<StatusCode, bool> isSuspicious, TimeSpan minInterval, TimeProvider time)
     {
         (this.createHandler, this.isSuspicious, this.minInterval, this.time) = (createHandler, isSuspicious, minInterval, time);
-        (current, createdTimestamp) = (new HttpMessageInvoker(createHandler()), time.GetTimestamp());
+        current = new Connections(createHandler(), time.GetTimestamp());
     }
 
     /// <inheritdoc/>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        while (true)
+        Connections used;
+        lock (sync)
         {
-            var invoker = Volatile.Read(ref current);
-            try
-            {
-                var response = await invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
-                if (MayBeFromWrongServer(response))
-                {
-                    Replace(invoker);
-                }
+            used = current;
+            used.StartingCalls++;
+        }
 
-                return response;
-            }
-            catch (ObjectDisposedException e) when (invoker != Volatile.Read(ref current) && IsRefusalToStart(e))
-            {
-                // Another call has just replaced the handler. Nothing was sent.
-            }
+        var isSuspect = false;
+        try
+        {
+            var response = await used.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            isSuspect = MayBeFromWrongServer(response);
+            return response;
+        }
+        finally
+        {
+            Release(used, isSuspect);
         }
     }
 
@@ -73,25 +72,36 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         base.Dispose(disposing);
     }
 
-    private static bool IsRefusalToStart(ObjectDisposedException exception) =>
-        exception.ObjectName == typeof(HttpMessageInvoker).FullName || exception.ObjectName == typeof(SocketsHttpHandler).FullName;
-
     // A call that is refused before its first message has its status in the headers.
     private bool MayBeFromWrongServer(HttpResponseMessage response) =>
         response.StatusCode != HttpStatusCode.OK
         || (response.Headers.NonValidated.TryGetValues("grpc-status", out var status)
             && int.TryParse(status.ToString(), CultureInfo.InvariantCulture, out var code) && isSuspicious((StatusCode)code));
 
-    private void Replace(HttpMessageInvoker invoker)
+    // Disposing of a handler fails the calls that are still waiting for a connection, but not those that have response
+    // headers. So the last call to get its headers disposes of a replaced handler.
+    private void Release(Connections used, bool isSuspect)
     {
         lock (sync)
         {
-            if (!isDisposed && invoker == current && time.GetElapsedTime(createdTimestamp) >= minInterval)
+            if (isSuspect && used == current && !isDisposed && time.GetElapsedTime(used.CreatedTimestamp) >= minInterval)
             {
-                Volatile.Write(ref current, new HttpMessageInvoker(createHandler()));
-                createdTimestamp = time.GetTimestamp();
-                invoker.Dispose();
+                current = new Connections(createHandler(), time.GetTimestamp());
+            }
+
+            if (--used.StartingCalls == 0 && used != current)
+            {
+                used.Dispose();
             }
         }
+    }
+
+    /// <summary>One handler with its pool of connections.</summary>
+    private sealed class Connections(HttpMessageHandler handler, long createdTimestamp) : HttpMessageInvoker(handler)
+    {
+        public long CreatedTimestamp => createdTimestamp;
+
+        /// <summary>The number of calls that have no response headers yet.</summary>
+        public int StartingCalls { get; set; }
     }
 }

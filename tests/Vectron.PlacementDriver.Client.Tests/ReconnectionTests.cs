@@ -39,24 +39,27 @@ public sealed class ReconnectionTests
         connections.Distinct().Should().HaveCount(connectionCount);
     }
 
-    [Fact]
-    public async Task CallInFlight_WhenTheConnectionIsReplaced_Finishes()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task CallInFlight_WhenTheConnectionIsReplaced_Finishes(bool hasHeaders)
     {
         var (arrived, released) = (new TaskCompletionSource(), new TaskCompletionSource());
-        await using var server = await FakeDriverNode.StartAsync(async (request, _) =>
+        await using var server = await FakeDriverNode.StartAsync(async (request, context) =>
         {
             if (request is not ListCollectionsRequest)
             {
                 throw new RpcException(new Status(StatusCode.Unavailable, "refused by the test"));
             }
 
+            await (hasHeaders ? context.WriteResponseHeadersAsync([]) : Task.CompletedTask);
             arrived.SetResult();
             await released.Task;
             return new ListCollectionsResponse { Collections = { "docs" } };
         });
         using var node = new DriverNode(server.Address, new PlacementDriverClientOptions { ConnectTimeout = TimeSpan.FromMinutes(1) }, security: null, time);
         using var inFlight = node.Placement.ListCollectionsAsync(new ListCollectionsRequest());
-        await arrived.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await (hasHeaders ? inFlight.ResponseHeadersAsync : arrived.Task).WaitAsync(TimeSpan.FromMinutes(1));
         time.Advance(TimeSpan.FromMinutes(1));
 
         await FluentActions.Awaiting(() => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync).Should().ThrowAsync<RpcException>();
@@ -77,7 +80,7 @@ public sealed class ReconnectionTests
             {
                 time.Advance(TimeSpan.FromMinutes(1));
                 var call = () => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync.WaitAsync(TimeSpan.FromMinutes(1));
-                (await call.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be("from the server");
+                (await call.Should().ThrowAsync<RpcException>()).Which.Status.Should().Match<Status>(status => status.Detail == "from the server");
             }
         })));
     }
