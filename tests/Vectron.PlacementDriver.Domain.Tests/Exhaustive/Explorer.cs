@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 /// <param name="interruptions">How many of these events may interrupt the driver.</param>
 internal sealed class Explorer(int depth, int interruptions)
 {
-    // The driver is at rest when nothing has happened for longer than its longest timeout.
+    // The driver is at rest when nothing has happened for longer than any timeout for workers and moves.
     private const long RestAfterMs = World.LongestTimeoutMs + World.HeartbeatIntervalMs;
     private const long MaxReactionMs = 600_000;
 

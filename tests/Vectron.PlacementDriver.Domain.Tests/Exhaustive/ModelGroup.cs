@@ -110,7 +110,7 @@ internal sealed record ModelGroup
         {
             foreach (var id in replicas.Except(Members).Concat(Members.Except(replicas)).TakeWhile(_ => LeaderId != 0))
             {
-                Members = Members.Contains(id) ? Members.Remove(id) : Members.Add(id);
+                Members = replicas.Contains(id) ? Members.Add(id) : Members.Remove(id);
                 ConfigChangeId = LastIndex + 1;
                 Append(1);
             }

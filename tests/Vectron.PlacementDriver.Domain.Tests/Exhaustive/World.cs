@@ -14,7 +14,7 @@ internal sealed class World
 {
     public const string CollectionName = "docs";
 
-    /// <summary>The longest timeout of the driver. Ages above it make no difference to decisions.</summary>
+    /// <summary>The longest of the timeouts for silent workers and for the phases of a move.</summary>
     public const long LongestTimeoutMs = 20_000;
 
     public const long HeartbeatIntervalMs = 5_000;
