@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -79,7 +80,12 @@ internal static class MembershipAdoption
             MessageCode.GroupAdopted.With(shard.Id, members, shard.Replicas),
             shardId: shard.Id,
             collection: shard.Collection);
-        return shard with
+
+        // An adopted member is not proven. With full snapshots its copy can be made again, so it is as expendable as a
+        // newcomer. Any other may have been proven in the lost state, and stays until the shard's copies are confirmed.
+        return members
+            .Where(member => !shard.Replicas.Contains(member) && draft.FindWorker(member)!.HasFullSnapshots)
+            .Aggregate(shard, (adopting, member) => adopting.WithNewcomer(draft, member)) with
         {
             Replicas = members,
             Move = null,

@@ -18,6 +18,11 @@ internal interface IDriver
     void ChangeSetting(string setting, long value);
 
     /// <summary>
+    /// Changes a collection's replication factor. If the driver is a real process, the user is asked to make the change.
+    /// </summary>
+    void SetReplicationFactor(string collection, int replicationFactor);
+
+    /// <summary>
     /// Applies a fault to the driver. If the driver is a real process, the user is asked to cause the fault.
     /// </summary>
     /// <param name="fault">The fault.</param>

@@ -53,6 +53,9 @@ internal sealed class Network(
     /// <summary>Changes one of the driver's settings.</summary>
     public void ChangeSetting(string setting, long value) => driver.ChangeSetting(setting, value);
 
+    /// <summary>Changes a collection's replication factor.</summary>
+    public void SetReplicationFactor(string collection, int replicationFactor) => driver.SetReplicationFactor(collection, replicationFactor);
+
     private void RunDelayed(Action action)
     {
         if (quality.MaxDelay == TimeSpan.Zero)

@@ -32,6 +32,10 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
     /// <inheritdoc/>
     public void ChangeSetting(string setting, long value) => promptUser(FormattableString.Invariant($"now run 'vectron-pd settings set {setting}={value}'"));
 
+    /// <inheritdoc/>
+    public void SetReplicationFactor(string collection, int replicationFactor) =>
+        promptUser(FormattableString.Invariant($"now run 'vectron-pd placement set {collection} --replication-factor {replicationFactor}'"));
+
     private async Task SendAsync(IMessage request, Action<DriverCallResult> onCompleted)
     {
         DriverCallResult result;

@@ -46,26 +46,28 @@ internal sealed class SimulatedGateway(
     /// Generates load. Every second, the gateway writes a vector, reads a vector, and runs two searches: one on a
     /// single shard and one on all shards.
     /// </summary>
-    public void GenerateLoad()
+    public void GenerateLoad(bool writes = true)
     {
         if (collections.Count > 0)
         {
             // After each write, read an earlier vector. Its shard may have moved or split in the meantime.
             var collection = collections[random.Next(collections.Count)];
             var key = (ulong)random.NextInt64(long.MinValue, long.MaxValue);
-            SendRequest(collection, key, isWrite: true, outcome =>
+            if (writes)
             {
-                RecordWrite(collection, key, outcome);
-                if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
+                SendRequest(collection, key, isWrite: true, outcome =>
                 {
-                    SendRequest(collection, earlierKey, isWrite: false, _ => { });
-                }
-
-                Search(collection, SplitMix.Of(key));
-            });
+                    RecordWrite(collection, key, outcome);
+                    ReadAndSearch(collection, key);
+                });
+            }
+            else
+            {
+                ReadAndSearch(collection, key);
+            }
         }
 
-        timeline.Schedule(Interval, GenerateLoad);
+        timeline.Schedule(Interval, () => GenerateLoad(writes));
     }
 
     /// <summary>
@@ -125,6 +127,16 @@ internal sealed class SimulatedGateway(
             timeline.Schedule(Interval, () => Fill(collection, vectorsPerShard, filledShardIds, onCompleted));
         }
     });
+
+    private void ReadAndSearch(string collection, ulong queryKey)
+    {
+        if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
+        {
+            SendRequest(collection, earlierKey, isWrite: false, _ => { });
+        }
+
+        Search(collection, SplitMix.Of(queryKey));
+    }
 
     private bool RecordWrite(string collection, ulong key, RequestOutcome? outcome)
     {

@@ -32,11 +32,14 @@ internal sealed class GroupReplica
     /// <summary>Whether the replica is following the log, applying entries as they are committed.</summary>
     public bool IsInSync { get; set; }
 
-    /// <summary>The number of log entries that the replica had applied when it last stopped.</summary>
+    /// <summary>The number of writes that the replica had applied when it last stopped.</summary>
     public int AppliedCount { get; set; }
 
-    /// <summary>The position where the replica's own log starts. Earlier entries were replaced by a snapshot.</summary>
-    public int LogStart { get; set; }
+    /// <summary>The Raft index where the replica's own log starts. Earlier entries were replaced by a snapshot.</summary>
+    public ulong LogStart { get; set; }
+
+    /// <summary>The Raft index where the replica's own log ended when it last stopped.</summary>
+    public ulong LogEnd { get; set; }
 
     /// <summary>Log entries that the replica will never receive.</summary>
     public ImmutableArray<LogGap> Gaps { get; set; } = [];

@@ -17,6 +17,13 @@ internal sealed class RedundancyFloor
     /// <summary>The minimum number of complete replicas that must remain after a removal.</summary>
     public int MinCompleteReplicas { get; private set; }
 
+    /// <summary>The replication factor that an operator has set; the minimum never exceeds it.</summary>
+    public int MaxReplicas { get; private set; } = int.MaxValue;
+
+    /// <summary>Records a new replication factor.</summary>
+    public void RecordFactorChange(int replicationFactor) =>
+        (MaxReplicas, MinCompleteReplicas) = (replicationFactor, Math.Min(MinCompleteReplicas, replicationFactor));
+
     /// <summary>Records a membership change.</summary>
     public void RecordMembershipChange(DateTimeOffset now) => lastChangeAt = now;
 
@@ -27,7 +34,7 @@ internal sealed class RedundancyFloor
     /// <returns>The time at which to call this method again; <see cref="DateTimeOffset.MaxValue"/> if not needed.</returns>
     public DateTimeOffset RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
     {
-        var oddMemberCount = memberCount - (1 - (memberCount % 2));
+        var oddMemberCount = Math.Min(MaxReplicas, memberCount - (1 - (memberCount % 2)));
         if (Math.Min(completeReplicas, oddMemberCount) <= MinCompleteReplicas)
         {
             return DateTimeOffset.MaxValue;

@@ -7,16 +7,12 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
-    // These mirror the settings SnapshotEntries and CompactionOverhead of dragonboat, the real worker's Raft library.
-    private const int SnapshotInterval = 100;
-    private const int CompactionOverhead = 50;
-
     private readonly List<VectorWrite> log = [];
 
     // For each vector key, the position in the log of its newest entry.
     private readonly Dictionary<ulong, int> latestPositionByKey = [];
 
-    /// <summary>The number of entries in the log.</summary>
+    /// <summary>The number of writes so far.</summary>
     public int EntryCount => log.Count;
 
     /// <summary>Whether data is lost: no member has a copy, or some log entry is missing on every member.</summary>
@@ -64,7 +60,7 @@ internal sealed partial class ShardGroup
     /// Writes a vector through one replica, which forwards the write to the leader and waits until the write is applied
     /// locally.
     /// </summary>
-    public bool TryWrite(ulong workerId, ulong key) => CanServe(workerId) && TryWrite(new VectorWrite(key));
+    public bool TryWrite(ulong workerId, ulong key, int batchSize) => CanServe(workerId) && TryWrite(new VectorWrite(key), batchSize);
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
     public void SetSendsVectors(ulong workerId, bool sendsVectors) => GetOrAddReplica(workerId).SendsVectors = sendsVectors;
@@ -88,12 +84,12 @@ internal sealed partial class ShardGroup
 
     // Whether a stopped replica has a complete copy that the group cannot recreate, because a new member would get a
     // snapshot without vectors. Such a replica should remain a member, because its worker may come back.
-    private bool IsIrreplaceableCopy(ulong workerId) => log.Count >= SnapshotInterval
+    private bool IsIrreplaceableCopy(ulong workerId) => CountWritesUpTo(SnapshotIndex) > 0
         && replicas.GetValueOrDefault(workerId) is { IsRunning: false, IsComplete: true, Gaps.IsEmpty: true }
         && !replicas[Leader].SendsVectors;
 
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
-    public ulong GetIndexOnDisk(ulong workerId) => (ulong)GetAppliedCount(replicas.GetValueOrDefault(workerId));
+    public ulong GetIndexOnDisk(ulong workerId) => GetIndexAfter(GetAppliedCount(replicas.GetValueOrDefault(workerId)));
 
     private bool IsCaughtUpWithoutGaps(ulong workerId) =>
         replicas.GetValueOrDefault(workerId) is { IsComplete: true, IsInSync: true, Gaps.IsEmpty: true };
@@ -101,11 +97,11 @@ internal sealed partial class ShardGroup
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
     public bool CanServe(ulong workerId) => CanCommit && Members.ContainsKey(workerId) && IsLive(workerId) && !IsHanging(workerId);
 
-    private void Append(VectorWrite entry)
+    private void Append(VectorWrite entry, int batchSize = 1)
     {
         log.Add(entry with { PreviousPosition = latestPositionByKey.GetValueOrDefault(entry.Key, -1) });
         latestPositionByKey[entry.Key] = log.Count - 1;
-        LastIndex++;
+        AppendWriteEntry(batchSize);
     }
 
     // Catches a replica up with the leader. A restarted member continues where it stopped, and a new member starts
@@ -113,14 +109,13 @@ internal sealed partial class ShardGroup
     private void CatchUp(GroupReplica replica)
     {
         var leader = replicas[Leader];
-        var snapshotPosition = log.Count / SnapshotInterval * SnapshotInterval;
         if (replica == leader)
         {
             // This replica won the election because it has the most entries. So if it lacks any entries, no other
             // member can supply them.
             AddGapUpTo(replica, log.Count);
         }
-        else if (replica.AppliedCount < Math.Max(leader.LogStart, snapshotPosition - CompactionOverhead))
+        else if (replica.LogEnd < leader.LogStart || replica.LogEnd + CompactionOverhead < SnapshotIndex)
         {
             if (leader.SendsVectors)
             {
@@ -128,10 +123,10 @@ internal sealed partial class ShardGroup
             }
             else
             {
-                AddGapUpTo(replica, snapshotPosition);
+                AddGapUpTo(replica, CountWritesUpTo(SnapshotIndex));
             }
 
-            replica.LogStart = snapshotPosition;
+            replica.LogStart = SnapshotIndex;
         }
 
         replica.IsInSync = true;

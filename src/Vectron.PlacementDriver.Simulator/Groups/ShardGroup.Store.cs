@@ -42,7 +42,7 @@ internal sealed partial class ShardGroup
         }
         else if (donor.AppliedCount > replica.AppliedCount)
         {
-            (replica.AppliedCount, replica.LogStart) = (donor.AppliedCount, donor.AppliedCount);
+            (replica.AppliedCount, replica.LogStart, replica.LogEnd) = (donor.AppliedCount, donor.LogEnd, donor.LogEnd);
         }
     }
 

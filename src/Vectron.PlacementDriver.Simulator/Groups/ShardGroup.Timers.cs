@@ -104,6 +104,7 @@ internal sealed partial class ShardGroup
     private void SetLeader(ulong workerId, DateTimeOffset now)
     {
         term++;
+        AppendControlEntry();
         Leader = workerId;
         if (!replicas[workerId].IsInSync)
         {
@@ -115,7 +116,7 @@ internal sealed partial class ShardGroup
 
     private void OnMembershipChanged(DateTimeOffset now)
     {
-        ConfigChangeId++;
+        ConfigChangeId = AppendControlEntry();
         redundancyFloor.RecordMembershipChange(now);
         Reevaluate(now);
     }

@@ -35,14 +35,11 @@ internal sealed partial class ShardGroup(
         private set => (field, memberIds) = (value, [.. value.Keys]);
     } = initialMembers;
 
-    /// <summary>Grows with each membership change. Starts at the number of initial members.</summary>
+    /// <summary>The Raft index of the last membership change. Starts at the number of initial members.</summary>
     public ulong ConfigChangeId { get; private set; } = (ulong)initialMembers.Count;
 
     /// <summary>The leader's worker id, or 0 if there is none.</summary>
     public ulong Leader { get; private set; }
-
-    /// <summary>The number of writes so far.</summary>
-    public ulong LastIndex { get; private set; }
 
     /// <summary>Whether a majority of the initial members has started. From then on the group can hold data.</summary>
     public bool HasFormed { get; private set; }
@@ -107,6 +104,7 @@ internal sealed partial class ShardGroup(
         ApplyDueEvents(now);
         replica.IsRunning = false;
         replica.AppliedCount = GetAppliedCount(replica);
+        replica.LogEnd = replica.IsInSync ? logLength : replica.LogEnd;
         replica.IsInSync = false;
         replica.HungAtIndex = null;
         replica.StoppedAt = now;
@@ -123,7 +121,7 @@ internal sealed partial class ShardGroup(
         {
             replica.IsComplete = false;
             replica.IsInSync = false;
-            (replica.AppliedCount, replica.LogStart, replica.Gaps) = (0, 0, []);
+            (replica.AppliedCount, replica.LogStart, replica.LogEnd, replica.Gaps) = (0, 0, 0, []);
             redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
             Reevaluate(now);
         }
@@ -189,11 +187,23 @@ internal sealed partial class ShardGroup(
         var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
         var problem = wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas
             ? $"shard {shardId} lost its replica on worker {workerId} and has only {remainingComplete} complete replica(s) left instead of {redundancyFloor.MinCompleteReplicas}"
-            : remainingComplete < InitialMembers.Count && IsIrreplaceableCopy(workerId) ? $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member" : null;
+            : remainingComplete < Math.Min(InitialMembers.Count, redundancyFloor.MaxReplicas) && IsIrreplaceableCopy(workerId) ? $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member" : null;
         redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
         OnMembershipChanged(now);
         return new(true, problem);
     }
+
+    /// <summary>Elects another live member if the given worker leads, as happens when that worker pauses briefly.</summary>
+    public void ElectAnotherLeader(ulong workerId, DateTimeOffset now)
+    {
+        if (Leader == workerId)
+        {
+            TryTransferLeadership(memberIds.Where(id => id != workerId && IsLive(id)).OrderBy(id => id < workerId).FirstOrDefault(), now);
+        }
+    }
+
+    /// <summary>Records that an operator has changed the replication factor, so fewer replicas may be enough.</summary>
+    public void RecordFactorChange(int replicationFactor) => redundancyFloor.RecordFactorChange(replicationFactor);
 
     /// <summary>Transfers leadership to a running member that has all data.</summary>
     public GroupChangeResult TryTransferLeadership(ulong targetId, DateTimeOffset now)
@@ -210,9 +220,9 @@ internal sealed partial class ShardGroup(
 
     /// <summary>
     /// Writes or deletes a vector. Fails if there is no leader, if no majority can confirm the write, or if the group
-    /// is sealed.
+    /// is sealed. Up to <paramref name="batchSize"/> consecutive writes share a log entry.
     /// </summary>
-    public bool TryWrite(VectorWrite entry)
+    public bool TryWrite(VectorWrite entry, int batchSize = 1)
     {
         if (!CanCommit || SealedEpoch != 0)
         {
@@ -220,7 +230,7 @@ internal sealed partial class ShardGroup(
         }
 
         directWriteCount++;
-        Append(entry);
+        Append(entry, batchSize);
         return true;
     }
 

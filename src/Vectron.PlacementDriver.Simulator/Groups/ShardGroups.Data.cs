@@ -3,13 +3,31 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <content>Writes and reads the vectors that each shard's Raft group stores.</content>
 internal sealed partial class ShardGroups
 {
+    /// <summary>How many consecutive writes through a replica share one log entry, as in a batch load.</summary>
+    public int BatchSize { get; set; } = 1;
+
+    /// <inheritdoc cref="ShardGroup.ElectAnotherLeader"/>
+    public void ElectAnotherLeader(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.ElectAnotherLeader(workerId, now));
+
+    /// <summary>Records that an operator has changed a collection's replication factor.</summary>
+    public void RecordFactorChange(string collection, int replicationFactor)
+    {
+        lock (gate)
+        {
+            foreach (var group in groups.Values.Where(group => group.Collection == collection))
+            {
+                group.RecordFactorChange(replicationFactor);
+            }
+        }
+    }
+
     /// <summary>Writes a vector.</summary>
     /// <returns>False if the entry could not be committed.</returns>
     public bool TryWrite(ulong shardId, ulong key = 0) => WithGroup(shardId, (group, _) => group.TryWrite(new VectorWrite(key)));
 
     /// <summary>Writes a vector through one of the replicas.</summary>
     /// <returns>False if the write could not be committed, or if the replica did not apply it in time.</returns>
-    public bool TryWrite(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.TryWrite(workerId, key));
+    public bool TryWrite(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.TryWrite(workerId, key, BatchSize));
 
     /// <summary>Reads a vector from one of the replicas.</summary>
     /// <returns>Whether the replica has the vector; null if it cannot answer.</returns>
@@ -22,7 +40,7 @@ internal sealed partial class ShardGroups
     /// <returns>False if the entry could not be committed.</returns>
     public bool TryAppend(ulong shardId, VectorWrite entry) => WithGroup(shardId, (group, _) => group.TryWrite(entry));
 
-    /// <summary>The number of entries in a group's log.</summary>
+    /// <summary>The number of writes that a group has committed.</summary>
     public int GetEntryCount(ulong shardId) => WithGroup(shardId, (group, _) => group.EntryCount);
 
     /// <inheritdoc cref="ShardGroup.CanServe"/>

@@ -61,6 +61,12 @@ internal sealed record Scenario
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int Vectors { get; init; } = 150;
 
+    /// <summary>How many of those vectors share one entry of the shard's log, 1 to 10,000.</summary>
+    public int BatchSize { get; init; } = 1;
+
+    /// <summary>Whether the shards get no writes after those vectors. The gateway still reads and searches.</summary>
+    public bool Idle { get; init; }
+
     /// <summary>
     /// How many of every 1,000 messages between the workers and the driver are lost, in each direction; 0 to 900.
     /// </summary>

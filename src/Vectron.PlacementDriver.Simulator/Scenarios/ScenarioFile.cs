@@ -52,6 +52,7 @@ internal static class ScenarioFile
         EnsureInRange("search_only", scenario.SearchOnly, 0, MaxWorkers);
         EnsureInRange("collections", scenario.Collections, 0, MaxCollections);
         EnsureInRange("vectors", scenario.Vectors, 0, MaxVectors);
+        EnsureInRange("batch_size", scenario.BatchSize, 1, MaxVectors);
         EnsureInRange("loss_per_mille", scenario.LossPerMille, 0, 900);
         EnsureInRange("end.replicas", scenario.End.Replicas, 1, 7);
         EnsureInRange("end.refusals", scenario.End.Refusals ?? 0, 0, int.MaxValue);
@@ -64,9 +65,14 @@ internal static class ScenarioFile
         foreach (var step in scenario.Steps)
         {
             EnsureInRange("times", step.Times, 1, MaxStepRepetitions);
-            if ((step.Do is StepKind.Create or StepKind.Delete) != (step.Collection.Length > 0))
+            if ((step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor) != (step.Collection.Length > 0))
             {
-                throw new FormatException($"{step}: collection is '{step.Collection}', but it is required for create and delete steps and not allowed for other steps");
+                throw new FormatException($"{step}: collection is '{step.Collection}', but it is required for create, delete and set_factor steps and not allowed for other steps");
+            }
+
+            if (step is { Do: StepKind.SetFactor, Value: not (1 or 3 or 5 or 7) })
+            {
+                throw new FormatException($"{step}: value is {step.Value}, must be 1, 3, 5 or 7");
             }
 
             if ((step.Do == StepKind.Set) != (step.Setting.Length > 0))
@@ -74,7 +80,7 @@ internal static class ScenarioFile
                 throw new FormatException($"{step}: setting is '{step.Setting}', but it is required for set steps and not allowed for other steps");
             }
 
-            if (step.Do is not (StepKind.Create or StepKind.Delete or StepKind.Rebalance or StepKind.Set or StepKind.Driver))
+            if (step.Do is not (StepKind.Create or StepKind.Delete or StepKind.Rebalance or StepKind.Set or StepKind.SetFactor or StepKind.Driver))
             {
                 scenario.SelectWorkers(step.Workers);
             }

@@ -86,6 +86,7 @@ internal sealed class ScenarioRun
             return;
         }
 
+        Cluster.Groups.BatchSize = scenario.BatchSize;
         FillCollections([.. Cluster.Collections], 0, () => PlaySteps(result));
     });
 
@@ -103,6 +104,7 @@ internal sealed class ScenarioRun
 
     private void PlaySteps(ClusterCheckResult result)
     {
+        Cluster.Groups.BatchSize = 1;
         readyAt = timeline.Elapsed;
         initialReplicas = result.ReplicaCountsByWorker;
         membersAddedBeforeSteps = Cluster.Tally.AddedMembers;
@@ -115,7 +117,7 @@ internal sealed class ScenarioRun
             }
         }
 
-        Cluster.Gateway.GenerateLoad();
+        Cluster.Gateway.GenerateLoad(writes: !scenario.Idle);
         Poll();
     }
 

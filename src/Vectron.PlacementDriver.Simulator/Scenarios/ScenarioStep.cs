@@ -21,13 +21,13 @@ internal sealed record ScenarioStep
     /// </summary>
     public string Workers { get; init; } = "";
 
-    /// <summary>The collection to create or delete.</summary>
+    /// <summary>The collection to create, delete or change.</summary>
     public string Collection { get; init; } = "";
 
     /// <summary>The setting to change.</summary>
     public string Setting { get; init; } = "";
 
-    /// <summary>The new value of the setting.</summary>
+    /// <summary>The new value of the setting or of the replication factor.</summary>
     public long Value { get; init; }
 
     /// <summary>
@@ -55,6 +55,7 @@ internal sealed record ScenarioStep
             StepKind.Lie => $"lie ({Lie})",
             StepKind.Driver => $"driver ({Fault})",
             StepKind.Set => FormattableString.Invariant($"set {Setting} to {Value}"),
+            StepKind.SetFactor => FormattableString.Invariant($"set factor {Value} for"),
             _ => Do.ToString(),
         };
         var target = Workers.Length > 0 ? $" workers {Workers}" : Collection.Length > 0 ? $" '{Collection}'" : "";

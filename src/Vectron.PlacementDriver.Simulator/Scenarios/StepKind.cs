@@ -40,6 +40,9 @@ internal enum StepKind
     /// </summary>
     Hang,
 
+    /// <summary>Pauses workers briefly, so that the shards that they lead elect other leaders.</summary>
+    Pause,
+
     /// <summary>Restarts workers with a new gRPC address.</summary>
     Readdress,
 
@@ -60,6 +63,9 @@ internal enum StepKind
 
     /// <summary>Changes one of the driver's settings.</summary>
     Set,
+
+    /// <summary>Changes a collection's replication factor.</summary>
+    SetFactor,
 
     /// <summary>Simulates a fault in the driver, such as the loss of its leader.</summary>
     Driver,

@@ -36,6 +36,10 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Set:
                 cluster.Network.ChangeSetting(step.Setting, step.Value);
                 break;
+            case StepKind.SetFactor:
+                cluster.Groups.RecordFactorChange(cluster.GetFullName(step.Collection), (int)step.Value);
+                cluster.Network.SetReplicationFactor(cluster.GetFullName(step.Collection), (int)step.Value);
+                break;
             case StepKind.RestartInTurn:
                 rollingRestarts.Add(new RollingRestart(cluster, step, SendWithRetries, GetStartDelay));
                 rollingRestarts[^1].RestartNextWorker();
@@ -134,6 +138,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case StepKind.Hang:
                 ApplyForDuration(step, process.Worker.SetHanging);
+                break;
+            case StepKind.Pause:
+                process.Worker.Pause();
                 break;
             case StepKind.Readdress:
                 ChangeAddress(process);

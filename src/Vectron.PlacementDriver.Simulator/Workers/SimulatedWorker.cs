@@ -116,6 +116,15 @@ internal sealed partial class SimulatedWorker(
     /// </summary>
     public void SetHanging(bool isHanging) => groups.SetHanging(Id, isHanging);
 
+    /// <summary>Pauses just long enough for the shards that this worker leads to elect other leaders.</summary>
+    public void Pause()
+    {
+        foreach (var shardId in runningReplicas.Keys)
+        {
+            groups.ElectAnotherLeader(shardId, Id);
+        }
+    }
+
     /// <summary>Stops the process. The disk is retained.</summary>
     public void Stop()
     {

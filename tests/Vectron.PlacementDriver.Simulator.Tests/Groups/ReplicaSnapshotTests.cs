@@ -10,6 +10,9 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Groups;
 /// </summary>
 public sealed class ReplicaSnapshotTests
 {
+    // The three initial members and the first election.
+    private const ulong EntriesBeforeFirstWrite = 4;
+
     private readonly Timeline timeline = new(DateTimeOffset.UnixEpoch);
     private readonly ShardGroups groups;
     private ulong writeCount;
@@ -31,8 +34,8 @@ public sealed class ReplicaSnapshotTests
 
     [Theory]
     [InlineData(true, 150, 150)]
-    [InlineData(false, 99, 99)]
-    [InlineData(false, 150, 50)]
+    [InlineData(false, 95, 95)]
+    [InlineData(false, 150, 53)]
     public void NewMember_HoldsOnlyVectorsFromTheLogAndSnapshot(bool sendsVectors, int entryCount, int expectedVectorCount)
     {
         SetSnapshotContent(sendsVectors);
@@ -41,14 +44,34 @@ public sealed class ReplicaSnapshotTests
         AddMember(4);
 
         groups.CountVectors(1, 4).Should().Be(expectedVectorCount);
-        groups.GetAppliedIndex(1, 4).Should().Be((ulong)entryCount, "the new member reports the latest log index even if it lacks vectors");
+        groups.GetAppliedIndex(1, 4).Should().Be(EntriesBeforeFirstWrite + (ulong)entryCount, "the new member reports the latest log index even if it lacks vectors");
         groups.TryRead(1, 4, key: 1).Should().Be(expectedVectorCount == entryCount);
         groups.ShardsWithDataLoss.Should().BeEmpty("the other members hold all vectors");
     }
 
+    [Fact]
+    public void NewMember_AfterABatchLoadAndManyElections_IsEmptyButReportsTheLowIndex()
+    {
+        SetSnapshotContent(includesVectors: false);
+        groups.BatchSize = 20;
+        for (ulong key = 1; key <= 1_400; key++)
+        {
+            groups.TryWrite(1, Leader, key).Should().BeTrue();
+        }
+
+        for (var election = 0; election < 52; election++)
+        {
+            groups.ElectAnotherLeader(1, Leader);
+        }
+
+        AddMember(4);
+
+        (groups.CountVectors(1, 4), groups.GetAppliedIndex(1, 4), groups.GetView(1)!.ConfigChangeId).Should().Be((0, 74UL, 127UL));
+    }
+
     [Theory]
-    [InlineData(59, 99)]
-    [InlineData(60, 40)]
+    [InlineData(56, 96)]
+    [InlineData(57, 40)]
     public void RestartedMember_MissedEntriesWereCompacted_LacksThoseVectors(int missedEntryCount, int expectedVectorCount)
     {
         SetSnapshotContent(includesVectors: false);
@@ -104,7 +127,7 @@ public sealed class ReplicaSnapshotTests
         groups.TryWrite(1, hungLeader, key: 11).Should().BeFalse();
         groups.TryWrite(1, follower, key: 11).Should().BeTrue();
         groups.TryRead(1, follower, key: 11).Should().BeTrue();
-        groups.GetAppliedIndex(1, hungLeader).Should().Be(10);
+        groups.GetAppliedIndex(1, hungLeader).Should().Be(EntriesBeforeFirstWrite + 10);
         Leader.Should().Be(hungLeader, "a hung leader still sends Raft heartbeats");
         groups.Stop(1, hungLeader);
         Advance(seconds: 5);

@@ -27,14 +27,14 @@ public sealed class ShardGroupsTests
     }
 
     [Fact]
-    public void ConfigChangeId_MemberAdded_IsIncremented()
+    public void ConfigChangeId_MemberAdded_IsTheLogIndexOfTheChange()
     {
         var groups = CreateBootstrappedGroup(1);
         var before = groups.GetView(1)!;
 
         groups.TryAddMember(1, before.Leader, 4, "r4:1").IsCommitted.Should().BeTrue();
 
-        groups.GetView(1)!.ConfigChangeId.Should().Be(before.ConfigChangeId + 1);
+        groups.GetView(1)!.ConfigChangeId.Should().Be(before.ConfigChangeId + 2, "the election took an entry too");
     }
 
     private static ulong[] ElectLeaders(ulong seed) =>

@@ -90,6 +90,6 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
 
     // Creating a collection can also require moves: if a worker is down at that time, the placement ends up uneven.
     private static bool NeedsMoves(Scenario scenario) => scenario.End.Moves != 0 && scenario.Steps.Any(step =>
-        step.Do is StepKind.Kill or StepKind.Drain or StepKind.Remove or StepKind.Start or StepKind.Create
+        step.Do is StepKind.Kill or StepKind.Drain or StepKind.Remove or StepKind.Start or StepKind.Create or StepKind.SetFactor
         || (step.Do == StepKind.Wipe && scenario.ReportsDiskIds));
 }

@@ -27,6 +27,9 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         ("driver-restored-mid-split", WorkerKind.Today),
         ("driver-restored-mid-split", WorkerKind.Specification),
 
+        // Basic workers cannot get five replicas first, so two deaths cost some shards their majority.
+        ("factor-lowered-while-silent", WorkerKind.Specification),
+
         // These combinations have a different outcome, so separate tests below check them.
         ("worker-absent-for-long", WorkerKind.FullSnapshots),
         ("zone-lost", WorkerKind.Specification),
@@ -50,6 +53,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [InlineData("batch-load-then-drained", WorkerKind.Today)]
     [InlineData("cluster-doubled", WorkerKind.Today)]
     [InlineData("drain-one", WorkerKind.Today)]
     [InlineData("three-workers-one-wiped", WorkerKind.Today)]
@@ -100,11 +104,19 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Play_DrainWithoutFullSnapshotsBeforeLogCompaction_Succeeds()
+    public void Play_DrainOfUnwrittenShardsWithoutFullSnapshots_Succeeds()
     {
-        var report = VirtualScenario.Play(ReadScenario("drain-one").WithWorkerKind(WorkerKind.Today) with { Vectors = 20 });
+        var report = VirtualScenario.Play(ReadScenario("drain-one").WithWorkerKind(WorkerKind.Today) with { Vectors = 0, Idle = true });
 
-        report.MissedGoals.Should().BeEmpty("a log with fewer than 100 entries is replayed in full:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        report.MissedGoals.Should().BeEmpty("a replica that joins an unwritten shard is proven:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+    }
+
+    [Fact]
+    public void Play_BatchLoadAndElectionsAtFeatureLevel3_LosesCompleteReplicas()
+    {
+        var report = VirtualScenario.Play(ReadScenario("batch-load-then-drained").WithWorkerKind(WorkerKind.Today), featureLevel: FeatureLevels.MarkedCopies);
+
+        report.IsPermanentFailure.Should().BeTrue("level 3 takes a short log for proof:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }
 
     [Fact]

@@ -21,7 +21,9 @@ public sealed class RecordedWorkerFailureTests
 
     private static readonly ClusterSettings Settings = ClusterSettings.Default with
     {
-        DownAfterMs = 30_000,
+        // Early enough for the other workers to report twice before the recording ends.
+        UnhealthyAfterMs = 20_000,
+        DownAfterMs = 20_000,
         MaxMovesPerLeader = 16,
         MaxMovesPerWorker = 100,
 

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -88,6 +89,9 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     }
 
     public void ChangeSetting(string setting, long value) => driver.Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
+
+    public void SetReplicationFactor(string collection, int replicationFactor) =>
+        driver.Apply(new SetCollectionPlacement(collection, replicationFactor, CollectionPlacement.Anywhere, Forced: false));
 
     public void Dispose() => driver.Dispose();
 

@@ -1,0 +1,32 @@
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Vectron.PlacementDriver.Architecture.Tests;
+
+/// <summary>Decisions ask the <c>Replica</c> view. Only the files that maintain its lists may read them.</summary>
+public sealed class ReplicaFieldTests
+{
+    private static readonly string[] RawFields =
+    [
+        "Indexes", "EarlierIndexes", "StoppedShards", "GetStoppedSinceUnixMs", "HungShards", "LeaderViews",
+        "CompleteCopies", "ProvenCopies", "Newcomers", "MarkedCopies", "MissingVectors", "PoorIndexes",
+    ];
+
+    // These share a name with a field: constants of feature levels, and the messages of a watch.
+    private static readonly string[] OtherOwners = ["FeatureLevels", "view"];
+
+    [Fact]
+    public void RawReplicaFields_AreReadOnlyByTheViewAndTheirWriters() =>
+        SourceFile.ProductFiles
+            .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal) || file.Path.Contains(".Server/", StringComparison.Ordinal))
+            .Where(file => file.Root.DescendantNodes().OfType<IdentifierNameSyntax>().Any(IsReadOfRawField))
+            .Select(file => Path.GetFileName(file.Path))
+            .Should().BeEquivalentTo(
+                "Replica.cs", "Worker.cs", "CopyRecords.cs", "CopyEvidence.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs");
+
+    private static bool IsReadOfRawField(IdentifierNameSyntax name) => RawFields.Contains(name.Identifier.Text) && name.Parent switch
+    {
+        MemberAccessExpressionSyntax access => access.Name == name && !OtherOwners.Contains(access.Expression.ToString()),
+        MemberBindingExpressionSyntax or NameColonSyntax { Parent: SubpatternSyntax } => true,
+        _ => false,
+    };
+}
