@@ -19,9 +19,6 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <param name="Moves">The moves, most urgent first.</param>
 public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveStart> Moves)
 {
-    /// <summary>What a forecast says if it stopped early.</summary>
-    internal const string PartialForecastNote = "The forecast stops here to limit its cost, so more moves may follow.";
-
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
@@ -45,16 +42,11 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var sentences = ImmutableArray.CreateBuilder<string>();
         var countsByKind = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
             .Select(group => InvariantText.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
-        var (findings, needsMoves) = MoveFindings.Describe(hypothetical ?? snapshot);
+        var (findings, needsMoves) = MoveFindings.Describe(hypothetical ?? snapshot, IsPartial);
         sentences.Add(!Moves.IsEmpty ? $"{Wording.FormatCount(Moves.Length, "move")}: {string.Join(", ", countsByKind)}."
             : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
-            : needsMoves || IsPartial ? "No move can start now."
+            : needsMoves ? "No move can start now."
             : "Nothing has to move.");
-        if (IsPartial)
-        {
-            sentences.Add(PartialForecastNote);
-        }
-
         if (!snapshot.MovingShards.IsEmpty)
         {
             sentences.Add($"Not counted: {Wording.FormatCount(snapshot.MovingShards.Count, "move")} already in progress.");

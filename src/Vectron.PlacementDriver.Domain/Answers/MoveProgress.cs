@@ -52,15 +52,10 @@ public sealed record MoveProgress(
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
-        var (findings, needsMoves) = MoveFindings.Describe(snapshot);
+        var (findings, needsMoves) = MoveFindings.Describe(snapshot, IsPartial);
         sentences.Add(MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty
-            ? needsMoves || IsPartial ? "No move can start now." : "No moves are in progress or needed."
+            ? needsMoves ? "No move can start now." : "No moves are in progress or needed."
             : InvariantText.Of($"{Wording.FormatCount(MovingShards.Length, "move")} in progress, {PlannedCount} more planned, {RecentlyCompletedCount} completed in the last {Wording.FormatDuration(RecentPeriodMs)}."));
-        if (IsPartial)
-        {
-            sentences.Add(MovePlan.PartialForecastNote);
-        }
-
         if (RemainingBytes > 0)
         {
             sentences.Add($"{(IsPartial ? "At least" : "About")} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -19,83 +18,95 @@ public static class StopForecaster
     /// <summary>Forecasts what stopping the workers would do to their shards.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="workerIds">The ids of the workers to stop. They must exist in the state.</param>
+    /// <param name="cancellationToken">Stops the forecast.</param>
     /// <returns>The forecast. The cost of computing it grows with the number of shards on these workers.</returns>
-    public static StopForecast Forecast(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds)
+    public static StopForecast Forecast(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds, CancellationToken cancellationToken = default)
     {
         var context = new PlacementContext(snapshot, enforcesMoveLimits: false) { ExcludedWorkerIds = workerIds };
-        Shard[] shards = [.. workerIds.SelectMany(id => snapshot.Workers[id].Shards).Distinct().Order().Select(id => snapshot.Shards[id]).Where(shard => !shard.Retiring)];
-        var (losingQuorum, losingRedundancy, withoutQuorum, unrepairable, keepingReplicas) = (NewIdList(), NewIdList(), NewIdList(), NewIdList(), NewIdList());
-        var losingQuorumWithMaintenanceCount = 0;
-        var canReplaceReplicas = CreateReplacementCheck(context, workerIds);
-        foreach (var shard in shards)
-        {
-            var live = CountLiveMembers(snapshot, shard, _ => true);
-            var liveAfterStop = CountLiveMembers(snapshot, shard, member => !workerIds.Contains(member));
-            var majority = (shard.MemberCount / 2) + 1;
-            var category = live < majority ? withoutQuorum : liveAfterStop < majority ? losingQuorum : liveAfterStop < live ? losingRedundancy : null;
-            category?.Add(shard.Id);
+        var stopping = new IdDictionary<Worker>().SetItems(workerIds.Select(id => KeyValuePair.Create(id, snapshot.Workers[id])));
+        var (losingQuorum, losingLastCopy, losingRedundancy, withoutQuorum) = (NewIdList(), NewIdList(), NewIdList(), NewIdList());
+        var (unrepairable, keepingReplicas) = (NewIdList(), NewIdList());
+        var (shardCount, routedCount, losingQuorumWithMaintenanceCount, canDrain) = (0, 0, 0, true);
+        var canReplaceReplicas = CreateReplacementCheck(context);
 
-            // Would the shard lose its quorum if the workers in maintenance stopped too?
-            var liveOutsideMaintenance = CountLiveMembers(snapshot, shard, member => !workerIds.Contains(member) && !snapshot.Workers[member].MayBeStoppedForMaintenance);
+        // A zone may hold a replica of every shard, so one pass answers all questions.
+        foreach (var shard in stopping.Values.SelectMany(worker => worker.Shards.Concat(worker.Copies)).Order().Distinct().Select(snapshot.FindShard).OfType<Shard>())
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            routedCount += HealthContext.ShouldCheck(shard) && ShardRouter.GetRoute(snapshot, shard).Targets.Any(worker => stopping.ContainsKey(worker.Id)) ? 1 : 0;
+            if (shard.Retiring || !shard.Hosts.Any(stopping.ContainsKey))
+            {
+                continue;
+            }
+
+            var (live, liveAfterStop, liveOutsideMaintenance) = CountLiveMembers(snapshot, shard, stopping);
+            var majority = (shard.MemberCount / 2) + 1;
+            var sourceIds = shard.Replicas.RemoveAll(id => !stopping.ContainsKey(id));
+            shardCount++;
+            (live < majority ? withoutQuorum : liveAfterStop < majority ? losingQuorum : liveAfterStop < live ? losingRedundancy : null)?.Add(shard.Id);
+            (HoldLastCompleteCopies(snapshot, shard, stopping) ? losingLastCopy : null)?.Add(shard.Id);
+            (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)) ? keepingReplicas : canReplaceReplicas(shard, sourceIds) ? null : unrepairable)?.Add(shard.Id);
             losingQuorumWithMaintenanceCount += live >= majority && liveOutsideMaintenance < majority ? 1 : 0;
-            if (shard.Replicas.Any(member => workerIds.Contains(member) && CopyRule.IsKeptWhileSilent(snapshot, shard, member)))
-            {
-                keepingReplicas.Add(shard.Id);
-            }
-            else if (!canReplaceReplicas(shard))
-            {
-                unrepairable.Add(shard.Id);
-            }
+            canDrain = canDrain && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
         }
 
         var forecast = new StopForecast
         {
             WorkerIds = [.. workerIds],
-            ShardCount = shards.Length,
+            ShardCount = shardCount,
             ShardsLosingQuorum = losingQuorum.ToImmutable(),
-            ShardsLosingLastCopy = [.. shards.Where(shard => HoldLastCompleteCopies(snapshot, shard, workerIds)).Select(shard => shard.Id)],
-            CanDrain = shards.All(shard => shard.Replicas.Where(workerIds.Contains).All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null))),
+            ShardsLosingLastCopy = losingLastCopy.ToImmutable(),
+            CanDrain = canDrain,
             ShardsLosingRedundancy = losingRedundancy.ToImmutable(),
             ShardsWithoutQuorum = withoutQuorum.ToImmutable(),
             UnrepairableShards = unrepairable.ToImmutable(),
             ShardsKeepingReplicas = keepingReplicas.ToImmutable(),
-            RoutedShardCount = CountRoutedShards(snapshot, workerIds),
+            RoutedShardCount = routedCount,
             LosingQuorumWithMaintenanceCount = losingQuorumWithMaintenanceCount,
             Sentences = [],
         };
         return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, context.Eligible) };
     }
 
-    private static bool HoldLastCompleteCopies(PlacementSnapshot snapshot, Shard shard, ImmutableSortedSet<ulong> workerIds) =>
-        snapshot.GetReplicas(shard).Where(replica => replica.IsLive && replica.Copy.Allows(Permission.Redundancy)).ToArray() is [_, ..] completeReplicas
-        && Array.TrueForAll(completeReplicas, replica => workerIds.Contains(replica.WorkerId));
+    private static bool HoldLastCompleteCopies(PlacementSnapshot snapshot, Shard shard, IdDictionary<Worker> stopping)
+    {
+        var (completeCount, stoppingCount) = (0, 0);
+        foreach (var replica in snapshot.GetReplicas(shard))
+        {
+            if (replica.IsLive && replica.Copy.Allows(Permission.Redundancy))
+            {
+                completeCount++;
+                stoppingCount += stopping.ContainsKey(replica.WorkerId) ? 1 : 0;
+            }
+        }
 
-    private static int CountRoutedShards(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds) => workerIds
-        .SelectMany(id => WorkerCopies.GetShards(snapshot, snapshot.Workers[id]))
-        .DistinctBy(shard => shard.Id)
-        .Count(shard => ShardRouter.GetRoute(snapshot, shard).Targets.Any(worker => workerIds.Contains(worker.Id)));
+        return completeCount > 0 && stoppingCount == completeCount;
+    }
 
     private static ImmutableArray<ulong>.Builder NewIdList() => ImmutableArray.CreateBuilder<ulong>();
 
-    private static int CountLiveMembers(PlacementSnapshot snapshot, Shard shard, Func<ulong, bool> isCounted)
+    // The last count assumes that the workers in maintenance stop too.
+    private static (int Now, int AfterStop, int OutsideMaintenance) CountLiveMembers(PlacementSnapshot snapshot, Shard shard, IdDictionary<Worker> stopping)
     {
-        var liveCount = shard.LeavingWorkerId != 0 && IsLive(shard.LeavingWorkerId) && isCounted(shard.LeavingWorkerId) ? 1 : 0;
-        foreach (var replica in shard.Replicas)
+        var (now, afterStop, outsideMaintenance) = (0, 0, 0);
+        foreach (var id in shard.LeavingWorkerId == 0 ? shard.Replicas : shard.Hosts)
         {
-            liveCount += IsLive(replica) && isCounted(replica) ? 1 : 0;
+            if (snapshot.IsLive(shard, id))
+            {
+                now++;
+                afterStop += stopping.ContainsKey(id) ? 0 : 1;
+                outsideMaintenance += stopping.ContainsKey(id) || snapshot.Workers[id].MayBeStoppedForMaintenance ? 0 : 1;
+            }
         }
 
-        return liveCount;
-
-        bool IsLive(ulong id) => snapshot.IsLive(shard, id);
+        return (now, afterStop, outsideMaintenance);
     }
 
-    private static Func<Shard, bool> CreateReplacementCheck(PlacementContext context, ImmutableSortedSet<ulong> stoppingIds)
+    private static Func<Shard, ImmutableArray<ulong>, bool> CreateReplacementCheck(PlacementContext context)
     {
         var rejectionCount = 0;
-        return shard =>
+        return (shard, sourceIds) =>
         {
-            var sourceIds = shard.Replicas.RemoveAll(id => !stoppingIds.Contains(id));
             var targets = context.GetMatchingWorkers(shard).EligibleWorkers;
             var needed = sourceIds.Length;
             for (var i = 0; needed > 0 && i < targets.Length && (rejectionCount < MaxRejections || i < shard.Replicas.Length + SampleSize); i++)

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 internal sealed class PlanBudget(CancellationToken cancellationToken)
 {
-    private const int MaxSteps = 120_000;
+    private const int MaxSteps = 80_000;
     private const int StepsPerMove = 20;
 
     private long steps;

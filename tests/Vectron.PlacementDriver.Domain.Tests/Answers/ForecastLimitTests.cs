@@ -36,7 +36,7 @@ public sealed class ForecastLimitTests
         var progress = MoveProgress.Of(cluster.Current);
 
         progress.PlannedCount.Should().BeInRange(1_000, 8_000);
-        progress.Describe(cluster.Current).Should().Contain(MovePlan.PartialForecastNote);
+        progress.Describe(cluster.Current).Should().Contain(MoveFindings.PartialForecastNote);
         ShardExplainer.Explain(cluster.Current, cluster.Shard(8_192)).Sentences.Should().ContainMatch("A * of shard 8192 * is due*");
         ChangeWarnings.Of(rule, before, cluster.Current).Should().Equal("Only 1024 of the 4096 affected shards were checked.");
     }

@@ -25,6 +25,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         dryRun.Sentences.Should().ContainSingle().Which.Should().StartWith("worker 1 is draining: its ");
         (dryRun.Workers, dryRun.Collections, dryRun.Shards).Should().Be((1, 0, 0), "only one worker would change");
         dryRun.Plan[0].Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
+        dryRun.Plan.Should().OnlyHaveUniqueItems();
         dryRun.Warnings.Should().ContainMatch("*will have no spare worker*");
         Replication.Current.Should().BeSameAs(before);
     }

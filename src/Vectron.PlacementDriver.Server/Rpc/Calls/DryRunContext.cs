@@ -78,9 +78,5 @@ internal sealed class DryRunContext(bool includePlan)
         response.Workers += changes.Workers.Length;
         response.Collections += changes.Collections.Length;
         response.Shards += changes.Shards.Length;
-        if (includePlan && MovePlan.CreateForAllMoves(after) is var plan && plan.Hash != MovePlan.CreateForAllMoves(before).Hash)
-        {
-            response.Plan.AddRange(plan.Describe(after));
-        }
     }
 }

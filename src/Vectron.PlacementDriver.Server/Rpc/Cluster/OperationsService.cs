@@ -123,7 +123,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var allWorkerIds = requestedIds.Union(workerIdsInZone);
         return allWorkerIds.IsEmpty
             ? throw RpcStatus.InvalidArgument("worker_ids or zone is required")
-            : await calls.ForecastAsync(snapshot, request, context, _ => OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds), snapshot.Revision));
+            : await calls.ForecastAsync(snapshot, request, context, token => OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds, token), snapshot.Revision));
     }
 
     /// <inheritdoc/>
