@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
@@ -79,7 +80,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         }
 
         var replicaSets = ReplicaPlacer.Place(
-            FrequentRestartDecider.PreferStableWorkers(draft, suitable, GetReplicationFactor(draft)),
+            [.. FrequentRestartDecider.PreferStableWorkers(draft, suitable, GetReplicationFactor(draft)).Select(worker => WorkerChange.AtSettledLocation(draft, worker))],
             GetShardCount(draft),
             GetReplicationFactor(draft),
             draft.FindShard,

@@ -60,7 +60,8 @@ internal static class SearchCopies
     /// <summary>Forgets the copies that are lost when a worker restarts: its own, or all copies of its shards.</summary>
     public static void HandleRestart(PlacementDraft draft, Worker before)
     {
-        if (draft.FeatureLevel < FeatureLevels.SearchCopies || draft.SearchOnlyWorkerIds.IsEmpty)
+        // Do this even if no search-only worker is listed, because a removed one can return with its old id.
+        if (draft.FeatureLevel < FeatureLevels.SearchCopies)
         {
             return;
         }

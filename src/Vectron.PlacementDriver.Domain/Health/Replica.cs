@@ -77,8 +77,11 @@ public readonly struct Replica
     /// <summary>The highest index that the replica is known to have applied, even before a recent restart.</summary>
     public ulong HighestAppliedIndex => Math.Max(AppliedIndex, ReplicaIndexes.Find(Worker?.EarlierIndexes, Shard.Id));
 
-    /// <summary>The number of vectors that the replica reported; null if it reports none.</summary>
-    public long? VectorCount => Worker?.CountVectors(Shard.Id);
+    /// <summary>
+    /// The number of vectors that the replica reported; null if it reports none. Protocol buffers send a missing count
+    /// as 0, so 0 proves nothing.
+    /// </summary>
+    public long? VectorCount => Worker?.CountVectors(Shard.Id) is { } count && (count > 0 || State.FeatureLevel < FeatureLevels.ProvenRemovals) ? count : null;
 
     /// <summary>Whether the replica holds all vectors of its shard, as far as the driver can tell.</summary>
     public CopyHealth Copy =>

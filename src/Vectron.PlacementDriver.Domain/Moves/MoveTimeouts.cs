@@ -62,9 +62,10 @@ public static class MoveTimeouts
         {
             if (state.IsDead(shard, replicaId))
             {
-                // The dead replica must be replaced before any other replica is moved.
+                // The dead replica must be replaced before any other replica is moved. The target is not at fault, and
+                // the repair may need it.
                 return new MoveVerdict(
-                    MoveAction.GiveUp, MessageCode.ReplicaDiedFirst.With(replicaId));
+                    state.FeatureLevel >= FeatureLevels.RepairsFirst ? MoveAction.Cancel : MoveAction.GiveUp, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
         }
 

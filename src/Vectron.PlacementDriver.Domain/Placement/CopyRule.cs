@@ -15,6 +15,9 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 internal static class CopyRule
 {
+    // Vector counts can be compared only in a pause between writes, which a busy shard may never have.
+    private const int MaxWaitsForEqualCounts = 2;
+
     /// <summary>Whether a new replica might lack vectors, or might never be proven.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
@@ -77,7 +80,7 @@ internal static class CopyRule
         var (source, target) = (state.GetReplica(shard, move.SourceId), state.GetReplica(shard, move.TargetId));
         var hasTargetJoined = shard.Replicas.Contains(move.TargetId);
         var replacement = hasTargetJoined && target is { IsProven: true, IsLive: true } ? Replacement.Proven
-            : source.IsLive ? Replacement.None
+            : source.IsLive || hasTargetJoined ? Replacement.None
             : ForecastReplacement(state, shard, target.Worker);
         return RemovalTable.Decide(source, replacement) switch
         {
@@ -91,13 +94,14 @@ internal static class CopyRule
     /// Whether a move should keep waiting for its new replica instead of being rolled back, because heartbeats may yet
     /// prove the replica. A removed member cannot rejoin.
     /// </summary>
-    public static bool MayYetBeProven(in Replica target) => target.WasComplete && (target.HasProof || target.VectorCount is not null);
+    public static bool MayYetBeProven(in Replica target) =>
+        target.WasComplete && (target.HasProof || (target.VectorCount is not null && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts));
 
     /// <summary>
-    /// Whether the move's new replica caught up but seems to lack vectors. Called when the move is rolled back.
+    /// Whether the move's new replica caught up but could not be proven. Called when the move is rolled back.
     /// </summary>
     public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
-        CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !state.GetReplica(shard, move.TargetId).IsRecordedAsComplete;
+        CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !state.GetReplica(shard, move.TargetId).HasProof;
 
     private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 

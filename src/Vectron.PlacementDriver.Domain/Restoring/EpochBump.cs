@@ -53,7 +53,8 @@ internal static class EpochBump
         IncomingBackup = null,
     };
 
+    // A backup cannot know of later restarts, which empty the copies on search-only workers.
     private static KeyValuePair<ulong, Shard> Raise(KeyValuePair<ulong, Shard> entry) => new(
         entry.Key,
-        entry.Value with { Epoch = entry.Value.Epoch + Increment, Published = null, Reported = null });
+        entry.Value with { Epoch = entry.Value.Epoch + Increment, Published = null, Reported = null, SearchCopies = null });
 }

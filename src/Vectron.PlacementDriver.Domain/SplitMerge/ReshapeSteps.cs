@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
@@ -148,6 +149,8 @@ internal static class ReshapeSteps
             Dimension = template.Dimension,
             Distance = template.Distance,
             Range = range,
+            // Search-only workers do not get the vectors that a successor copies from its origins.
+            SearchCopies = draft.FeatureLevel >= FeatureLevels.SearchCopies ? [] : null,
             Epoch = 1,
             ReplicationFactor = template.ReplicationFactor,
             Replicas = hosts,

@@ -21,6 +21,10 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>Whether the moves that a worker's last change causes must still wait.</summary>
     internal static bool HoldsMoves(IPlacementState state, Worker worker) => worker.LastChange?.GetHoldEndUnixMs(state) > state.ClockUnixMs;
 
+    /// <summary>Returns the worker at its former location for as long as the change is held; otherwise as it is.</summary>
+    internal static Worker AtSettledLocation(IPlacementState state, Worker worker) =>
+        HoldsMoves(state, worker) && worker.LastChange!.FormerLocation is { } formerLocation ? worker with { Location = formerLocation } : worker;
+
     /// <summary>Records in the history what a registration changes, and returns the worker with that change.</summary>
     internal static Worker Record(PlacementDraft draft, Worker before, Worker after)
     {

@@ -129,6 +129,31 @@ public sealed class ProvenRemovalTests
         Replica(4).IsProven.Should().Be(isProven);
     }
 
+    [Fact]
+    public void VectorCount_OfZero_ProvesNothing()
+    {
+        AddReplica(sourceId: 0, targetId: 4, index: 5_000);
+
+        ReportVectorCount(2, index: 5_000, vectorCount: 0);
+        ReportVectorCount(4, index: 5_000, vectorCount: 0);
+
+        Replica(4).IsComplete.Should().BeFalse("workers that report only a query rate send a count of 0");
+    }
+
+    [Fact]
+    public void SilentSource_StaysIfItsReplacementHasJoinedWithoutProof()
+    {
+        cluster = CreateCluster(FeatureLevels.Newest, WorkerCapability.FullSnapshots);
+        AddReplica(sourceId: 1, targetId: 4, index: 150);
+        cluster.SetShard(Shard with { CompleteCopies = [1, 2, 3], ProvenCopies = [1, 2, 3] });
+        cluster.SetShard(Shard with { Move = Shard.Move! with { SentVectors = false } });
+
+        cluster.MarkUnhealthy(1);
+        Report(index: 150, 3, 4, 2);
+
+        Shard.Replicas.Should().Contain(1);
+    }
+
     [Theory]
     [InlineData(false, false, false)]
     [InlineData(false, true, false)]

@@ -107,6 +107,20 @@ public sealed class SearchCopiesTests
     }
 
     [Fact]
+    public void Worker_ThatWasRemovedAndReturns_IsNotRouted()
+    {
+        cluster.CreateCollection("docs");
+        Report(index: 150);
+        Start();
+        cluster.Apply(CreateConfirmation()).IsAccepted.Should().BeTrue();
+        cluster.Apply(new RemoveWorker(4)).IsAccepted.Should().BeTrue();
+
+        Start();
+
+        IsRouted.Should().BeFalse();
+    }
+
+    [Fact]
     public void Backfill_ExemptsALateWorker_ButNotADrainingOne()
     {
         cluster.CreateCollection("docs");

@@ -77,6 +77,17 @@ public sealed class MoveTimeoutsTests
     }
 
     [Fact]
+    public void Start_WhenAReplicaDies_LeavesTheTargetFreeForTheRepair()
+    {
+        var cluster = CreateInStartingPhase();
+        cluster.MarkDown(3);
+
+        ExpectActionAfter(cluster, 0, MoveAction.Cancel);
+
+        MovePlanner.Plan(cluster.Current).Should().ContainSingle().Which.Should().Match<MoveStart>(move => move.SourceId == 3 && move.TargetId == 4);
+    }
+
+    [Fact]
     public void Removal_WhileTheNewReplicaRestartsAfterCatchingUp_IsRetried()
     {
         var cluster = CreateInRemovalDuePhase();

@@ -34,6 +34,18 @@ public sealed class PatientPlanningTests
     }
 
     [Fact]
+    public void ChangedRegion_DoesNotAttractANewCollectionDuringTheHold()
+    {
+        var fleet = new Fleet("a b a b a b").CreateCollection();
+        RestartFirstWorker(fleet, region: "default-region");
+        fleet.Workers.RunFor(10_000);
+
+        fleet.Cluster.CreateCollection("news");
+
+        fleet.Shards.Count(shard => shard.Collection == "news" && shard.Replicas.Contains(1UL)).Should().Be(4, "six workers share 24 replicas");
+    }
+
+    [Fact]
     public void ChangedRegion_CorrectedInTime_MovesNothingAndIsNoLongerReported()
     {
         var fleet = new Fleet("a b a b a b").CreateCollection();

@@ -34,9 +34,9 @@ internal sealed class SurplusChecker : ShardChecker
         .Where(shard => shard.Replicas.Length > shard.ReplicationFactor)
         .OrderBy(shard => shard.Replicas.Length);
 
-    // Chooses the replica to remove. In order of preference: a replica that may be empty, one that is not proven,
-    // one that must leave its worker anyway, the replica in the most crowded zone or rack, a follower, and the replica
-    // on the worker with the most replicas.
+    // Chooses the replica to remove. In order of preference: a replica that may be empty, one that is not proven
+    // or has a poor index, one that must leave its worker anyway, the replica in the most crowded zone or rack, a
+    // follower, and the replica on the worker with the most replicas.
     private static ulong ChooseReplicaToRemove(MovePlanning planning, Shard shard)
     {
         var snapshot = planning.Snapshot;
@@ -45,6 +45,7 @@ internal sealed class SurplusChecker : ShardChecker
             snapshot.GetReplica(shard, worker).Copy.Allows(Permission.Remove),
             snapshot.GetReplica(shard, worker).IsNewcomer,
             !snapshot.GetReplica(shard, worker).IsProven,
+            snapshot.GetReplica(shard, worker).HasPoorIndex,
             worker.IsDraining,
             rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
