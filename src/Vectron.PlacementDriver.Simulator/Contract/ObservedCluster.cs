@@ -226,6 +226,7 @@ internal sealed partial class ObservedCluster
         if (epoch >= shard.Epoch)
         {
             shard.Epoch = epoch;
+            shard.FormerReplicas.UnionWith(shard.Replicas.Except(replicas));
             shard.Replicas.Clear();
             shard.Replicas.UnionWith(replicas);
         }

@@ -26,6 +26,9 @@ internal sealed class ObservedShard(ulong id, string collection, KeyRange range)
     /// <summary>The worker ids of the replicas, as last shown.</summary>
     public SortedSet<ulong> Replicas { get; } = [];
 
+    /// <summary>The workers that were among the replicas, and were missing from them later.</summary>
+    public SortedSet<ulong> FormerReplicas { get; } = [];
+
     /// <summary>
     /// Whether the driver has acknowledged a heartbeat in which one of the shard's replicas reported a valid leader.
     /// </summary>

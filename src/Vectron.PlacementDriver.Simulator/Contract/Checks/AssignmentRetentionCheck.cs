@@ -20,6 +20,12 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
 
         foreach (var (shardId, previous) in sender.LastAssignments)
         {
+            // A restored driver shows its old replicas while it is frozen, but a worker that was told of its removal stays removed.
+            if (!previous.Replicas.Contains(sender.Id) && cluster.Shards.TryGetValue(shardId, out var shard) && shard.FormerReplicas.Contains(sender.Id))
+            {
+                continue;
+            }
+
             // A shard may leave the list because of a split or merge. That case is checked elsewhere: the simulated
             // Raft groups know whether the shard's data is still needed.
             if (list.Items.All(item => item.ShardId != shardId)
