@@ -2,7 +2,9 @@ using System.Globalization;
 using Serilog;
 using Serilog.Configuration;
 using Serilog.Events;
+using Serilog.Formatting;
 using Serilog.Formatting.Compact;
+using Serilog.Formatting.Display;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 
@@ -58,13 +60,19 @@ internal static class LogSetup
 
     private static void WriteToConsole(LoggerSinkConfiguration sink, LogFormat format)
     {
-        if (format == LogFormat.Text || (format == LogFormat.Auto && !Console.IsOutputRedirected))
+        var isText = format == LogFormat.Text || (format == LogFormat.Auto && !Console.IsOutputRedirected);
+        ITextFormatter formatter = isText ? new MessageTemplateTextFormatter(OutputTemplate, CultureInfo.InvariantCulture) : new RenderedCompactJsonFormatter();
+        if (PipeSink.TryCreate(formatter) is { } pipe)
+        {
+            sink.Sink(pipe);
+        }
+        else if (isText)
         {
             sink.Console(outputTemplate: OutputTemplate, formatProvider: CultureInfo.InvariantCulture);
         }
         else
         {
-            sink.Console(new RenderedCompactJsonFormatter());
+            sink.Console(formatter);
         }
     }
 

@@ -1,0 +1,61 @@
+using System.Globalization;
+using System.Reflection;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+using Serilog.Core;
+using Serilog.Events;
+using Serilog.Formatting;
+
+namespace Vectron.PlacementDriver.Server.Diagnostics;
+
+/// <summary>Writes log lines to a pipe or socket, and throws if its reader has gone. The console's stream ignores that error.</summary>
+/// <param name="formatter">Formats a line.</param>
+/// <param name="pipe">An unbuffered stream that reports a broken pipe.</param>
+/// <param name="console">The console's stream for the same output.</param>
+internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream console) : ILogEventSink
+{
+    // EPIPE. .NET reports the error number as the exception's HResult.
+    private const int BrokenPipe = 32;
+
+    // PIPE_BUF on Linux. A pipe accepts a write of this size completely or not at all.
+    private const int AtomicWriteBytes = 4_096;
+
+    /// <summary>Creates a sink for standard output; null unless that is a pipe or socket.</summary>
+    public static PipeSink? TryCreate(ITextFormatter formatter)
+    {
+        // A program that hosts nodes, such as a test, may have replaced Console.Out.
+        if (!OperatingSystem.IsLinux() || !Console.IsOutputRedirected || Assembly.GetEntryAssembly() != typeof(PipeSink).Assembly)
+        {
+            return null;
+        }
+
+        // In a file, this stream would keep its own offset and overwrite what standard error has written.
+        var output = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        if (output.CanSeek)
+        {
+            output.Dispose();
+            return null;
+        }
+
+        return new PipeSink(formatter, output, Console.OpenStandardOutput());
+    }
+
+    /// <inheritdoc/>
+    public void Emit(LogEvent logEvent)
+    {
+        using var line = new StringWriter(CultureInfo.InvariantCulture);
+        formatter.Format(logEvent, line);
+        foreach (var part in Encoding.UTF8.GetBytes(line.ToString()).Chunk(AtomicWriteBytes))
+        {
+            try
+            {
+                pipe.Write(part);
+            }
+            catch (IOException exception) when (exception.HResult != BrokenPipe)
+            {
+                // A non-blocking pipe may be full. The console's stream waits for room, and throws for other errors.
+                console.Write(part);
+            }
+        }
+    }
+}
