@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Microsoft.AspNetCore.Connections;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -21,7 +20,11 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
     // The time that a worker has to send a heartbeat on a new connection.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMilliseconds(500);
 
+    // A failed report is repeated for long enough to outlast an election. After that, SuspectMonitor finds the worker.
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentQueue<(SilentWorker Worker, long ClosedTimestamp)> closed = new();
+    private readonly List<(SilentWorker Worker, long ClosedTimestamp)> lastReport = [];
 
     /// <summary>The number of closed connections that have not been reported yet.</summary>
     public int PendingCount => closed.Count;
@@ -39,12 +42,11 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
     }
 
     /// <inheritdoc/>
-    /// <remarks>A report that fails is not repeated, because <see cref="SuspectMonitor"/> finds the worker later.</remarks>
     public Command? GetNextCommand()
     {
+        lastReport.Clear();
         var state = replication.Current;
-        var workers = ImmutableArray.CreateBuilder<SilentWorker>();
-        while (workers.Count < MarkWorkersSuspect.MaxWorkers
+        while (lastReport.Count < MarkWorkersSuspect.MaxWorkers
             && closed.TryPeek(out var oldest)
             && time.GetElapsedTime(oldest.ClosedTimestamp) >= GracePeriod)
         {
@@ -52,10 +54,19 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
             if (state.FeatureLevel >= FeatureLevels.SuspectWorkers
                 && MarkWorkersSuspect.WouldMark(state.FindWorker(oldest.Worker.WorkerId), oldest.Worker.LastHeartbeatUnixMs))
             {
-                workers.Add(oldest.Worker);
+                lastReport.Add(oldest);
             }
         }
 
-        return workers.Count == 0 ? null : new MarkWorkersSuspect(workers.ToImmutable());
+        return lastReport.Count == 0 ? null : new MarkWorkersSuspect([.. lastReport.Select(entry => entry.Worker)]);
+    }
+
+    /// <inheritdoc/>
+    public void OnProposalFailed()
+    {
+        foreach (var entry in lastReport.Where(entry => time.GetElapsedTime(entry.ClosedTimestamp) < RetryPeriod))
+        {
+            closed.Enqueue(entry);
+        }
     }
 }

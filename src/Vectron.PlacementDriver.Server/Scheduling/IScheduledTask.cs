@@ -7,4 +7,9 @@ internal interface IScheduledTask
 {
     /// <summary>Runs the task once and returns the command to propose; null if there is none.</summary>
     Command? GetNextCommand();
+
+    /// <summary>Called if the last command may not have been committed. A task that derives its commands from the state can ignore this.</summary>
+    void OnProposalFailed()
+    {
+    }
 }

@@ -76,6 +76,7 @@ internal sealed partial class SchedulerLoop(
             Log.Failed(logger, exception, task.ScheduledTask.GetType().Name);
         }
 
+        task.ScheduledTask.OnProposalFailed();
         task.FailureTimestamp = time.GetTimestamp();
         task.Backoff = TimeSpan.FromTicks(Math.Clamp(task.Backoff.Ticks * 2, PollInterval.Ticks * 2, MaxBackoff.Ticks));
     }

@@ -55,6 +55,22 @@ public sealed class ClosedConnectionMonitorTests
         replication.Current.Revision.Should().Be(revision);
     }
 
+    [Theory]
+    [InlineData(5, new ulong[] { 1 })]
+    [InlineData(10, new ulong[0])]
+    public async Task Close_WhoseReportFails_IsRepeatedForAFewSeconds(int secondsUntilFailure, ulong[] suspects)
+    {
+        await ServeAsync(connection => SendHeartbeatsAsync(connection, 1, 1));
+        time.Advance(GracePeriod);
+        monitor.GetNextCommand().Should().NotBeNull();
+        time.Advance(TimeSpan.FromSeconds(secondsUntilFailure));
+
+        monitor.OnProposalFailed();
+
+        FindSuspectsAfter(TimeSpan.Zero).Should().Equal(suspects);
+        monitor.PendingCount.Should().Be(0);
+    }
+
     [Fact]
     public async Task Close_AfterAFailedHeartbeat_IsIgnored()
     {
