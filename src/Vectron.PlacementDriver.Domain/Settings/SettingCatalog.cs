@@ -129,7 +129,7 @@ public static class SettingCatalog
         new("suspect_after_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
             "Silence after which routes avoid a worker; by default 11 s or a third of unhealthy_after_ms, whichever is longer",
             settings => settings.GetSuspectAfterMs(),
-            (settings, value) => settings with { SuspectAfterMs = value == settings.DefaultSuspectAfterMs ? null : value })
+            (settings, value) => settings with { SuspectAfterMs = value == SettingDefinition.FollowDefault ? null : value })
         { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
     ];
 

@@ -19,6 +19,9 @@ public sealed record SettingDefinition(
     Func<ClusterSettings, long> Read,
     Func<ClusterSettings, long, ClusterSettings> WithValue)
 {
+    /// <summary>The value that makes a setting with a <see cref="DerivedDefault"/> follow that default again.</summary>
+    internal const long FollowDefault = 0;
+
     /// <summary>Whether only odd values are allowed.</summary>
     public bool OddOnly { get; init; }
 
@@ -33,4 +36,11 @@ public sealed record SettingDefinition(
 
     /// <summary>The value that the setting has if nobody has changed it.</summary>
     public long GetDefault(ClusterSettings settings) => DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.Default);
+
+    /// <summary>Whether a value would change the settings. An explicit value differs from an equal derived default, which may change later.</summary>
+    internal bool IsChangedBy(ClusterSettings settings, long value) =>
+        DerivedDefault is null ? Read(settings) != value : WithValue(settings, value) != settings;
+
+    /// <summary>Whether the setting is at its default.</summary>
+    internal bool IsDefault(ClusterSettings settings) => !IsChangedBy(settings, DerivedDefault is null ? GetDefault(settings) : FollowDefault);
 }

@@ -21,9 +21,12 @@ public static class SettingsRule
             ? "no setting is named: at least one name and value are needed"
             : JoinErrors(values.Select(value =>
                 !seenNames.Add(value.Name) ? $"setting {QuotedText.Of(value.Name)} is named twice"
-                : SettingCatalog.Find(value.Name) is { } setting ? Validate(setting, value.Value)
+                : SettingCatalog.Find(value.Name) is { } setting ? ValidateNewValue(setting, value.Value)
                 : $"setting {QuotedText.Of(value.Name)} does not exist"));
     }
+
+    private static string? ValidateNewValue(SettingDefinition setting, long value) =>
+        setting.DerivedDefault is not null && value == SettingDefinition.FollowDefault ? null : Validate(setting, value);
 
     private static string? Validate(SettingDefinition setting, long value) =>
         value < setting.Lowest || value > setting.Highest

@@ -22,7 +22,7 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     /// </summary>
     public static UpdateSettings ForAll(ClusterSettings settings) =>
         new([.. SettingCatalog.All
-            .Where(setting => setting.SinceFeatureLevel == FeatureLevels.First || setting.Read(settings) != setting.GetDefault(settings))
+            .Where(setting => setting.SinceFeatureLevel == FeatureLevels.First || !setting.IsDefault(settings))
             .Select(setting => new SettingValue(setting.Name, setting.Read(settings)))]);
 
     /// <summary>Returns what the command would change, in the order of <see cref="SettingCatalog"/>. The command must be valid.</summary>
@@ -33,7 +33,7 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
         foreach (var (setting, value) in SettingCatalog.All.Join(
             Values, setting => setting.Name, value => value.Name, (setting, value) => (setting, value.Value), StringComparer.Ordinal))
         {
-            if (setting.Read(settings) != value)
+            if (setting.IsChangedBy(settings, value))
             {
                 changes.Add(new SettingChange(setting.Name, setting.Read(settings), value));
 

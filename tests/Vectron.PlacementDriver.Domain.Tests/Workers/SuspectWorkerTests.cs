@@ -121,7 +121,11 @@ public sealed class SuspectWorkerTests
         Set(new SettingValue("suspect_after_ms", 30_000), new SettingValue("unhealthy_after_ms", 6_000)).Should().Be(30_000);
         Set(new SettingValue("unhealthy_after_ms", 9_000)).Should().Be(30_000);
         Set(new SettingValue("suspect_after_ms", 11_000)).Should().Be(11_000);
-        Set(new SettingValue("unhealthy_after_ms", 60_000)).Should().Be(20_000, "the setting is back at its default");
+        Set(new SettingValue("unhealthy_after_ms", 60_000)).Should().Be(11_000, "an explicit value stays, even if it was the default");
+        Set(new SettingValue("suspect_after_ms", 0)).Should().Be(20_000, "0 restores the default");
+        Set(new SettingValue("suspect_after_ms", 20_000)).Should().Be(20_000);
+        UpdateSettings.ForAll(fixture.State.Settings).Values.Should().Contain(new SettingValue("suspect_after_ms", 20_000));
+        Set(new SettingValue("unhealthy_after_ms", 90_000)).Should().Be(20_000);
 
         long Set(params SettingValue[] values)
         {
