@@ -70,22 +70,23 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         }
     }
 
-    /// <summary>Deletes this node's oldest backups of a state's history.</summary>
+    /// <summary>Deletes this node's oldest backups of a state's history, but not the newest intact one before the new backup.</summary>
     /// <param name="state">The state that was just saved.</param>
     /// <param name="now">The time at which it was saved.</param>
     /// <param name="savedPath">The backup that was just saved. It is never deleted.</param>
     /// <param name="retainedCount">How many backups to keep, including the new backup.</param>
     public void DeleteOldBackups(PlacementSnapshot state, DateTimeOffset now, string savedPath, int retainedCount) =>
-        ListDeletableFiles(state, now).Where(file => file != savedPath).Skip(retainedCount - 1).ToList().ForEach(File.Delete);
+        DeleteSurplus([.. ListDeletableFiles(state, now).Where(file => file != savedPath)], retainedCount);
 
     /// <summary>
     /// Makes room for a backup: deletes the files that <see cref="DeleteOldBackups"/> would delete after it. The newest
     /// intact backup is never deleted.
     /// </summary>
     /// <returns>The number of deleted files.</returns>
-    public int MakeRoom(PlacementSnapshot state, DateTimeOffset now, int retainedCount)
+    public int MakeRoom(PlacementSnapshot state, DateTimeOffset now, int retainedCount) => DeleteSurplus(ListDeletableFiles(state, now), retainedCount);
+
+    private static int DeleteSurplus(List<string> files, int retainedCount)
     {
-        var files = ListDeletableFiles(state, now);
         var surplus = files.Skip(retainedCount - 1).ToList();
         if (surplus.Count > 0 && files.Find(IsIntact) is { } newestIntact)
         {

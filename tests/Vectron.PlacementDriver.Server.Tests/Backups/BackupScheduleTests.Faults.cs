@@ -63,6 +63,19 @@ public sealed partial class BackupScheduleTests
     }
 
     [Fact]
+    public async Task Run_WhenThePreviousBackupIsDamaged_KeepsAnOlderIntactOne()
+    {
+        await TakeBackupsAsync(replication, count: 3);
+        var files = BackupFiles;
+        await File.AppendAllTextAsync(files[2], "damage");
+        time.Advance(Hour);
+
+        await TakeBackupsAsync(replication, count: 1, "-backup-keep 2");
+
+        BackupFiles.Should().HaveCount(3).And.StartWith([files[1], files[2]]);
+    }
+
+    [Fact]
     public async Task Run_WhenTheVolumeHangs_ReportsThatAndFinishesLater()
     {
         using var hanging = new ManualResetEventSlim();
