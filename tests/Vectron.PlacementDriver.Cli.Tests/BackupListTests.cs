@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -34,6 +35,23 @@ public sealed class BackupListTests : IDisposable
 
         (run.ExitCode, run.Output.TrimEnd()).Should().Be((0, newest));
         run.Errors.Should().Contain("may be newer").And.Contain("index-200.jsonl is truncated");
+    }
+
+    [Fact]
+    public async Task List_NamesPipesAndImpossibleTimesAndGoesOn()
+    {
+        _ = WriteBackup("good", 'a', index: 1);
+        _ = WriteBackup("late", 'a', index: 2, clockUnixMs: long.MaxValue);
+        _ = WriteBackup("early", 'a', index: 3, clockUnixMs: long.MinValue);
+        using var mkfifo = Process.Start("mkfifo", [Path.Combine(directory, "pipe.jsonl")]);
+        await mkfifo.WaitForExitAsync();
+        _ = File.CreateSymbolicLink(Path.Combine(directory, "link.jsonl"), "pipe.jsonl");
+
+        var run = await InProcessCli.RunAsync("backup", "list", directory, "--newest");
+
+        run.ExitCode.Should().Be(0);
+        run.Output.Should().Contain("index-1.jsonl");
+        run.Errors.Should().ContainAll("pipe.jsonl is empty or not a regular file", "link.jsonl is empty", $"{long.MaxValue} is not a valid time");
     }
 
     [Fact]

@@ -50,7 +50,7 @@ internal static class BackupListCommand
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                backups.Add(BackupFile.Check(file));
+                backups.Add(HasContent(file) ? BackupFile.Check(file) : throw new InvalidDataException($"{file} is empty or not a regular file"));
             }
             catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
             {
@@ -65,6 +65,10 @@ internal static class BackupListCommand
         return BackupListReport.Of(
             backups.Where(backup => backup.ClusterUid.StartsWith(uidPrefix, StringComparison.OrdinalIgnoreCase)), unusableFiles, TimeProvider.System);
     }
+
+    // Opening a named pipe would wait for a writer. Pipes, sockets and devices all have a length of 0.
+    private static bool HasContent(string file) =>
+        new FileInfo(File.ResolveLinkTarget(Path.GetFullPath(file), returnFinalTarget: true)?.FullName ?? file).Length > 0;
 
     private static void ShowNewest(BackupListReport list, bool asJson)
     {

@@ -70,6 +70,11 @@ internal sealed record BackupSummary(string File, long Bytes)
             Index = totals.GetProperty("appliedIndex").GetInt64(),
             ClockUnixMs = totals.GetProperty("clockUnixMs").GetInt64(),
         };
+        if (summary.ClockUnixMs < DateTimeOffset.MinValue.ToUnixTimeMilliseconds() || summary.ClockUnixMs > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
+        {
+            throw new FormatException($"clockUnixMs {summary.ClockUnixMs} is not a valid time");
+        }
+
         return totals.TryGetProperty("identity", out var identity)
             ? summary with
             {
