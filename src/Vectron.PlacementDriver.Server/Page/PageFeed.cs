@@ -84,8 +84,10 @@ internal sealed class PageFeed(
             var status = ClusterDescription.Of(state.Source, localNode, members.Reports);
             var change = PageChange.Between(lastSentState, state, DescribeNode(localNode), status, newEntries) with { Samples = samples };
             await WriteEventAsync(output, change, cancellationToken);
+
+            // The first event has the whole state, so its cost says nothing about the next one.
+            var elapsed = lastSentState is null ? TimeSpan.Zero : time.GetElapsedTime(startTimestamp);
             lastSentState = state;
-            var elapsed = time.GetElapsedTime(startTimestamp);
             await Task.Delay(MinEventInterval > elapsed * PauseFactor ? MinEventInterval : elapsed * PauseFactor, time, cancellationToken);
         }
     }
