@@ -163,7 +163,7 @@ DEFECTS = [
      [SIMULATION]),
     ("a forwarded write is acknowledged before the forwarding node applies it",
      [("Replication/Proposals/ProposalForwarder.cs",
-       "            await node.WaitForApplyAsync(response.Index, cancellationToken);\n",
+       "            await node.WaitForApplyAsync(response.Index, cancellationToken).AsTask().WaitAsync(leaderMonitor.StoppedToken);\n",
        "")],
      [SIMULATION]),
     ("a member in a later term counts as confirming the leader",

@@ -28,14 +28,14 @@ public sealed partial class SimulatedWorkerTests
         Bootstrap(1, 2, 3);
         workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
         groups.TryWrite(1).Should().BeTrue();
-        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(1);
+        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(5, "three initial members and an election come first");
 
         Restart(1);
         ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: false, 1, 2, 3)));
 
         workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
         groups.TryWrite(1);
-        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(2);
+        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().BeGreaterThan(5).And.Be(groups.GetView(1)!.LastIndex);
     }
 
     [Fact]
