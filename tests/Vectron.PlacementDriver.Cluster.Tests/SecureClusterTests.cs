@@ -25,18 +25,21 @@ public sealed class SecureClusterTests
         _ = await Eventually.ResultAsync(
             async () => await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest()),
             status => status.Nodes.Count(node => node.CertificateEndUnixMs > nowUnixMs) == 3);
+
+        // The audit log records the operator's refused call, with the caller, the method and the outcome. Read it
+        // before the kill, which loses the lines that are still queued.
+        await cluster.Nodes[0].WaitForOutputAsync("Audit: operator/anna from ");
+        await cluster.Nodes[0].WaitForOutputAsync(
+            "called /vectron.placementdriver.v1.PlacementService/CreateCollection { \"name\": \"docs\", \"dimension\": 4 }: FailedPrecondition");
+        await cluster.Nodes[0].WaitForOutputAsync("Audit: operator/tom from ");
+        await cluster.Nodes[0].WaitForOutputAsync("Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
+
         var leader = await GetLeaderAsync(cluster, cluster.Nodes[0]);
         await leader.KillAsync();
         var survivor = cluster.Nodes.First(node => node != leader);
         await Eventually.TrueAsync(
             async () => (await GetLeaderAsync(cluster, survivor)).IsRunning, () => "another node should become the leader");
 
-        // The audit log records the operator's refused call, with the caller, the method and the outcome.
-        await cluster.Nodes[0].WaitForOutputAsync("Audit: operator/anna from ");
-        await cluster.Nodes[0].WaitForOutputAsync(
-            "called /vectron.placementdriver.v1.PlacementService/CreateCollection { \"name\": \"docs\", \"dimension\": 4 }: FailedPrecondition");
-        await cluster.Nodes[0].WaitForOutputAsync("Audit: operator/tom from ");
-        await cluster.Nodes[0].WaitForOutputAsync("Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
         foreach (var node in cluster.Nodes)
         {
             foreach (var secret in GetSecrets(cluster))

@@ -15,6 +15,9 @@ internal static class LogSetup
 {
     private const string OutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
+    // Unlike the console's sink, the plain formatter would put enums, ids and durations in quotes with the format "j".
+    private const string PipeOutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:l}{NewLine}{Exception}";
+
     // Log sources whose Information-level messages matter to developers, not to operators.
     private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
 
@@ -61,7 +64,7 @@ internal static class LogSetup
     private static void WriteToConsole(LoggerSinkConfiguration sink, LogFormat format)
     {
         var isText = format == LogFormat.Text || (format == LogFormat.Auto && !Console.IsOutputRedirected);
-        ITextFormatter formatter = isText ? new MessageTemplateTextFormatter(OutputTemplate, CultureInfo.InvariantCulture) : new RenderedCompactJsonFormatter();
+        ITextFormatter formatter = isText ? new MessageTemplateTextFormatter(PipeOutputTemplate, CultureInfo.InvariantCulture) : new RenderedCompactJsonFormatter();
         if (PipeSink.TryCreate(formatter) is { } pipe)
         {
             sink.Sink(pipe);
