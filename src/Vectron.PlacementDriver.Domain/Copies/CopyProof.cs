@@ -126,6 +126,21 @@ internal static class CopyProof
     public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>
         state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
 
+    /// <summary>Whether all replicas of a shard are recorded as proven.</summary>
+    public static bool AreAllProven(IPlacementState state, Shard shard)
+    {
+        var provenIds = shard.GetProvenIds(state);
+        foreach (var id in shard.Replicas)
+        {
+            if (!provenIds.AsSpan().Contains(id))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     // A worker reports only the writes since its start, so the witness must be an initial member that has run since
     // before the shard existed. Basic workers never report writes. After a restore or import, nobody can tell.
     private static bool CanWitnessWrites(in Replica replica) =>
@@ -134,20 +149,6 @@ internal static class CopyProof
         && ReplicaIndexes.AreTracked(worker)
         && worker.RegisteredUnixMs <= replica.State.FindCollection(replica.Shard.Collection)?.CreatedUnixMs
         && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0);
-
-    private static bool AreAllProven(IPlacementState state, Shard shard)
-    {
-        var provenIds = shard.GetProvenIds(state);
-        foreach (var id in shard.Replicas)
-        {
-            if (!provenIds.Contains(id))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
 
     // An initial member that is about to start for the first time was not away. CopyEvidence handles a late start.
     private static bool WasAway(in Replica before) =>

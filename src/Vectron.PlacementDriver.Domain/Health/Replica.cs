@@ -63,7 +63,7 @@ public readonly struct Replica
     public bool IsCatchingUp => Shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == WorkerId;
 
     /// <summary>Whether the replica is one of the group's initial members.</summary>
-    public bool IsInitialMember => Shard.BootstrapMembers.Contains(WorkerId);
+    public bool IsInitialMember => Shard.BootstrapMembers.AsSpan().Contains(WorkerId);
 
     /// <summary>The leader that the replica named in its last heartbeat; 0 for none.</summary>
     public ulong LeaderView => !Shard.LeaderViews.IsEmpty && Shard.IndexOfMember(WorkerId) is >= 0 and var position ? Shard.LeaderViews[position] : 0;
@@ -116,10 +116,10 @@ public readonly struct Replica
     internal bool WasComplete => !IsDiskLost && IsRecordedAsComplete;
 
     /// <summary>Like <see cref="WasComplete"/>, but also regardless of a lost disk.</summary>
-    internal bool IsRecordedAsComplete => (Shard.CompleteCopies ?? Shard.BootstrapMembers).Contains(WorkerId);
+    internal bool IsRecordedAsComplete => (Shard.CompleteCopies ?? Shard.BootstrapMembers).AsSpan().Contains(WorkerId);
 
     /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
-    internal bool HasProof => Shard.GetProvenIds(State).Contains(WorkerId);
+    internal bool HasProof => Shard.GetProvenIds(State).AsSpan().Contains(WorkerId);
 
     /// <summary>When a silent or stopped replica will count as dead if nothing changes, by the cluster clock.</summary>
     internal long DeathDeadlineUnixMs => Math.Max(

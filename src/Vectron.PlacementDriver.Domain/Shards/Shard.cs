@@ -234,7 +234,7 @@ public sealed record Shard
     /// </summary>
     public int IndexOfMember(ulong workerId)
     {
-        var position = Replicas.IndexOf(workerId);
+        var position = Replicas.AsSpan().IndexOf(workerId);
         return position >= 0 || workerId == 0 || workerId != LeavingWorkerId ? position : Replicas.Length;
     }
 

@@ -46,7 +46,7 @@ internal static class CopyEvidence
     public static void ApplyHeartbeat(PlacementDraft draft, Worker before, ImmutableArray<ulong> runningShardIds)
     {
         var workerId = before.Id;
-        if (draft.FeatureLevel < FeatureLevels.CompleteCopies || draft.FindWorker(workerId) is not { } worker)
+        if (draft.FeatureLevel < FeatureLevels.CompleteCopies || draft.FindWorker(workerId) is not { } worker || IsSettled(draft, before, worker, runningShardIds))
         {
             return;
         }
@@ -145,6 +145,28 @@ internal static class CopyEvidence
     /// </summary>
     public static bool WasRegisteredBeforeShardCreation(in Replica replica) =>
         replica.Shard.Epoch < EpochBump.Increment && replica.Worker?.RegisteredUnixMs < replica.State.FindCollection(replica.Shard.Collection)?.CreatedUnixMs;
+
+    // The usual case, in which no rule has anything to do: the worker was not away, it runs exactly its shards, each
+    // of its replicas knows a leader, and all replicas of these shards are proven.
+    private static bool IsSettled(PlacementDraft draft, Worker before, Worker worker, ImmutableArray<ulong> runningShardIds)
+    {
+        if (before is not { IsServing: true, HasJustRestarted: false, HasHungReplicas: false, StoppedShards.IsEmpty: true, Shards.IsEmpty: false }
+            || !worker.StoppedShards.IsEmpty
+            || runningShardIds.Length != worker.Shards.Count)
+        {
+            return false;
+        }
+
+        foreach (var id in worker.Shards)
+        {
+            if (draft.FindShard(id) is not { Move: null } shard || draft.GetReplica(shard, worker).LeaderView == 0 || !CopyProof.AreAllProven(draft, shard))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
     // checking the hung replica for as long as it makes no progress.
