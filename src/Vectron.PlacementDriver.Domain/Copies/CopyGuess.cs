@@ -24,7 +24,7 @@ internal static class CopyGuess
     {
         var appliedIndex = replica.AppliedIndex;
         return CopyProof.WasNeverWrittenTo(replica.State, replica.Shard)
-            || (replica is { Worker.HasFullSnapshots: true, Shard.Move: { SentVectors: true } move } && move.TargetId == replica.WorkerId)
+            || replica.WasSentFullSnapshots
             || ((appliedIndex == 0 || !MayNeedSnapshot(replica.State, replica.Shard, replica.WorkerId, appliedIndex))
                 && (HasShortLog(replica) || HasHighestVectorCount(replica)));
     }

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -142,12 +141,11 @@ internal static class CopyProof
     }
 
     // A worker reports only the writes since its start, so the witness must be an initial member that has run since
-    // before the shard existed. Basic workers never report writes. After a restore or import, nobody can tell.
+    // before the shard existed. Basic workers never report writes.
     private static bool CanWitnessWrites(in Replica replica) =>
-        replica is { Shard.Epoch: < EpochBump.Increment, IsInitialMember: true, IsLive: true, Worker: { } worker }
+        replica is { IsInitialMember: true, IsLive: true, HasRunSinceCreation: true, Worker: { } worker }
         && replica.Shard.Replicas.Contains(worker.Id)
         && ReplicaIndexes.AreTracked(worker)
-        && worker.RegisteredUnixMs <= replica.State.FindCollection(replica.Shard.Collection)?.CreatedUnixMs
         && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0);
 
     // An initial member that is about to start for the first time was not away. CopyEvidence handles a late start.
@@ -160,9 +158,7 @@ internal static class CopyProof
 
     // A move that began before the upgrade may rest on a guess, so a proven replica must exist too.
     private static bool WasSentAllVectors(in Replica replica) =>
-        replica is { Worker.HasFullSnapshots: true, Shard.Move: { SentVectors: true } move }
-        && move.TargetId == replica.WorkerId
-        && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
+        replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
 
     // If no replica is proven, all must have the same count. Then none of them is better than the others.
     private static bool HasEqualVectorCount(Replica replica)

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -24,7 +23,7 @@ internal static class SearchCopies
     public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker) =>
         state.FeatureLevel < FeatureLevels.SearchCopies
         || worker.Capabilities.Contains(WorkerCapability.Backfill)
-        || (shard.SearchCopies?.Contains(worker.Id) ?? HasRunSinceCreation(state, shard, worker));
+        || (shard.SearchCopies?.Contains(worker.Id) ?? state.GetReplica(shard, worker).HasRunSinceCreation);
 
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
     public static Shard WithCopy(PlacementDraft draft, Shard shard, Worker worker) =>
@@ -42,9 +41,8 @@ internal static class SearchCopies
         {
             // After a restart, a replica reports no writes either. So the sender must have run the shard all along.
             if (draft.FindShard(shardId) is not { Retiring: false } shard
-                || draft.GetReplica(shard, sender) is not { IsInitialMember: true, AppliedIndex: 0 }
-                || !CopyProof.WasNeverWrittenTo(draft, shard)
-                || !HasRunSinceCreation(draft, shard, sender))
+                || draft.GetReplica(shard, sender) is not { IsInitialMember: true, AppliedIndex: 0, HasRunSinceCreation: true }
+                || !CopyProof.WasNeverWrittenTo(draft, shard))
             {
                 continue;
             }
@@ -90,7 +88,7 @@ internal static class SearchCopies
         foreach (var shardId in draft.SearchOnlyWorkerIds.IsEmpty ? [] : draft.ShardIds)
         {
             var shard = draft.FindShard(shardId)!;
-            if (shard.Replicas.Any(id => draft.FindWorker(id) is { } worker && !HasRunSinceCreation(draft, shard, worker)))
+            if (draft.GetReplicas(shard).Any(replica => replica is { Worker: not null, HasRunSinceCreation: false }))
             {
                 draft.Put(shard with { SearchCopies = [] });
             }
@@ -98,9 +96,5 @@ internal static class SearchCopies
     }
 
     private static ImmutableArray<ulong> GetWorkerIds(PlacementDraft draft, Shard shard) =>
-        shard.SearchCopies ?? [.. draft.SearchOnlyWorkerIds.Where(id => HasRunSinceCreation(draft, shard, draft.FindWorker(id)!))];
-
-    // Unknown after a restore or import, which raise the shard's epoch.
-    private static bool HasRunSinceCreation(IPlacementState state, Shard shard, Worker worker) =>
-        shard.Epoch < EpochBump.Increment && worker.RegisteredUnixMs <= state.FindCollection(shard.Collection)?.CreatedUnixMs;
+        shard.SearchCopies ?? [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasRunSinceCreation)];
 }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -120,6 +121,12 @@ public readonly struct Replica
 
     /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
     internal bool HasProof => Shard.GetProvenIds(State).AsSpan().Contains(WorkerId);
+
+    /// <summary>Whether the worker has not restarted since the shard was created. Unknown, so false, after a restore or import.</summary>
+    internal bool HasRunSinceCreation => Shard.Epoch < EpochBump.Increment && Worker?.RegisteredUnixMs <= State.FindCollection(Shard.Collection)?.CreatedUnixMs;
+
+    /// <summary>Whether the replica is the target of the current move, and every snapshot sent to it had all vectors.</summary>
+    internal bool WasSentFullSnapshots => Worker is { HasFullSnapshots: true } && Shard.Move is { SentVectors: true } move && move.TargetId == WorkerId;
 
     /// <summary>When a silent or stopped replica will count as dead if nothing changes, by the cluster clock.</summary>
     internal long DeathDeadlineUnixMs => Math.Max(

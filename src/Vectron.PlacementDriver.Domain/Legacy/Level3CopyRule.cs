@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
 /// Decides which replicas may be removed below feature level 4. These rules take a short log for proof, which can lose
-/// data. They exist only so that old log entries have the same effect on every node. Never change them.
+/// data. They exist only so that log entries of these levels have the same effect on every node. Never change them.
 /// </summary>
 internal static class Level3CopyRule
 {
