@@ -13,7 +13,7 @@ internal static class ProgramVersion
     private const int BuildHashBytes = 4;
 
     /// <summary>
-    /// For example <c>0.1.0+b4a2793847c7.1f2e3d4c</c>: the release, the source revision (if known at build time), and a
+    /// For example <c>1.0.0+b4a2793847c7.1f2e3d4c</c>: the release, the source revision (if known at build time), and a
     /// hash of the compiled code. Even an uncommitted change to the code produces a different hash.
     /// </summary>
     public static string Text { get; } = BuildVersionText();
