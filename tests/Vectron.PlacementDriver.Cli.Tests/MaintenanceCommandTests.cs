@@ -29,7 +29,7 @@ public sealed class MaintenanceCommandTests
         (await fixture.RunAsync("worker", "maintenance", "1", "35s", "--wait")).Errors.Should().Contain("leaves no time for a restart");
 
         await fixture.RunAsync("worker", "maintenance", "1", "10m");
-        await ShouldFailAsync(2, "2 shard(s) would lose their majority, because another of their workers is in maintenance too");
+        await ShouldFailAsync(2, "2 shards would have no majority, because another worker is in maintenance too");
 
         await fixture.RunAsync("worker", "maintenance", "1", "0", "--wait");
         var vectorIds = fixture.Docs.Write(40);
@@ -40,10 +40,10 @@ public sealed class MaintenanceCommandTests
 
         // The scrub finds that workers 1 and 3 lack vectors, so it exits with code 7.
         (await fixture.ScrubAsync()).Should().Be((7, "1:lacking 3:lacking"));
-        await ShouldFailAsync(2, "it is still in the routes of 2 shard(s)");
+        await ShouldFailAsync(2, "it is still in the routes of 2 shards");
 
         await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
-        await ShouldFailAsync(2, "2 shard(s) would lose their majority, such as shard 1");
+        await ShouldFailAsync(2, "2 shards would have no majority, such as shard 1");
 
         async Task ShouldFailAsync(ulong workerId, string reason)
         {

@@ -12,7 +12,7 @@ public sealed class ManualChangeTests
         await using var fixture = await LiveWorkersFixture.StartAsync();
         string[] createCommand = ["collections", "create", "kept", "--dimension", "4"];
 
-        (await fixture.RunAsync([.. createCommand, "--use-zone", "moon"])).Errors.Should().Contain("its rules allow only 0 of the 3 eligible worker(s)");
+        (await fixture.RunAsync([.. createCommand, "--use-zone", "moon"])).Errors.Should().Contain("its rules allow only 0 of the 3 eligible workers");
         (await fixture.RunAsync([.. createCommand, "--shards", "0"])).ExitCode.Should().Be(2);
         (await fixture.RunAsync([.. createCommand, "--shards", "5", "--replication-factor", "1", "--avoid-zone", "moon", "--protect"])).ExitCode.Should().Be(0);
 

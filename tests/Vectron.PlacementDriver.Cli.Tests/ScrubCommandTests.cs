@@ -111,7 +111,7 @@ public sealed class ScrubCommandTests
         var run = await fixture.RunAsync("scrub", "docs");
 
         run.ExitCode.Should().Be(7);
-        run.Output.Should().Contain("In 2 shard(s), every replica lacks vectors");
+        run.Output.Should().Contain("In 2 shards, every replica lacks vectors");
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
     }
 

@@ -16,7 +16,7 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
         await cluster.EnrollWorkerAsync();
         var client = cluster.Nodes[0].Client;
         using var watch = StartWatch(cluster.Nodes[0]);
-        (await watch.StandardOutput.ReadLineAsync()).Should().EndWith("now 1 worker(s), 0 collection(s), 0 shard(s), 1 node(s)");
+        (await watch.StandardOutput.ReadLineAsync()).Should().EndWith("now 1 worker, 0 collections, 0 shards, 1 node");
 
         await client.CreateCollectionAsync(new CreateCollectionRequest { Name = "short", Dimension = 2, Distance = "dot" });
         await client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "short" });

@@ -1,6 +1,7 @@
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -13,7 +14,7 @@ internal sealed record BackupReport(BackupSummary Backup) : Report
         console.MarkupLineInterpolated($"{Backup.File}: intact, {Display.FormatBytes(Backup.Bytes)}");
         console.MarkupLineInterpolated($"cluster   {Backup.ClusterNumber} ({Backup.ClusterUid})");
         console.MarkupLineInterpolated($"revision  {Backup.Revision} at log index {Backup.Index}, {Display.FormatTime(Backup.ClockUnixMs)}");
-        console.MarkupLineInterpolated($"holds     {Backup.Workers} worker(s), {Backup.Collections} collection(s), {Backup.Shards} shard(s)");
+        console.MarkupLineInterpolated($"holds     {Plural.Of(Backup.Workers, "worker")}, {Plural.Of(Backup.Collections, "collection")}, {Plural.Of(Backup.Shards, "shard")}");
         console.MarkupLineInterpolated($"sha256    {Backup.Sha256}");
     }
 }

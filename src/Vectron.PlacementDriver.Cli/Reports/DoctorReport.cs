@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -21,6 +22,6 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
             finding.Render(console);
         }
 
-        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : Findings.Length == 1 ? "1 problem found" : $"{Findings.Length} problems found");
+        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{Plural.Of(Findings.Length, "problem")} found");
     }
 }

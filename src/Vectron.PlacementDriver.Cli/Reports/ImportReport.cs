@@ -4,6 +4,7 @@ using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Takeover;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -88,7 +89,7 @@ internal sealed record ImportReport : Report
 
         if (Obstacles.Length > MaxShownObstacles)
         {
-            console.MarkupLineInterpolated($"[red]refused[/] {Obstacles.Length - MaxShownObstacles} more reason(s) not shown; use --output json to see all");
+            console.MarkupLineInterpolated($"[red]refused[/] {Plural.Of(Obstacles.Length - MaxShownObstacles, "more reason")} not shown; use --output json to see all");
         }
 
         console.WriteLine(GetConclusion());

@@ -2,6 +2,7 @@ using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -16,7 +17,7 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
     public override void Render(IAnsiConsole console)
     {
         console.WriteLine($"backup    of cluster {Backup.ClusterNumber} ({Backup.ClusterUid}), revision {Backup.Revision}, {Display.FormatTime(Backup.ClockUnixMs)}");
-        console.WriteLine($"holds     {Backup.Workers} worker(s), {Backup.Collections} collection(s), {Backup.Shards} shard(s)");
+        console.WriteLine($"holds     {Plural.Of(Backup.Workers, "worker")}, {Plural.Of(Backup.Collections, "collection")}, {Plural.Of(Backup.Shards, "shard")}");
         console.WriteLine($"into      cluster {ClusterNumber} ({ClusterUid}), which keeps its id and its nodes");
         if (Restored is not { } restored)
         {

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -112,7 +113,7 @@ internal sealed record ScrubReport(
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
         if (unrepairableShardIds.Length > 0)
         {
-            yield return $"In {unrepairableShardIds.Length} shard(s), every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
+            yield return $"In {Plural.Of(unrepairableShardIds.Length, "shard")}, every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {

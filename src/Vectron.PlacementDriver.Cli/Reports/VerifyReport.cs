@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -43,7 +44,7 @@ internal sealed record VerifyReport(
         }
 
         console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "the same revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
-        console.WriteLine($"{Collections} collection(s), {Shards} shard(s) and {Workers} worker(s) checked, revision {Revision}");
+        console.WriteLine($"{Plural.Of(Collections, "collection")}, {Plural.Of(Shards, "shard")} and {Plural.Of(Workers, "worker")} checked, revision {Revision}");
         console.MarkupLine(Sound ? "[green]sound[/]" : "[red]not sound[/]");
     }
 }

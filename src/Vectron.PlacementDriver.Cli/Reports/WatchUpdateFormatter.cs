@@ -1,6 +1,7 @@
 using Spectre.Console;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -19,8 +20,8 @@ internal static class WatchUpdateFormatter
     };
 
     private static string DescribeFullState(ClusterPicture picture, bool isFirst) =>
-        $"{(isFirst ? "now" : "the watch fell behind; the cluster now has")} {picture.Workers.Count} worker(s), {picture.Collections.Count} collection(s), "
-        + $"{picture.Shards.Count} shard(s), {picture.Nodes.Count} node(s)";
+        $"{(isFirst ? "now" : "the watch fell behind; the cluster now has")} {Plural.Of(picture.Workers.Count, "worker")}, {Plural.Of(picture.Collections.Count, "collection")}, "
+        + $"{Plural.Of(picture.Shards.Count, "shard")}, {Plural.Of(picture.Nodes.Count, "node")}";
 
     private static IEnumerable<string> DescribeChanges(StateView changes, ClusterPicture before) =>
         changes.Workers.Select(worker => Describe(worker, before.Workers.GetValueOrDefault(worker.WorkerId)))

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -40,7 +41,7 @@ internal sealed record CopyResult(
     public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
     {
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
-        CopyStatus.Stale => $"holds {Stale} vector(s) that other replicas have deleted or changed, such as '{Examples[0]}'",
+        CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas have deleted or changed, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
         CopyStatus.PoorIndex when Sought == 0 => "had a poor index, and no stored vector was found to check it again",
         CopyStatus.PoorIndex => $"has a poor index: its searches found {Found} of {Sought} vectors that it stores",

@@ -36,7 +36,7 @@ internal static class ClientOptionsValidator
             if (!NodeAddress.TryParse(address, options.Security is not null, out var uri))
             {
                 yield return
-                    $"{nameof(options.Addresses)} has '{address}', but each address must be host:port or http(s)://host:port";
+                    $"{nameof(options.Addresses)} has '{address}', but each address must be host:port, http://host:port or https://host:port";
             }
             else if (options.Security is not null && uri.Scheme != Uri.UriSchemeHttps)
             {

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
@@ -70,7 +71,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
             : $"{method} was refused by {lastNode?.Address}");
 
     public PlacementDriverException ToTimeoutException(TimeSpan timeout) =>
-        CreateException($"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Attempts} attempt(s)");
+        CreateException($"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Plural.Of(Attempts, "attempt")}");
 
     // Whether the failure is specific to the node that was called. If it is not, the driver refused the call, and every
     // node would do the same. CANCELLED counts as a node failure only if the transport cancelled the call, not if the

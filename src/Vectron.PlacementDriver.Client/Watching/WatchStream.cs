@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Watching;
 
@@ -56,7 +57,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
         var detail = lastFailure?.Status.Detail ?? "";
         return new PlacementDriverException(
-            PlacementDriverException.FormatMessage($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {attempts} attempt(s)", status, detail),
+            PlacementDriverException.FormatMessage($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {Plural.Of(attempts, "attempt")}", status, detail),
             status,
             detail,
             lastFailure)

@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -43,13 +44,13 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var countsByKind = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
             .Select(group => InvariantText.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
         var (findings, needsMoves) = MoveFindings.Describe(hypothetical ?? snapshot, IsPartial);
-        sentences.Add(!Moves.IsEmpty ? $"{Wording.FormatCount(Moves.Length, "move")}: {string.Join(", ", countsByKind)}."
+        sentences.Add(!Moves.IsEmpty ? $"{Plural.Of(Moves.Length, "move")}: {string.Join(", ", countsByKind)}."
             : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
             : needsMoves ? "No move can start now."
             : "Nothing has to move.");
         if (!snapshot.MovingShards.IsEmpty)
         {
-            sentences.Add($"Not counted: {Wording.FormatCount(snapshot.MovingShards.Count, "move")} already in progress.");
+            sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} already in progress.");
         }
 
         var loads = LoadMap.Of(snapshot);

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -55,7 +56,7 @@ public sealed record MoveProgress(
         var (findings, needsMoves) = MoveFindings.Describe(snapshot, IsPartial);
         sentences.Add(MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty
             ? needsMoves ? "No move can start now." : "No moves are in progress or needed."
-            : InvariantText.Of($"{Wording.FormatCount(MovingShards.Length, "move")} in progress, {PlannedCount} more planned, {RecentlyCompletedCount} completed in the last {Wording.FormatDuration(RecentPeriodMs)}."));
+            : InvariantText.Of($"{Plural.Of(MovingShards.Length, "move")} in progress, {PlannedCount} more planned, {RecentlyCompletedCount} completed in the last {Wording.FormatDuration(RecentPeriodMs)}."));
         if (RemainingBytes > 0)
         {
             sentences.Add($"{(IsPartial ? "At least" : "About")} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -34,7 +35,7 @@ internal static class StopForecastDescriber
 
         if (forecast.RoutedShardCount > 0)
         {
-            sentences.Add($"Gateways send requests to these workers for {Wording.FormatCount(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.");
+            sentences.Add($"Gateways send requests to these workers for {Plural.Of(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.");
         }
 
         sentences.AddRange(DescribeRepair(snapshot, forecast, otherWorkers));

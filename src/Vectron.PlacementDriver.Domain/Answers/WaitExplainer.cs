@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -29,7 +30,7 @@ internal static class WaitExplainer
                 $"It has only just regained its majority, so worker {id} gets time to return. ")
                 + (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) ?? $"Repair starts in {FormatTimeUntil(snapshot, GracePeriod.FindEndUnixMs(snapshot, shard, id))}."),
             WaitReason.NotIntact when id != 0 => InvariantText.Of($"The dead replica on worker {id} must be replaced first."),
-            WaitReason.NotIntact => $"It must have exactly {Wording.FormatCount(shard.ReplicationFactor, "replica")} first.",
+            WaitReason.NotIntact => $"It must have exactly {Plural.Of(shard.ReplicationFactor, "replica")} first.",
             WaitReason.NeedsOperator => "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, id),
             WaitReason.WorkerChanged => InvariantText.Of($"Worker {id} has just changed its location or size, which may be a mistake. ")

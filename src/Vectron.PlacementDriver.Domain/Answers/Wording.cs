@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Formats ids, counts, sizes and durations for messages to operators.</summary>
+/// <summary>Formats ids, sizes and durations for messages to operators.</summary>
 internal static class Wording
 {
     private const int MaxListedIds = 5;
@@ -27,9 +27,6 @@ internal static class Wording
     /// <summary>Formats a timestamp of the cluster's clock in UTC.</summary>
     public static string FormatTime(long unixMs) =>
         DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())).ToString("u", CultureInfo.InvariantCulture);
-
-    /// <summary>Formats a count and a noun, such as "1 move" or "3 moves".</summary>
-    public static string FormatCount(int count, string noun) => InvariantText.Of($"{count} {noun}{(count == 1 ? "" : "s")}");
 
     /// <summary>Formats a size in the most readable unit, with one decimal.</summary>
     public static CodedMessage FormatBytes(long bytes)

@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -141,7 +142,7 @@ public static class ChangeWarnings
     {
         (IEnumerable<Shard> Shards, Func<Shard, string> Effect)[] effects =
         [
-            (underReplicated, first => $"will have only {Wording.FormatCount(first.Replicas.Length, "replica")}"),
+            (underReplicated, first => $"will have only {Plural.Of(first.Replicas.Length, "replica")}"),
             (vulnerableToZoneLoss, _ => "will have so many replicas in one zone that losing that zone would stop writes"),
             (moreColocated, _ => "will have more replicas in one zone or rack than now"),
             (withoutSpare, _ => $"will have no spare worker: {SpareChecker.ConsequenceMessage}"),

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -84,7 +85,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
     private static Finding SummarizeRemaining(Checker checker, Violation[] violations, string noun)
     {
         var remaining = violations[MaxFindingsPerChecker..];
-        var problem = $"the check {checker.Name} also fails for {Wording.FormatCount(remaining.Length, "more " + noun)}";
+        var problem = $"the check {checker.Name} also fails for {Plural.Of(remaining.Length, "more " + noun)}";
         return ToFinding(checker, new Violation(remaining.Max(item => item.Severity), problem, "fix the ones above, then check again", remaining.Any(item => item.DegradesCluster))) with
         {
             Count = remaining.Length,
@@ -109,7 +110,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
         var snapshot = planning.Snapshot;
         string?[] messages =
         [
-            movingShardCount == 0 ? null : $"{Wording.FormatCount(movingShardCount, "move")} {(movingShardCount == 1 ? "is" : "are")} in progress.",
+            movingShardCount == 0 ? null : $"{Plural.Of(movingShardCount, "move")} {(movingShardCount == 1 ? "is" : "are")} in progress.",
             !hasPlannedMove ? null
             : WaitExplainer.DescribeFreezeOrPause(snapshot, kind) is { } freezeOrPause ? freezeOrPause
             : snapshot.MovingShards.IsEmpty ? "The moves are about to start."

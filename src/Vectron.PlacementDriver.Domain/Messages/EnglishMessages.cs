@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>
-/// The English text of every message. "{0}" is the first argument, and "{0:q}" is that argument in quotes. Texts may be
+/// The English text of every message. <see cref="MessageTable"/> explains the placeholders. Texts may be
 /// reworded, because the state hash does not depend on them.
 /// </summary>
 internal static partial class EnglishMessages

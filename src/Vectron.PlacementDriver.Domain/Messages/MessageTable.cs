@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Messages;
 
@@ -10,7 +11,8 @@ internal sealed class MessageTable
     private readonly Func<string, string> quote;
 
     /// <summary>
-    /// Creates a table of templates. "{0}" is the first argument, and "{0:q}" is that argument in quotes.
+    /// Creates a table of templates. "{0}" is the first argument, "{0:q}" is that argument in quotes, and "{0:shard}"
+    /// is a count with its noun: "1 shard" or "2 shards".
     /// </summary>
     public MessageTable(Func<string, string> quote, ReadOnlySpan<(MessageCode Code, string Template)> templates)
     {
@@ -60,10 +62,14 @@ internal sealed class MessageTable
                 continue;
             }
 
-            var argument = Render(message.Arguments[template[i + 1] - '0']);
-            var isQuoted = template[i + 2] == ':';
-            text.Append(isQuoted ? quote(argument) : argument);
-            i += isQuoted ? 4 : 2;
+            var (argument, end) = (message.Arguments[template[i + 1] - '0'], template.IndexOf('}', i));
+            text.Append(template[(i + 2)..end].TrimStart(':') switch
+            {
+                "" => Render(argument),
+                "q" => quote(Render(argument)),
+                var noun => argument.Number is { } count ? Plural.Of(count, noun) : $"{Render(argument)} {noun}s",
+            });
+            i = end;
         }
 
         return text.ToString();

@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
@@ -24,7 +24,7 @@ public static class BackupOmissions
         {
             if (formatLevel < sinceLevel && sinceLevel <= state.FeatureLevel && countAffected() is > 0 and var count)
             {
-                yield return $"{what} {Wording.FormatCount(count, noun)}";
+                yield return $"{what} {Plural.Of(count, noun)}";
             }
         }
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
@@ -45,7 +46,7 @@ internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConver
         var requiredCount = EnglishMessages.Table.CountArguments(code);
         return arguments.Length >= requiredCount
             ? new CodedMessage(code, arguments)
-            : throw new JsonException($"message '{GetJsonName(code)}' needs {requiredCount} argument(s) but has only {arguments.Length}");
+            : throw new JsonException($"message '{GetJsonName(code)}' needs {Plural.Of(requiredCount, "argument")} but has only {arguments.Length}");
     }
 
     public override void Write(Utf8JsonWriter writer, CodedMessage value, JsonSerializerOptions options) =>

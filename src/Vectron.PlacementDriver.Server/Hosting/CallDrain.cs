@@ -45,7 +45,7 @@ internal sealed partial class CallDrain(
 
     private static partial class Log
     {
-        [LoggerMessage(3010, LogLevel.Information, "Stopping: refusing new calls, waiting for {InFlight} call(s) in flight")]
+        [LoggerMessage(3010, LogLevel.Information, "Stopping: refusing new calls, waiting for the calls in flight ({InFlight})")]
         public static partial void Draining(ILogger logger, int inFlight);
 
         [LoggerMessage(3011, LogLevel.Information, "Stopped")]

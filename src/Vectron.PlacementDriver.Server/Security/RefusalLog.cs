@@ -194,7 +194,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         [LoggerMessage(3414, LogLevel.Warning, "Connections from {Address} keep ending early without an answered call, so new ones are delayed")]
         public static partial void Tarpit(ILogger logger, string address);
 
-        [LoggerMessage(3417, LogLevel.Warning, "Suppressed {Count} more refusal(s) for {Source} in the last minute")]
+        [LoggerMessage(3417, LogLevel.Warning, "Suppressed more refusals ({Count}) for {Source} in the last minute")]
         public static partial void LeftOut(ILogger logger, long count, string source);
     }
 }

@@ -22,9 +22,9 @@ internal static class ReplaySummary
         PrintStates(report);
         SummaryWriter.PrintBreaches(report.Breaches);
         var seconds = report.Duration.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        var result = report.Breaches.IsEmpty ? "no contract breaches" : $"{report.Breaches.Length} contract breach(es)";
+        var result = report.Breaches.IsEmpty ? "no contract breaches" : $"contract breaches: {report.Breaches.Length}";
         Terminal.StandardOutput.MarkupLineInterpolated(
-            $"replayed {report.PlayedCalls} call(s) in {seconds} s, {report.Retries} retried: {result}");
+            $"replayed {Plural.Of(report.PlayedCalls, "call")} in {seconds} s, {report.Retries} retried: {result}");
     }
 
     private static void PrintCalls(ReplayReport report)

@@ -69,7 +69,7 @@ internal sealed class ServeCommand
             // simulate.
             if (await CountWorkersAsync(addresses, cancellationToken) is > 0 and var workerCount)
             {
-                return ReportUsageError($"the driver already has {workerCount} worker(s); serve needs an empty driver");
+                return ReportUsageError($"the driver already has {Plural.Of(workerCount, "worker")}; serve needs an empty driver");
             }
 
             await using var liveWorkers = new LiveWorkers(addresses) { HeartbeatInterval = TimeSpan.FromSeconds(1) };

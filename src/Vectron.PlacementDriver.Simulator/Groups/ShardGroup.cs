@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
@@ -186,7 +187,7 @@ internal sealed partial class ShardGroup(
         Members = Members.Remove(workerId);
         var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
         var problem = wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas
-            ? $"shard {shardId} lost its replica on worker {workerId} and has only {remainingComplete} complete replica(s) left instead of {redundancyFloor.MinCompleteReplicas}"
+            ? $"shard {shardId} lost its replica on worker {workerId} and has only {Plural.Of(remainingComplete, "complete replica")} left instead of {redundancyFloor.MinCompleteReplicas}"
             : remainingComplete < Math.Min(InitialMembers.Count, redundancyFloor.MaxReplicas) && IsIrreplaceableCopy(workerId) ? $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member" : null;
         redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
         OnMembershipChanged(now);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
@@ -50,8 +51,8 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         if (workers?.Workers.Count > 0 || collections?.Collections.Count > 0)
         {
             throw new DriverNotEmptyException(
-                $"the driver already has {workers?.Workers.Count ?? 0} worker(s) and "
-                + $"{collections?.Collections.Count ?? 0} collection(s); a replay needs an empty driver");
+                $"the driver already has {Plural.Of(workers?.Workers.Count ?? 0, "worker")} and "
+                + $"{Plural.Of(collections?.Collections.Count ?? 0, "collection")}; a replay needs an empty driver");
         }
 
         async Task<T?> QueryAsync<T>(string method, Google.Protobuf.IMessage request)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Contract;
 
@@ -52,7 +53,7 @@ internal static class LiveScenario
 
         if (workerCount > 0)
         {
-            throw new DriverNotEmptyException($"the driver already has {workerCount} worker(s); a scenario needs an empty driver");
+            throw new DriverNotEmptyException($"the driver already has {Plural.Of(workerCount, "worker")}; a scenario needs an empty driver");
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Workers;
 
@@ -41,13 +42,13 @@ internal sealed record SimulationReport
         {
             var missed = ImmutableArray.CreateBuilder<string>();
             var expectedShards = (Options.Collections - CollectionsDeleted) * Options.ExpectedShardsPerCollection;
-            Expect(Counters.RegisteredWorkers >= Options.Workers, $"only {Counters.RegisteredWorkers} worker(s) registered");
-            Expect(Counters.CreatedCollections == Options.Collections, $"only {Counters.CreatedCollections} collection(s) created");
-            Expect(Shards == expectedShards, $"found {Shards} shard(s), expected {expectedShards}");
+            Expect(Counters.RegisteredWorkers >= Options.Workers, $"only {Plural.Of(Counters.RegisteredWorkers, "worker")} registered");
+            Expect(Counters.CreatedCollections == Options.Collections, $"only {Plural.Of(Counters.CreatedCollections, "collection")} created");
+            Expect(Shards == expectedShards, $"found {Plural.Of(Shards, "shard")}, expected {expectedShards}");
             Expect(ShardsWithLeader == Shards, $"shards with a leader: only {ShardsWithLeader} of {Shards}");
             Expect(Counters.Lookups > 0 || Options.LookupsPerSecond == 0, "no lookup was answered");
-            Expect(Counters.WrongLookups == 0, $"{Counters.WrongLookups} lookup(s) returned a wrong route");
-            Expect(Breaches.IsEmpty, $"the driver violated its contract {Breaches.Length} time(s)");
+            Expect(Counters.WrongLookups == 0, $"{Plural.Of(Counters.WrongLookups, "lookup")} returned a wrong route");
+            Expect(Breaches.IsEmpty, $"the driver violated its contract {Plural.Of(Breaches.Length, "time")}");
             return missed.ToImmutable();
 
             void Expect(bool condition, string message)

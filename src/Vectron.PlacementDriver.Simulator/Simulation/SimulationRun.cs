@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Routes;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -143,7 +144,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         if (response.Workers.Count(worker => worker.Healthy) is > 0 and var liveWorkerCount)
         {
             throw new DriverNotEmptyException(
-                $"the driver has {liveWorkerCount} live worker(s) of its own: simulated workers cannot form shard groups with them");
+                $"the driver has {Plural.Of(liveWorkerCount, "live worker")} of its own: simulated workers cannot form shard groups with them");
         }
     }
 

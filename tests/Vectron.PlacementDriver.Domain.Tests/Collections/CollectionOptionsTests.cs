@@ -43,7 +43,7 @@ public sealed class CollectionOptionsTests
     public void Create_WithFewerSuitableWorkersThanReplicas_SucceedsOnlyIfForcedAndSomeWorkerIsSuitable()
     {
         Create(NoOptions with { Placement = InZones("west") }).Message.ToString().Should()
-            .Be("collection 'docs' needs 3 replica(s) of each shard, but its rules allow only 2 of the 6 eligible worker(s)");
+            .Be("collection 'docs' needs 3 replicas of each shard, but its rules allow only 2 of the 6 eligible workers");
 
         // The zone is misspelled on purpose, so no worker is suitable. Even a forced request needs at least one.
         Create(NoOptions with { Placement = InZones("wset"), Forced = true }).Reason.Should().Be(RejectionReason.FailedPrecondition);

@@ -91,12 +91,12 @@ public sealed class CreateCollectionTests
         cluster.CreateCollection("b");
 
         cluster.CreateCollection("c").ShouldBeRejected(
-            RejectionReason.LimitReached, "the cluster has 2 collection(s), and the limit is 2");
+            RejectionReason.LimitReached, "the cluster has 2 collections, and the limit is 2");
 
         cluster.Apply(UpdateSettings.ForAll(cluster.Current.Settings with { MaxCollections = 3 }));
         cluster.CreateCollection("c").ShouldBeRejected(
             RejectionReason.LimitReached,
-            "the cluster has 8 shard(s) and a collection needs 4, but the limit is 10");
+            "the cluster has 8 shards and a collection needs 4, but the limit is 10");
     }
 
     [Fact]

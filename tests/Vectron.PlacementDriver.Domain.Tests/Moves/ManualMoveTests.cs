@@ -34,7 +34,7 @@ public sealed class ManualMoveTests
         var fixture = new SingleShardFixture(trustsReplicas: true);
         fixture.Cluster.MarkUnhealthy(1);
 
-        fixture.Cluster.Apply(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 3 replica(s) (2 live)");
+        fixture.Cluster.Apply(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 3 replicas (2 live)");
     }
 
     [Theory]

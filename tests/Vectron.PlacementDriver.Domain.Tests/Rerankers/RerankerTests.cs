@@ -26,7 +26,7 @@ public sealed class RerankerTests
         cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { MaxWorkers = 1 }));
         Register("a:1");
 
-        Register("b:1").Message.Should().Be("the cluster has 1 reranker(s), and the limit is 1");
+        Register("b:1").Message.Should().Be("the cluster has 1 reranker, and the limit is 1");
         Register("a:1").IsAccepted.Should().BeTrue();
     }
 

@@ -186,7 +186,7 @@ public sealed class WorkerLifecycleTests
         var outcome = cluster.Apply(new RemoveWorker(1));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
-        outcome.Message.Should().StartWith($"worker '1' still holds {cluster.Worker(1).Shards.Count} replica(s)").And.EndWith("drain it first");
+        outcome.Message.Should().StartWith($"worker '1' still holds {cluster.Worker(1).Shards.Count} replicas").And.EndWith("drain it first");
     }
 
     [Fact]
@@ -275,9 +275,9 @@ public sealed class WorkerLifecycleTests
         cluster.Current.History.Entries.Where(entry => entry.WorkerId == 2).Select(entry => entry.Text.ToString()).Should().Equal(
             "worker 2 registered: gRPC worker-2:9190, raft worker-2:9191",
             "worker 2 is unhealthy: silent for 30 s",
-            "worker 2 is down: silent for 630 s; its 0 replica(s) will be replaced, except where the replacement might end up empty",
+            "worker 2 is down: silent for 630 s; its 0 replicas will be replaced, except where the replacement might end up empty",
             "worker 2 is back after 630 s and is no longer down",
-            "worker 2 is draining: its 0 replica(s) will be moved away");
+            "worker 2 is draining: its 0 replicas will be moved away");
     }
 
     [Fact]

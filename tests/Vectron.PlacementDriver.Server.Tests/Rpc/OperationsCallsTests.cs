@@ -173,7 +173,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         fullHistory.More.Should().BeFalse();
         newestWorkerHistory.Entries.Should().ContainSingle().Which.Subject.Should().Be("worker");
         newestWorkerHistory.More.Should().BeTrue();
-        collectionHistory.Entries.Should().ContainSingle().Which.Text.Should().StartWith("collection 'docs' was created with 16 shard(s), ids 1 to 16");
+        collectionHistory.Entries.Should().ContainSingle().Which.Text.Should().StartWith("collection 'docs' was created with 16 shards, ids 1 to 16");
         laterHistory.Entries.Should().BeEmpty();
         (await GetFailureStatusAsync(CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Subject = "x" }))).Detail
             .Should().Be("subject 'x' must be one of worker, collection, move, scheduling, cluster");

@@ -51,7 +51,7 @@ public sealed class RefusalLogTests : IDisposable
         time.Advance(TimeSpan.FromMinutes(1));
 
         log.Lines.Skip(loggedCount).Should().ContainSingle().Which.Message.Should().Be(
-            $"Suppressed {30 - loggedCount} more refusal(s) for 192.0.2.1 in the last minute");
+            $"Suppressed more refusals ({30 - loggedCount}) for 192.0.2.1 in the last minute");
     }
 
     [Fact]

@@ -125,7 +125,7 @@ public sealed class RealisticShardGroupsTests
 
         var change = groups.TryRemoveMember(1, Leader, Followers[0]);
 
-        change.Problem.Should().Contain("has only 2 complete replica(s) left instead of 3");
+        change.Problem.Should().Contain("has only 2 complete replicas left instead of 3");
     }
 
     [Fact]

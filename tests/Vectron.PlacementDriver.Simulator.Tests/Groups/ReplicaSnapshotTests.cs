@@ -95,7 +95,7 @@ public sealed class ReplicaSnapshotTests
         AddMember(4);
 
         groups.TryRemoveMember(1, Leader, new ulong[] { 1, 2, 3 }.First(id => id != Leader)).Problem
-            .Should().EndWith("and has only 2 complete replica(s) left instead of 3");
+            .Should().EndWith("and has only 2 complete replicas left instead of 3");
     }
 
     [Fact]

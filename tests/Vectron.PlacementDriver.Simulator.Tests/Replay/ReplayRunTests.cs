@@ -57,7 +57,7 @@ public sealed class ReplayRunTests
 
         var run = () => RunAsync(calls, node.Address);
 
-        await run.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*1 worker(s)*");
+        await run.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*1 worker*");
     }
 
     private static Task<ReplayReport> RunAsync(ImmutableArray<TraceCall> calls, params string[] addresses) =>

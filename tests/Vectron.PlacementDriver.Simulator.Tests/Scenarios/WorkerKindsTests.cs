@@ -125,7 +125,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         var report = VirtualScenario.Play(ReadScenario("cluster-doubled").WithWorkerKind(WorkerKind.Today), featureLevel: FeatureLevels.First);
 
         report.IsPermanentFailure.Should().BeTrue("the first release does not guard against empty copies:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-        report.InvalidInstructions.Should().Contain(text => text.Contains("complete replica(s) left instead of 3", StringComparison.Ordinal));
+        report.InvalidInstructions.Should().Contain(text => text.Contains("complete replicas left instead of 3", StringComparison.Ordinal));
     }
 
     private static Scenario ReadScenario(string name) => ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), name + ".json"));

@@ -153,7 +153,7 @@ public sealed class SimulationRunTests
         var act = () => LiveScenario.PlayAsync(
             new Scenario { Workers = 3 }, [server.Grpc.Authority], TimeProvider.System, _ => { }, CancellationToken.None);
 
-        await act.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*already has 1 worker(s)*");
+        await act.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*already has 1 worker*");
     }
 
     private static async Task<RunningServer> StartServerWithWorkerAsync()

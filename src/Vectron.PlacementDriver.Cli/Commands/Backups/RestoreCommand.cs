@@ -35,7 +35,7 @@ internal static class RestoreCommand
 
         Confirmation.Require(
             session,
-            $"Cluster {target.ClusterNumber} will get the {backup.Workers} worker(s), {backup.Collections} collection(s) and {backup.Shards} shard(s) of {backup.File}, taken at {Display.FormatTime(backup.ClockUnixMs)}, and will be frozen.");
+            $"Cluster {target.ClusterNumber} will get the {Plural.Of(backup.Workers, "worker")}, {Plural.Of(backup.Collections, "collection")} and {Plural.Of(backup.Shards, "shard")} of {backup.File}, taken at {Display.FormatTime(backup.ClockUnixMs)}, and will be frozen.");
         var restored = await SendAsync(session, backup, file, cancellationToken);
         return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, RestoreReport.RestoredState.Of(restored));
     }

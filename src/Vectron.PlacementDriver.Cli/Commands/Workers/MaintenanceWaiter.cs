@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
@@ -74,10 +75,10 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     private static string? FindObstacle(CanStopResponse stopImpact) =>
-        stopImpact.ShardsLosingQuorum > 0 ? $"{stopImpact.ShardsLosingQuorum} shard(s) would lose their majority, such as shard {stopImpact.LosingQuorum[0]}"
+        stopImpact.ShardsLosingQuorum > 0 ? $"{Plural.Of(stopImpact.ShardsLosingQuorum, "shard")} would have no majority, such as shard {stopImpact.LosingQuorum[0]}"
         : stopImpact.ShardsLosingQuorumWithMaintenance > 0
-            ? $"{stopImpact.ShardsLosingQuorumWithMaintenance} shard(s) would lose their majority, because another of their workers is in maintenance too"
-        : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {stopImpact.ShardsRouted} shard(s) with no other complete, serving replica"
+            ? $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, because another worker is in maintenance too"
+        : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} with no other complete, serving replica"
         : !stopImpact.CanStop ? $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}"
         : null;
 }

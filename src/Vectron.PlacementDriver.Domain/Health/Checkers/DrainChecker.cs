@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -6,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -19,7 +19,7 @@ internal sealed class DrainChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && worker.Shards.Count - worker.RetiringShards.Count is > 0 and var replicaCount
         ? new Violation(
             Severity.Warning,
-            $"{DescribeWorker(worker)} is draining and still holds {Wording.FormatCount(replicaCount, "replica")}",
+            $"{DescribeWorker(worker)} is draining and still holds {Plural.Of(replicaCount, "replica")}",
             InvariantText.Of($"keep it running until it is empty; to stop the drain, run 'vectron-pd worker undrain {worker.Id}'"))
         : null;
 

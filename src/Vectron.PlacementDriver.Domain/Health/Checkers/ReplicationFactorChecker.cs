@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -15,7 +15,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Error,
-                $"shards should have {Wording.FormatCount(maxReplicationFactor, "replica")}, but the cluster has {Wording.FormatCount(context.HealthyStorageWorkerCount, "healthy worker")} that can hold replicas",
+                $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, but the cluster has {Plural.Of(context.HealthyStorageWorkerCount, "healthy worker")} that can hold replicas",
                 "start more workers, or lower replication_factor for new collections");
         }
     }

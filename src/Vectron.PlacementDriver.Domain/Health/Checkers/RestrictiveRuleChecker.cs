@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -19,8 +19,8 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
     /// <summary>Returns a description of the problem if the rules allow too few workers; otherwise null.</summary>
     public static string? Describe(HealthContext context, CollectionPlacement rules, int replicationFactor) =>
         context.GetMatchingWorkers(rules).Known.Count is var count && count < replicationFactor
-            ? (count == 0 ? "no worker satisfies" : $"only {Wording.FormatCount(count, "worker")} {(count == 1 ? "satisfies" : "satisfy")}")
-                + $" the rules, but each shard needs {Wording.FormatCount(replicationFactor, "replica")}"
+            ? (count == 0 ? "no worker satisfies" : $"only {Plural.Of(count, "worker")} {(count == 1 ? "satisfies" : "satisfy")}")
+                + $" the rules, but each shard needs {Plural.Of(replicationFactor, "replica")}"
             : null;
 
     public override IEnumerable<Violation> Check(HealthContext context)

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -13,7 +13,7 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Retired
         ? new Violation(
             Severity.Warning,
-            $"{DescribeWorker(worker)} is retired, with {Wording.FormatCount(worker.Shards.Count, "replica")} still to replace",
+            $"{DescribeWorker(worker)} is retired, with {Plural.Of(worker.Shards.Count, "replica")} still to replace",
             AdviseToKeepDisk(context, worker) ?? "run 'vectron-pd moves' to follow the repair; if no other worker is eligible, stop this worker, empty its data directory and start it: it gets a new id and can take the replicas")
         : null;
 }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -30,7 +31,7 @@ internal sealed class ScrubDueChecker : ShardChecker
             $"no scrub has checked {Wording.FormatShards(shardIds)} since the restore or import, so gateways may be using incomplete copies",
             (snapshot.Freeze is null ? "" : "after the freeze has ended, ")
                 + $"run 'vectron-pd scrub' for collection {QuotedText.Of(names.Min!)}"
-                + (names.Count == 1 ? "" : $" and {Wording.FormatCount(names.Count - 1, "other")}")
+                + (names.Count == 1 ? "" : $" and {Plural.Of(names.Count - 1, "other")}")
                 + DescribeLevelLimit(snapshot));
     }
 }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -24,7 +25,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             ? new Violation(Severity.Warning, problemPrefix + "no replicas", "start it, or remove it if it is no longer needed")
             : new Violation(
                 Severity.Error,
-                problemPrefix + Wording.FormatCount(worker.Shards.Count, "replica"),
+                problemPrefix + Plural.Of(worker.Shards.Count, "replica"),
                 InvariantText.Of($"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.Id}' so that its replicas are replaced"));
     }
 }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -24,7 +25,7 @@ internal sealed class SlowWorkerChecker : WorkerChecker
         var longestWaitMs = snapshot.ClockUnixMs - shards.Min(shard => shard.Move!.PhaseSinceUnixMs);
         return new Violation(
             Severity.Warning,
-            $"{DescribeWorker(worker)} holds up {Wording.FormatCount(shards.Length, "move")}: after {Wording.FormatDuration(longestWaitMs)} "
+            $"{DescribeWorker(worker)} holds up {Plural.Of(shards.Length, "move")}: after {Wording.FormatDuration(longestWaitMs)} "
                 + $"it has not caught up with {Wording.FormatShards([.. shards.Select(shard => shard.Id)])}",
             "'vectron-pd moves' shows its progress; unless the shards are large, check its log, disk and network");
     }

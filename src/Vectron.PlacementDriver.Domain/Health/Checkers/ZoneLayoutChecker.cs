@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -44,7 +45,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
                 yield return new Violation(
                     Severity.Warning,
                     $"zone {QuotedText.Of(name)} has only {Wording.FormatWorkers(workerIds)}, but zone {QuotedText.Of(largestZone.Name)} has "
-                        + $"{Wording.FormatCount(largestZone.WorkerIds.Length, "worker")}, so the small zone may get far more replicas per worker",
+                        + $"{Plural.Of(largestZone.WorkerIds.Length, "worker")}, so the small zone may get far more replicas per worker",
                     $"check the spelling of the zone{(hasRegions ? " and its region" : "")}, or add workers to it");
             }
         }

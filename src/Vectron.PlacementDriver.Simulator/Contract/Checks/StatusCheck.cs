@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
@@ -21,7 +22,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
         var expected = GetExpectedStatuses(exchange, cluster);
         if (expected.Length > 0 && !expected.Contains(exchange.Status))
         {
-            yield return $"{exchange.Status} ({exchange.ErrorDetail}) after {exchange.Attempts} attempt(s), "
+            yield return $"{exchange.Status} ({exchange.ErrorDetail}) after {Plural.Of(exchange.Attempts, "attempt")}, "
                 + $"expected {string.Join(" or ", expected)}";
         }
         else if (exchange.Status != StatusCode.OK && exchange.ErrorDetail.Length == 0)

@@ -1,0 +1,13 @@
+using System.Globalization;
+using System.Numerics;
+
+namespace Vectron.PlacementDriver.Shared;
+
+/// <summary>Formats counts for messages.</summary>
+internal static class Plural
+{
+    /// <summary>Formats a count and a regular noun, such as "1 move" or "3 moves".</summary>
+    public static string Of<T>(T count, string noun)
+        where T : IBinaryInteger<T> =>
+        string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count == T.One ? "" : "s")}");
+}
