@@ -73,12 +73,4 @@ public interface IReplicationHost
     /// </summary>
     /// <param name="observer">Called synchronously while an entry is applied: must be quick and must not throw.</param>
     void Observe(Action<PlacementSnapshot, StateChanges?> observer);
-
-    /// <summary>
-    /// Calls the observer with every command that this node receives as the leader, before the command is committed.
-    /// That includes forwarded commands and heartbeats that need no commit. The observer might see a command twice.
-    /// It might also see a command that is never committed.
-    /// </summary>
-    /// <param name="observer">Called from several threads: must be quick and must not throw.</param>
-    void ObserveProposals(Action<Command> observer);
 }

@@ -68,7 +68,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         clock = new ClusterClock(time, () => placement.Current.ClockUnixMs);
         heartbeats = new SteadyHeartbeatHandler(node, () => placement.Current, clock, BufferedHeartbeats, time);
-        var committer = new BatchCommitter(node, clock, GetFeatureLevel, heartbeats);
+        var committer = new BatchCommitter(node, clock, () => placement.Current, BufferedHeartbeats);
         var readIndexHandler = new ReadIndexHandler(node);
         var router = new ProposalRouter(node, committer, new ProposalForwarder(node, leaderMonitor, GetFeatureLevel), () => statusReporter.UnavailableReason);
         queue = new ProposalQueue(options.MaxQueue, time);
@@ -77,7 +77,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         gauges = new ReplicationGauges(node, queue, options.DataDirectory);
 
-        var proposalHandler = new ForwardedProposalHandler(committer);
+        var proposalHandler = new ForwardedProposalHandler(committer, heartbeats);
         node.PeerHandlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
         node.PeerHandlers.Describe = survey.Describe;
         node.PeerHandlers.CompareState = quarantine.HandleCompareStateAsync;
@@ -190,9 +190,6 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     /// <inheritdoc/>
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer) => placement.Observe(observer);
-
-    /// <inheritdoc/>
-    public void ObserveProposals(Action<Command> observer) => heartbeats.Observer += observer;
 
     /// <summary>Transfers leadership from this node to another and waits until that node is the leader.</summary>
     /// <returns>False when this node is not the leader, or no other node has every entry.</returns>

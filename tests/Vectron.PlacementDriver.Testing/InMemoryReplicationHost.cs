@@ -4,7 +4,6 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 
@@ -22,7 +21,6 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     private RaftNodeStatus status;
     private ReplicationException? failure;
     private readonly List<Action<PlacementSnapshot, StateChanges?>> observers = [];
-    private Action<Command>? proposalObserver;
     private volatile PlacementSnapshot current;
     private TaskCompletionSource? resumeSignal;
     private int pendingReadCount;
@@ -143,8 +141,6 @@ public sealed class InMemoryReplicationHost : IReplicationHost
         }
     }
 
-    public void ObserveProposals(Action<Command> observer) => proposalObserver += observer;
-
     /// <summary>Applies a command immediately, regardless of the node's role.</summary>
     public CommandOutcome Apply(Command command) => Apply(command, key: null).Outcome;
 
@@ -165,19 +161,14 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     {
         lock (sync)
         {
-            proposalObserver?.Invoke(command);
             if (BufferedHeartbeats.Evaluate(current, command, key, clock.NowUnixMs) is { } worker)
             {
-                BufferedHeartbeats.Record(worker);
+                BufferedHeartbeats.Record((RecordHeartbeat)command, worker);
                 return new CommittedCommand(SteadyHeartbeat.GetOutcome(current, worker), current);
             }
 
-            if (BufferedHeartbeats.BuildPrerequisiteCommand(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } pendingHeartbeats)
-            {
-                ApplyEntry(pendingHeartbeats, key: null);
-            }
-
-            return ApplyEntry(command is MarkWorkersSuspect report ? BufferedHeartbeats.RemoveHeardWorkers(report) : command, key);
+            var proposals = BufferedHeartbeats.PrepareForLog(current, [new Proposal(Guid.Empty, command, key)], clock.NowUnixMs);
+            return proposals.Select(proposal => ApplyEntry(proposal.Command, proposal.Key)).ToArray()[^1];
         }
     }
 

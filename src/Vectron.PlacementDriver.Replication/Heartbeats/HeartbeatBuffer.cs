@@ -38,6 +38,12 @@ public sealed class HeartbeatBuffer
     private readonly ConcurrentDictionary<ulong, long> lastLoadWriteUnixMs = new();
 
     /// <summary>
+    /// Raised for every heartbeat that this node receives as the leader, steady or not. It may be raised twice, or for a
+    /// heartbeat that is never committed. Handlers run on several threads: they must be quick and must not throw.
+    /// </summary>
+    public event Action<RecordHeartbeat>? Received;
+
+    /// <summary>
     /// How far a worker's stored heartbeat time may lag behind its latest heartbeat: a third of the unhealthy timeout,
     /// but at most 10 s.
     /// </summary>
@@ -60,10 +66,12 @@ public sealed class HeartbeatBuffer
             : null;
 
     /// <summary>Records a worker's heartbeat. Call this before answering the worker.</summary>
+    /// <param name="heartbeat">The steady heartbeat.</param>
     /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
     /// <returns>The time of the worker's previous heartbeat, or null if this leader has received none.</returns>
-    public long? Record(Worker worker)
+    public long? Record(RecordHeartbeat heartbeat, Worker worker)
     {
+        Received?.Invoke(heartbeat);
         var previous = buffered.GetValueOrDefault(worker.Id);
         buffered[worker.Id] = worker;
         return previous?.LastHeartbeatUnixMs;
@@ -84,12 +92,38 @@ public sealed class HeartbeatBuffer
             : silent;
 
     /// <summary>
-    /// Removes from a report of suspects the workers that have sent a later heartbeat. The state machine cannot do that,
-    /// because it does not see buffered heartbeats.
+    /// Adds what only this buffer knows to proposals that are about to be appended. A report of suspects loses the workers
+    /// that have sent a later heartbeat. If a worker registers again, a proposal with its buffered heartbeat is put first,
+    /// because the state machine needs the progress that the worker last reported for its replicas.
     /// </summary>
-    public MarkWorkersSuspect RemoveHeardWorkers(MarkWorkersSuspect report) => report.Workers.IsDefault
-        ? report
-        : new(report.Workers.RemoveAll(silent => WithLatestHeartbeat(silent) != silent));
+    public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
+    {
+        SortedDictionary<ulong, (Worker Stored, Worker Buffered)>? needed = null;
+        for (var i = 0; i < proposals.Length; i++)
+        {
+            switch (proposals[i].Command)
+            {
+                case RecordHeartbeat heartbeat:
+                    Received?.Invoke(heartbeat);
+                    break;
+                case MarkWorkersSuspect { Workers.IsDefault: false } report:
+                    var stillSilent = report.Workers.RemoveAll(silent => WithLatestHeartbeat(silent) != silent);
+                    proposals = proposals.SetItem(i, proposals[i] with { Command = new MarkWorkersSuspect(stillSilent) });
+                    break;
+                case RegisterWorker registration
+                    when state.WorkerIdsByRaftAddress.TryGetValue(registration.RaftAddress, out var id)
+                    && buffered.TryGetValue(id, out var worker)
+                    && state.FindWorker(id) is { } stored
+                    && stored.WithHeartbeatDataOf(worker) != stored:
+                    (needed ??= [])[id] = (stored, worker);
+                    break;
+            }
+        }
+
+        return needed is null
+            ? proposals
+            : proposals.Insert(0, new Proposal(Guid.CreateVersion7(), BuildCommand(needed.Values, unixMs, long.MaxValue, _ => true)));
+    }
 
     /// <summary>
     /// Builds a command for the heartbeats that are due to be written, starting with the workers whose stored
@@ -119,29 +153,6 @@ public sealed class HeartbeatBuffer
             unixMs,
             MaxBytesPerCommand,
             pair => unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
-    }
-
-    /// <summary>
-    /// Builds a command for the heartbeats that must be written before the given proposals. If a proposal registers a
-    /// worker again, the state machine first needs the progress that the worker last reported for its replicas.
-    /// </summary>
-    /// <returns>Null when there is nothing to write.</returns>
-    public RecordSteadyBeats? BuildPrerequisiteCommand(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
-    {
-        SortedDictionary<ulong, (Worker Stored, Worker Buffered)>? needed = null;
-        foreach (var proposal in proposals)
-        {
-            if (proposal.Command is RegisterWorker registration
-                && state.WorkerIdsByRaftAddress.TryGetValue(registration.RaftAddress, out var id)
-                && buffered.TryGetValue(id, out var worker)
-                && state.FindWorker(id) is { } stored
-                && stored.WithHeartbeatDataOf(worker) != stored)
-            {
-                (needed ??= [])[id] = (stored, worker);
-            }
-        }
-
-        return needed is null ? null : BuildCommand(needed.Values, unixMs, long.MaxValue, _ => true);
     }
 
     private static bool HasUnwrittenHeartbeat(Worker stored, Worker buffered) =>

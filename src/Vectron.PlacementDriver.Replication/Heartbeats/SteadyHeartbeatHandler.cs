@@ -2,16 +2,11 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
 
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
-
-/// <summary>Appends proposals as one entry in this leader's term; see <see cref="BatchCommitter"/>.</summary>
-internal delegate Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AppendProposals(
-    ImmutableArray<Proposal> proposals, CancellationToken cancellationToken);
 
 /// <summary>
 /// Handles worker heartbeats on the leader. A steady heartbeat changes nothing important, so it is answered like a
@@ -49,9 +44,6 @@ internal sealed class SteadyHeartbeatHandler
             GetConfirmedStateAsync, callerCount => callerCount < BusyCallerCount ? BatchingPause : TimeSpan.Zero, time, callerThreshold: BusyCallerCount);
     }
 
-    /// <summary>Called with every command that this node receives as the leader.</summary>
-    public Action<Command>? Observer { get; set; }
-
     /// <summary>
     /// Answers a command that was sent directly to this node, if it is a steady heartbeat and this node is the leader.
     /// </summary>
@@ -60,7 +52,7 @@ internal sealed class SteadyHeartbeatHandler
     /// <returns>Null when the command has to go through the log, or to another leader.</returns>
     public async ValueTask<CommittedCommand?> TryAnswerAsync(Command command, IdempotencyKey? key)
     {
-        if (command is not RecordHeartbeat || !node.IsLeader)
+        if (command is not RecordHeartbeat heartbeat || !node.IsLeader)
         {
             return null;
         }
@@ -78,81 +70,56 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         var evaluated = ReferenceEquals(confirmedState, current) ? worker : buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
-        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term || !TryRecord(evaluated, confirmedState))
+        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term || !TryRecord(heartbeat, evaluated, confirmedState))
         {
             return null;
         }
 
-        Observer?.Invoke(command);
         ReplicationMetrics.SteadyHeartbeats.Add(1);
         return new CommittedCommand(SteadyHeartbeat.GetOutcome(confirmedState, evaluated), confirmedState);
     }
 
-    /// <summary>Answers the steady heartbeats in a follower's batch and appends the other proposals.</summary>
-    public async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> HandleBatchAsync(
-        ImmutableArray<Proposal> proposals, AppendProposals append, CancellationToken cancellationToken)
+    /// <summary>Answers the steady heartbeats in a follower's batch.</summary>
+    /// <returns>
+    /// The outcomes, with null for each proposal that has to go through the log, and the log index that they are based
+    /// on. Null if this node could not confirm its leadership.
+    /// </returns>
+    public async ValueTask<(CommandOutcome?[] Outcomes, long Index)?> AnswerBatchAsync(
+        ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
-        var current = getState();
-        var steadyWorkers = node.IsLeader ? EvaluateAll(current, proposals) : null;
-        if (steadyWorkers is not null)
+        var (current, outcomes) = (getState(), new CommandOutcome?[proposals.Length]);
+        if (!node.IsLeader || EvaluateAll(current, proposals) is not { } steadyWorkers)
         {
-            // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
-            // other proposal gets its own check immediately.
-            var isAllSteady = !steadyWorkers.AsSpan().Contains(null);
-            if (await (isAllSteady ? leadershipChecks.JoinAsync(cancellationToken) : GetConfirmedStateAsync()) is not { } confirmedState)
-            {
-                return (SendResult.NotAppended, null);
-            }
-
-            steadyWorkers = ReferenceEquals(confirmedState, current) ? steadyWorkers : EvaluateAll(confirmedState, proposals);
-            if (steadyWorkers is not null)
-            {
-                return await AnswerBatchAsync(proposals, steadyWorkers, confirmedState, append, cancellationToken);
-            }
+            return (outcomes, current.AppliedIndex);
         }
 
-        return await AppendAsync(proposals, append, cancellationToken);
-    }
-
-    /// <summary>
-    /// Appends proposals. If a proposal re-registers a known worker, that worker's latest buffered heartbeat is
-    /// appended first. A report of suspects loses the workers that this leader has heard from since.
-    /// </summary>
-    public async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AppendAsync(
-        ImmutableArray<Proposal> proposals, AppendProposals append, CancellationToken cancellationToken)
-    {
-        if (Observer is { } observer && node.IsLeader)
+        // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
+        // other proposal gets its own check immediately.
+        var isAllSteady = !steadyWorkers.AsSpan().Contains(null);
+        if (await (isAllSteady ? leadershipChecks.JoinAsync(cancellationToken) : GetConfirmedStateAsync()) is not { } confirmedState)
         {
-            foreach (var proposal in proposals)
+            return null;
+        }
+
+        steadyWorkers = ReferenceEquals(confirmedState, current) ? steadyWorkers : EvaluateAll(confirmedState, proposals) ?? [];
+        for (var i = 0; i < steadyWorkers.Length; i++)
+        {
+            if (steadyWorkers[i] is { } worker && TryRecord((RecordHeartbeat)proposals[i].Command, worker, confirmedState))
             {
-                observer(proposal.Command);
+                outcomes[i] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
             }
         }
 
-        for (var i = 0; i < proposals.Length; i++)
-        {
-            if (proposals[i].Command is MarkWorkersSuspect report)
-            {
-                proposals = proposals.SetItem(i, proposals[i] with { Command = buffer.RemoveHeardWorkers(report) });
-            }
-        }
-
-        if (buffer.BuildPrerequisiteCommand(getState(), proposals, clock.NowUnixMs) is not { } pendingHeartbeats)
-        {
-            return await append(proposals, cancellationToken);
-        }
-
-        var (result, applied) = await append(
-            proposals.Insert(0, new Proposal(Guid.CreateVersion7(), pendingHeartbeats)), cancellationToken);
-        return (result, applied is null ? null : applied with { Outcomes = applied.Outcomes.RemoveAt(0) });
+        ReplicationMetrics.SteadyHeartbeats.Add(outcomes.Count(outcome => outcome is not null));
+        return (outcomes, confirmedState.AppliedIndex);
     }
 
     // Records a steady heartbeat. Returns false if the worker was silent for too long before this heartbeat. In that
     // case, an entry that marks the worker as unhealthy may already be pending. The heartbeat must then go through the
     // log, which puts the heartbeat and that entry in a definite order.
-    private bool TryRecord(Worker worker, PlacementSnapshot confirmedState)
+    private bool TryRecord(RecordHeartbeat heartbeat, Worker worker, PlacementSnapshot confirmedState)
     {
-        var previousUnixMs = Math.Max(buffer.Record(worker) ?? 0, confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
+        var previousUnixMs = Math.Max(buffer.Record(heartbeat, worker) ?? 0, confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
         return clock.NowUnixMs - previousUnixMs < confirmedState.Settings.UnhealthyAfterMs;
     }
 
@@ -182,46 +149,5 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         return steadyWorkers;
-    }
-
-    private async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AnswerBatchAsync(
-        ImmutableArray<Proposal> proposals, Worker?[] steadyWorkers, PlacementSnapshot confirmedState, AppendProposals append,
-        CancellationToken cancellationToken)
-    {
-        var index = confirmedState.AppliedIndex;
-        var outcomes = new CommandOutcome[proposals.Length];
-        var remaining = ImmutableArray.CreateBuilder<Proposal>();
-        for (var i = 0; i < steadyWorkers.Length; i++)
-        {
-            if (steadyWorkers[i] is { } worker && TryRecord(worker, confirmedState))
-            {
-                Observer?.Invoke(proposals[i].Command);
-                outcomes[i] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
-            }
-            else
-            {
-                remaining.Add(proposals[i]);
-            }
-        }
-
-        ReplicationMetrics.SteadyHeartbeats.Add(proposals.Length - remaining.Count);
-        if (remaining.Count > 0)
-        {
-            var (result, applied) = await AppendAsync(remaining.ToImmutable(), append, cancellationToken);
-            if (applied is null)
-            {
-                return (result, null);
-            }
-
-            var next = 0;
-            for (var i = 0; i < outcomes.Length; i++)
-            {
-                outcomes[i] ??= applied.Outcomes[next++];
-            }
-
-            index = applied.Index;
-        }
-
-        return (SendResult.Applied, new PendingBatch.AppliedBatch(index, ImmutableArray.Create(outcomes)));
     }
 }

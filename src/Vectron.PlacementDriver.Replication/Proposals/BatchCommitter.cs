@@ -8,25 +8,14 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>Commits a batch of proposals on the leader as one log entry that carries the leader's time.</summary>
-internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<int> getFeatureLevel, SteadyHeartbeatHandler? heartbeats = null)
+internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<PlacementSnapshot> getState, HeartbeatBuffer heartbeats)
 {
     /// <summary>The cluster's feature level, according to the log entries that this node has applied.</summary>
-    public int FeatureLevel => getFeatureLevel();
+    public int FeatureLevel => getState().FeatureLevel;
 
     /// <summary>Proposes a batch in the term in which this node became leader, never in a newer term.</summary>
     /// <returns>The result of the attempt and, if the batch was applied, its outcomes and log index.</returns>
-    public Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> CommitAsync(
-        ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
-        ? AppendAsync(proposals, cancellationToken)
-        : heartbeats.AppendAsync(proposals, AppendAsync, cancellationToken);
-
-    /// <summary>Proposes a follower's batch. Heartbeats that change nothing are answered without a log entry.</summary>
-    public Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> CommitForPeerAsync(
-        ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
-        ? AppendAsync(proposals, cancellationToken)
-        : heartbeats.HandleBatchAsync(proposals, AppendAsync, cancellationToken);
-
-    private async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AppendAsync(
+    public async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> CommitAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
         // Use the term in which this node became leader. The log's term may already be the next leader's term.
@@ -36,15 +25,16 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<i
             return (SendResult.NotAppended, null);
         }
 
-        var entry = Encode(new CommandBatch(clock.NowUnixMs, proposals));
+        var prepared = heartbeats.PrepareForLog(getState(), proposals, clock.NowUnixMs);
+        var entry = Encode(new CommandBatch(clock.NowUnixMs, prepared));
         using var span = ReplicationTracing.Source.StartActivity("commit entry");
-        span?.SetTag("vectron.term", term).SetTag("vectron.proposals", proposals.Length).SetTag("vectron.entry.bytes", entry.Length);
-        var pending = new PendingBatch(term, proposals[0].Id) { TraceSpan = span };
+        span?.SetTag("vectron.term", term).SetTag("vectron.proposals", prepared.Length).SetTag("vectron.entry.bytes", entry.Length);
+        var pending = new PendingBatch(term, prepared[0].Id) { TraceSpan = span };
         var outcome = await node.ReplicateAsync(entry, term, pending, cancellationToken);
         if (pending.Applied is { } applied)
         {
             span?.SetTag("vectron.index", applied.Index);
-            return (SendResult.Applied, applied);
+            return (SendResult.Applied, applied with { Outcomes = applied.Outcomes[^proposals.Length..] });
         }
 
         return (outcome == ReplicationOutcome.NotLeader ? SendResult.NotAppended : SendResult.Unknown, null);

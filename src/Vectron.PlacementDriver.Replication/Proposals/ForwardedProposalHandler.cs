@@ -5,6 +5,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Heartbeats;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
@@ -12,32 +13,35 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// Handles a follower's batch on the leader. The batch is either appended here or refused. It is never forwarded again,
 /// because two nodes that each believe the other is the leader would pass it back and forth.
 /// </summary>
-internal sealed class ForwardedProposalHandler(BatchCommitter committer)
+internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyHeartbeatHandler heartbeats)
 {
-    /// <summary>Commits a follower's proposals.</summary>
+    /// <summary>Answers a follower's steady heartbeats, and commits its other proposals.</summary>
     /// <exception cref="RpcException">
     /// FAILED_PRECONDITION: this node is not the leader and appended nothing. UNKNOWN: this node lost leadership during
     /// the call. INVALID_ARGUMENT: the request does not contain proposals.
     /// </exception>
     public async Task<ProposeResponse> HandleAsync(ProposeRequest request, CancellationToken cancellationToken)
     {
-        var (result, applied) = await committer
-            .CommitForPeerAsync(DecodeProposals(request.Proposals.Memory), cancellationToken);
-        if (applied is null)
+        var proposals = DecodeProposals(request.Proposals.Memory);
+        var (outcomes, index) = await heartbeats.AnswerBatchAsync(proposals, cancellationToken) ?? throw CreateError(SendResult.NotAppended);
+        if (proposals.Where((_, i) => outcomes[i] is null).ToImmutableArray() is [_, ..] writes)
         {
-            throw new RpcException(result == SendResult.NotAppended
-                ? new Status(StatusCode.FailedPrecondition, "this node is not the leader; nothing was appended")
-                : new Status(StatusCode.Unknown, "leadership was lost; the outcome is unknown"));
+            var (result, applied) = await committer.CommitAsync(writes, cancellationToken);
+            index = applied?.Index ?? throw CreateError(result);
+            for (int i = 0, next = 0; i < outcomes.Length; i++)
+            {
+                outcomes[i] ??= applied.Outcomes[next++];
+            }
         }
 
-        var outcomes = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteOutcomes(applied.Outcomes, committer.FeatureLevel, outcomes);
-        return new ProposeResponse
-        {
-            Index = applied.Index,
-            Outcomes = UnsafeByteOperations.UnsafeWrap(outcomes.WrittenMemory),
-        };
+        var encoded = new ArrayBufferWriter<byte>();
+        CommandBatchCodec.WriteOutcomes([.. outcomes.Cast<CommandOutcome>()], committer.FeatureLevel, encoded);
+        return new ProposeResponse { Index = index, Outcomes = UnsafeByteOperations.UnsafeWrap(encoded.WrittenMemory) };
     }
+
+    private static RpcException CreateError(SendResult result) => new(result == SendResult.NotAppended
+        ? new Status(StatusCode.FailedPrecondition, "this node is not the leader; nothing was appended")
+        : new Status(StatusCode.Unknown, "leadership was lost; the outcome is unknown"));
 
     private static ImmutableArray<Proposal> DecodeProposals(ReadOnlyMemory<byte> proposals)
     {

@@ -43,7 +43,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     {
         this.replication = replication;
         observationPeriod = new ObservationPeriod(replication, time);
-        replication.ObserveProposals(RecordReports);
+        replication.BufferedHeartbeats.Received += RecordReports;
     }
 
     /// <inheritdoc/>
@@ -89,11 +89,11 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         return findings.Count == 0 ? null : new MarkHungReplicas(findings.ToImmutable());
     }
 
-    private void RecordReports(Command command)
+    private void RecordReports(RecordHeartbeat heartbeat)
     {
-        if (command is RecordHeartbeat { Memberships: { IsDefaultOrEmpty: false } memberships } heartbeat)
+        if (!heartbeat.Memberships.IsDefault)
         {
-            foreach (var report in memberships)
+            foreach (var report in heartbeat.Memberships)
             {
                 reportTimes.Record(heartbeat.WorkerId, report.ShardId, replication.NowUnixMs);
             }

@@ -1,10 +1,14 @@
+using System.Buffers;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 
-/// <summary>A fake <see cref="IConsensus"/> for a node that is always the leader.</summary>
-internal sealed class FakeLeader : IConsensus
+/// <summary>A fake <see cref="IConsensus"/> for a node that is always the leader, and applies each entry at once.</summary>
+internal sealed class FakeLeader(PlacementStateMachine machine) : IConsensus
 {
     public bool IsLeader => true;
 
@@ -21,5 +25,10 @@ internal sealed class FakeLeader : IConsensus
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     public Task<ReplicationOutcome> ReplicateAsync(
-        ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken) => throw new NotSupportedException();
+        ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken)
+    {
+        var (batch, index) = (CommandBatchCodec.Read(new ReadOnlySequence<byte>(payload)), machine.Current.AppliedIndex + 1);
+        ((PendingBatch)context!).RecordIfMatching(term, index, batch, machine.Apply(batch, index));
+        return Task.FromResult(ReplicationOutcome.IndexApplied);
+    }
 }

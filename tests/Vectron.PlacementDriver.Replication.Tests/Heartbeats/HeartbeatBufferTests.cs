@@ -66,12 +66,12 @@ public sealed class HeartbeatBufferTests
     }
 
     [Fact]
-    public void BuildPrerequisiteCommand_BeforeARegistration_WritesTheLatestReplicaProgress()
+    public void PrepareForLog_BeforeARegistration_WritesTheLatestReplicaProgress()
     {
         ReceiveHeartbeat(CreateHeartbeat(0) with { Progress = [new ShardProgressReport(1, 7, 1)] }, afterMs: 1_000);
 
-        buffer.BuildPrerequisiteCommand(machine.Current, [new Proposal(Guid.Empty, CreateHeartbeat(0))], unixMs).Should().BeNull();
-        Apply(buffer.BuildPrerequisiteCommand(machine.Current, [new Proposal(Guid.Empty, Registration)], unixMs)!);
+        buffer.PrepareForLog(machine.Current, [new Proposal(Guid.Empty, CreateHeartbeat(0))], unixMs).Should().ContainSingle();
+        Apply(buffer.PrepareForLog(machine.Current, [new Proposal(Guid.Empty, Registration)], unixMs)[0].Command.Should().BeOfType<RecordSteadyBeats>().Subject);
         Apply(Registration);
 
         machine.Current.Workers[WorkerId].EarlierIndexes!.Value.Should().Equal(new ReplicaIndex(1, 7));
@@ -96,7 +96,7 @@ public sealed class HeartbeatBufferTests
         var lastBufferedWorker = buffer.Evaluate(machine.Current, CreateHeartbeat(0), key: null, unixMs + 40_001)!;
         unixMs += 40_000;
         Apply(registersAgain ? Registration : new MarkWorkersUnhealthy([new SilentWorker(WorkerId, unixMs - 40_000)]));
-        buffer.Record(lastBufferedWorker);
+        buffer.Record(CreateHeartbeat(0), lastBufferedWorker);
         var storedWorker = machine.Current.Workers[WorkerId];
         storedWorker.IsServing.Should().BeFalse();
 
@@ -129,7 +129,7 @@ public sealed class HeartbeatBufferTests
         var workers = Enumerable.Range(1, 8).Select(id => machine.Current.Workers[WorkerId] with { Id = (ulong)id }).ToArray();
         machine.Restore(machine.Current with { Workers = workers.Aggregate(machine.Current.Workers, (all, worker) => all.SetItem(worker.Id, worker)) });
         unixMs += IntervalMs;
-        Array.ForEach(workers, worker => buffer.Record(worker with { LastHeartbeatUnixMs = unixMs, ShardLoads = loads }));
+        Array.ForEach(workers, worker => buffer.Record(CreateHeartbeat(0), worker with { LastHeartbeatUnixMs = unixMs, ShardLoads = loads }));
 
         var writtenWorkerIds = new List<ulong>();
         while (buffer.BuildDueCommand(machine.Current, unixMs) is { } dueCommand)
@@ -165,7 +165,7 @@ public sealed class HeartbeatBufferTests
     private void ReceiveHeartbeat(RecordHeartbeat heartbeat, long afterMs)
     {
         unixMs += afterMs;
-        buffer.Record(buffer.Evaluate(machine.Current, heartbeat, key: null, unixMs)!);
+        buffer.Record(heartbeat, buffer.Evaluate(machine.Current, heartbeat, key: null, unixMs)!);
     }
 
     private void Apply(Command command) =>

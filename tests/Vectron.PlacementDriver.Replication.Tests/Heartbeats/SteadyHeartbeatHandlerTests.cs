@@ -1,10 +1,13 @@
-using System.Collections.Immutable;
+using System.Buffers;
+using Google.Protobuf;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 
@@ -15,14 +18,15 @@ public sealed class SteadyHeartbeatHandlerTests
 {
     private const long LastHeartbeatUnixMs = 1_000_000;
 
+    private static readonly RegisterWorker Registration = new("worker:1", "worker:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
+
     private readonly PlacementStateMachine machine = new();
     private readonly RecordHeartbeat heartbeat = new(1, WorkerLoad.None, [], [], [], []);
 
     public SteadyHeartbeatHandlerTests()
     {
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
-        var registration = new RegisterWorker("worker:1", "worker:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
-        _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new Domain.Proposal(Guid.Empty, registration), new Domain.Proposal(Guid.Empty, heartbeat)]), 1);
+        _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new Domain.Proposal(Guid.Empty, Registration), new Domain.Proposal(Guid.Empty, heartbeat)]), 1);
     }
 
     [Theory]
@@ -30,19 +34,12 @@ public sealed class SteadyHeartbeatHandlerTests
     [InlineData(1, 0)]
     public async Task ReportOfASuspect_IsAppendedOnlyIfItNamesTheLastHeartbeat(long earlierMs, int expectedSuspectCount)
     {
-        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + 5_000));
-        var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
-        var handler = new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System);
-        var heartbeatUnixMs = (await handler.TryAnswerAsync(heartbeat, key: null))!.Value.Outcome.HeartbeatUnixMs!.Value;
-        var report = new MarkWorkersSuspect([new SilentWorker(1, heartbeatUnixMs - earlierMs)]);
+        var leader = CreateLeader(silentMs: 5_000);
+        var heartbeatUnixMs = (await leader.Heartbeats.TryAnswerAsync(heartbeat, key: null))!.Value.Outcome.HeartbeatUnixMs!.Value;
 
-        _ = await handler.HandleBatchAsync([new Domain.Proposal(Guid.Empty, report)], AppendAsync, CancellationToken.None);
+        _ = await ForwardAsync(leader.Forwarded, new MarkWorkersSuspect([new SilentWorker(1, heartbeatUnixMs - earlierMs)]));
 
         machine.Current.Workers.Values.Count(worker => worker.IsSuspect).Should().Be(expectedSuspectCount);
-
-        Task<(SendResult, PendingBatch.AppliedBatch?)> AppendAsync(ImmutableArray<Domain.Proposal> proposals, CancellationToken cancellationToken) =>
-            Task.FromResult<(SendResult, PendingBatch.AppliedBatch?)>(
-                (SendResult.Applied, new PendingBatch.AppliedBatch(2, machine.Apply(new CommandBatch(clock.NowUnixMs, proposals), 2))));
     }
 
     // After the timeout, the leader may already have marked the worker as unhealthy in an entry that is not applied
@@ -52,22 +49,46 @@ public sealed class SteadyHeartbeatHandlerTests
     [InlineData(30_000, false)]
     public async Task Heartbeat_AfterTheUnhealthyTimeout_NeedsALogEntry(long silentMs, bool isSteady)
     {
-        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + silentMs));
-        var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
-        var handler = new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System);
-        var appendedProposals = ImmutableArray<Domain.Proposal>.Empty;
-
-        var response = await handler.TryAnswerAsync(heartbeat, key: null);
-        _ = await new SteadyHeartbeatHandler(new FakeLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System)
-            .HandleBatchAsync([new Domain.Proposal(Guid.Empty, heartbeat)], AppendAsync, CancellationToken.None);
+        var response = await CreateLeader(silentMs).Heartbeats.TryAnswerAsync(heartbeat, key: null);
+        var forwarded = await ForwardAsync(CreateLeader(silentMs).Forwarded, heartbeat);
 
         (response is not null).Should().Be(isSteady);
-        appendedProposals.IsEmpty.Should().Be(isSteady, "a heartbeat that a follower forwards is handled like one sent directly to the leader");
+        forwarded.Index.Should().Be(isSteady ? 1 : 2, "a heartbeat that a follower forwards is handled like one sent directly to the leader");
+    }
 
-        Task<(SendResult, PendingBatch.AppliedBatch?)> AppendAsync(ImmutableArray<Domain.Proposal> proposals, CancellationToken cancellationToken)
-        {
-            appendedProposals = proposals;
-            return Task.FromResult<(SendResult, PendingBatch.AppliedBatch?)>((SendResult.Applied, new PendingBatch.AppliedBatch(2, [CommandOutcome.Accepted(1)])));
-        }
+    // The known worker's registration puts its buffered heartbeat into the entry, and that outcome belongs to no caller.
+    [Fact]
+    public async Task ForwardedBatch_OfHeartbeatsAndWrites_HasTheOutcomesInOrder()
+    {
+        var leader = CreateLeader(silentMs: 5_000);
+        var received = new List<ulong>();
+        leader.Buffer.Received += beat => received.Add(beat.WorkerId);
+
+        var response = await ForwardAsync(
+            leader.Forwarded, Registration with { GrpcAddress = "new:1", RaftAddress = "new:2" }, heartbeat, heartbeat with { WorkerId = 9 }, Registration);
+
+        var outcomes = CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(response.Outcomes.Memory));
+        outcomes.Should().SatisfyRespectively(
+            registered => registered.Id.Should().Be(2),
+            steady => steady.HeartbeatUnixMs.Should().Be(LastHeartbeatUnixMs + 5_000),
+            unknown => unknown.IsAccepted.Should().BeFalse(),
+            registeredAgain => registeredAgain.Id.Should().Be(1));
+        response.Index.Should().Be(2);
+        received.Should().Equal(1, 9);
+    }
+
+    private static Task<ProposeResponse> ForwardAsync(ForwardedProposalHandler leader, params Command[] commands)
+    {
+        var proposals = new ArrayBufferWriter<byte>();
+        CommandBatchCodec.WriteProposals([.. commands.Select(command => new Domain.Proposal(Guid.NewGuid(), command))], FeatureLevels.Newest, proposals);
+        return leader.HandleAsync(new ProposeRequest { Proposals = ByteString.CopyFrom(proposals.WrittenSpan) }, CancellationToken.None);
+    }
+
+    private (HeartbeatBuffer Buffer, SteadyHeartbeatHandler Heartbeats, ForwardedProposalHandler Forwarded) CreateLeader(long silentMs)
+    {
+        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + silentMs));
+        var (node, clock, buffer) = (new FakeLeader(machine), new ClusterClock(time, () => machine.Current.ClockUnixMs), new HeartbeatBuffer());
+        var heartbeats = new SteadyHeartbeatHandler(node, () => machine.Current, clock, buffer, TimeProvider.System);
+        return (buffer, heartbeats, new ForwardedProposalHandler(new BatchCommitter(node, clock, () => machine.Current, buffer), heartbeats));
     }
 }

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Transport;
@@ -23,7 +25,7 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
     /// <summary>Creates a batcher that sends through this node, without starting it.</summary>
     public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderMonitor leaderMonitor, TimeProvider time)
     {
-        var committer = new BatchCommitter(this, new ClusterClock(time, () => 0), () => 1);
+        var committer = new BatchCommitter(this, new ClusterClock(time, () => 0), () => PlacementSnapshot.Empty, new HeartbeatBuffer());
         var router = new ProposalRouter(this, committer, new ProposalForwarder(this, leaderMonitor, () => 1), () => "no leader");
         return new ProposalBatcher(queue, router, leaderMonitor, time, NullLogger.Instance);
     }

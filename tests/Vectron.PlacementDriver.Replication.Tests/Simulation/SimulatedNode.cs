@@ -37,9 +37,9 @@ internal sealed class SimulatedNode : IConsensus
         proof = new LeadershipProof(Raft, nodeId, Time);
         Gate = new AppendGate(Raft, NullLogger.Instance);
         var clock = new ClusterClock(Time, () => Placement.Current.ClockUnixMs);
-        var committer = new BatchCommitter(
-            this, clock, () => Placement.Current.FeatureLevel, new SteadyHeartbeatHandler(this, () => Placement.Current, clock, new HeartbeatBuffer(), Time));
-        Proposals = new ForwardedProposalHandler(committer);
+        var heartbeats = new HeartbeatBuffer();
+        var committer = new BatchCommitter(this, clock, () => Placement.Current, heartbeats);
+        Proposals = new ForwardedProposalHandler(committer, new SteadyHeartbeatHandler(this, () => Placement.Current, clock, heartbeats, Time));
         ReadIndex = new ReadIndexHandler(this);
         Queue = new ProposalQueue(QueueCapacity, Time);
         var router = new ProposalRouter(this, committer, new ProposalForwarder(this, leaderMonitor, () => Placement.Current.FeatureLevel), () => "no leader");
