@@ -49,8 +49,8 @@ internal sealed class EligibleWorkers
             (MessageArgument)MessageCode.ListItemWithCount.With(rejectionCounts.GetValueOrDefault(GetReasonCode(decider)), decider.ShortReason));
 
     // At the first feature level, the text of ExplainIneligible is stored in the state and must not change.
-    // ServingDecider was added later, so its reason is listed only if it rejected a worker.
-    private bool ShouldOmitReason(IDecider decider) => decider is ServingDecider && !rejectionCounts.ContainsKey(GetReasonCode(decider));
+    // The "serving" decider was added later, so its reason is listed only if it rejected a worker.
+    private bool ShouldOmitReason(IDecider decider) => decider == WorkerDecider.Serving && !rejectionCounts.ContainsKey(GetReasonCode(decider));
 
     private static MessageCode GetReasonCode(IDecider decider) => decider.ShortReason.Code!.Value;
 }

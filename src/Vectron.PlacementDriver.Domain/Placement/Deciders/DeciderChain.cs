@@ -8,13 +8,13 @@ public static class DeciderChain
     /// <summary>Deciders that look only at the worker, in evaluation order.</summary>
     public static ImmutableArray<IDecider> WorkerDeciders { get; } =
     [
-        new JoinedDecider(),
-        new AliveDecider(),
-        new ServingDecider(),
-        new DrainOrMaintenanceDecider(),
-        new RoleDecider(),
-        new ForeignDiskDecider(),
-        new DiskUsageDecider(),
+        WorkerDecider.Joined,
+        WorkerDecider.Alive,
+        WorkerDecider.Serving,
+        WorkerDecider.Staying,
+        WorkerDecider.Role,
+        WorkerDecider.History,
+        WorkerDecider.Disk,
     ];
 
     /// <summary>Deciders that look at the worker and the shard, in evaluation order.</summary>
