@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain;
 /// most once, however many changes it makes.
 /// </summary>
 /// <typeparam name="T">The type of the values.</typeparam>
-public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
+public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     where T : class
 {
     private const int BitsPerLevel = 5;

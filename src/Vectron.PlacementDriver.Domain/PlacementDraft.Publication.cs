@@ -112,14 +112,15 @@ internal sealed partial class PlacementDraft
         }
 
         var result = ToSnapshot(initial.AppliedIndex);
-        return tracker.Compare(initial, result).Count == 0
+        return ToChanges(result) is { Count: 0 }
             && (result with { ClockUnixMs = initial.ClockUnixMs, Workers = initial.Workers, Shards = initial.Shards }) == initial;
     }
 
     /// <summary>
     /// Lists the differences between the initial and the resulting state; null if a restore replaced the state.
     /// </summary>
-    public StateChanges? ToChanges(PlacementSnapshot result) => wasReplaced ? null : tracker.Compare(initial, result);
+    public StateChanges? ToChanges(PlacementSnapshot result) =>
+        wasReplaced ? null : StateChanges.Between(initial, result, touchedCollections).WithoutRoutineChanges();
 
     public PlacementSnapshot ToSnapshot(long appliedIndex) => initial with
     {

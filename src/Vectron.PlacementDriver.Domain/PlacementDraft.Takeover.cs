@@ -16,11 +16,6 @@ internal sealed partial class PlacementDraft
             RemoveCollection(name);
         }
 
-        foreach (var id in workers.Keys)
-        {
-            tracker.TouchWorker(id);
-        }
-
         workers.Clear();
         workerIdsByRaftAddress.Clear();
         SearchOnlyWorkerIds = [];

@@ -31,7 +31,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     private ImmutableSortedDictionary<string, Collection>.Builder collections;
     private IdDictionary<Shard>.Builder shards;
     private HostIndex hostIndex;
-    private readonly ChangeTracker tracker = new();
+    private readonly SortedSet<string> touchedCollections = new(StringComparer.Ordinal);
     private readonly SortedSet<ulong> workersWithChangedLists = [];
     private HistoryLedger history;
     private bool hasChanges;
@@ -153,14 +153,12 @@ internal sealed partial class PlacementDraft : IPlacementState
     public void Put(Peer peer)
     {
         peers[peer.NodeId] = peer;
-        tracker.TouchPeer(peer.NodeId);
         hasChanges = true;
     }
 
     public void Put(Worker worker)
     {
         workers[worker.Id] = worker;
-        tracker.TouchWorker(worker.Id);
         hasChanges = true;
     }
 
@@ -186,7 +184,6 @@ internal sealed partial class PlacementDraft : IPlacementState
     {
         absentWorkers[absent.Worker.Id] = absent;
         workers.Remove(absent.Worker.Id);
-        tracker.TouchWorker(absent.Worker.Id);
         SearchOnlyWorkerIds = SearchOnlyWorkerIds.Remove(absent.Worker.Id);
         hasChanges = true;
     }
@@ -256,7 +253,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     public void Put(Collection collection)
     {
         collections[collection.Name] = collection;
-        tracker.TouchCollection(collection.Name);
+        touchedCollections.Add(collection.Name);
         hasChanges = true;
     }
 
@@ -265,7 +262,6 @@ internal sealed partial class PlacementDraft : IPlacementState
     {
         var before = FindShard(shard.Id);
         shards[shard.Id] = shard;
-        tracker.TouchShard(shard.Id);
         hasChanges = true;
         shouldUpdateSearchOnlyWorkers |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
         hostIndex.Update(shard.Id, before, shard);
@@ -286,14 +282,13 @@ internal sealed partial class PlacementDraft : IPlacementState
     public void RemoveCollection(string name)
     {
         hasChanges |= collections.Remove(name);
-        tracker.TouchCollection(name);
+        touchedCollections.Add(name);
     }
 
     /// <summary>Removes a shard from the state and from its hosts.</summary>
     public void RemoveShard(Shard shard)
     {
         hasChanges |= shards.Remove(shard.Id);
-        tracker.TouchShard(shard.Id);
         hostIndex.Update(shard.Id, shard, null);
     }
 }

@@ -19,8 +19,8 @@ public sealed class PlacementStateMachine
     public PlacementSnapshot Current => current;
 
     /// <summary>
-    /// What the last applied entry changed; null when a snapshot or a backup replaced the state. Only the thread
-    /// that applies entries may read it.
+    /// What the last applied entry changed, apart from routine heartbeat data; null when a snapshot or a backup
+    /// replaced the state. Only the thread that applies entries may read it.
     /// </summary>
     public StateChanges? LastChanges { get; private set; }
 

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Server.Page;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
@@ -54,15 +53,23 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             windowStartTimestamp = time.GetTimestamp();
         }
 
-        var (changed, removed) = SnapshotChanges.Between(previousState.Workers, state.Workers);
-
-        // A retired worker without replicas is removed from the worker list immediately, so check removed workers too.
-        foreach (var worker in changed.Concat(removed.Select(id => state.AbsentWorkers.GetValueOrDefault(id)?.Worker).OfType<Worker>().Where(absentWorker => absentWorker.IsRetired)))
+        foreach (var (previous, current) in state.Workers.FindChangesSince(previousState.Workers))
         {
-            LogChanges(previousState.Workers.GetValueOrDefault(worker.Id), worker, state);
+            if (current is not null)
+            {
+                LogChanges(previous, current, state);
+                continue;
+            }
+
+            // A retired worker without replicas is removed from the worker list immediately.
+            if (state.AbsentWorkers.GetValueOrDefault(previous!.Id)?.Worker is { IsRetired: true } retired)
+            {
+                LogChanges(previous, retired, state);
+            }
+
+            unhealthyWorkerIds.Remove(previous.Id);
         }
 
-        unhealthyWorkerIds.ExceptWith(removed);
         previousState = state;
         if (suppressedCounts.Count > 0 && time.GetElapsedTime(firstSuppressedTimestamp) >= SummaryDelay)
         {

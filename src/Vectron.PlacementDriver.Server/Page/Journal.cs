@@ -29,11 +29,12 @@ internal sealed class Journal
     /// <summary>Compares two states and records what happened between them.</summary>
     public void RecordChanges(PlacementSnapshot before, PlacementSnapshot after)
     {
+        var changes = StateChanges.Between(before, after);
         lock (sync)
         {
-            RecordCollectionChanges(before, after);
-            RecordWorkerChanges(before, after);
-            RecordLeaderChanges(before, after);
+            RecordCollectionChanges(changes, after);
+            RecordWorkerChanges(changes, after);
+            RecordLeaderChanges(changes, after);
             RecordDecisions(after.History.Entries.Where(entry => entry.Revision > before.Revision));
         }
     }
@@ -84,37 +85,31 @@ internal sealed class Journal
         }
     }
 
-    private void RecordCollectionChanges(PlacementSnapshot before, PlacementSnapshot after)
+    private void RecordCollectionChanges(StateChanges changes, PlacementSnapshot after)
     {
-        var (changed, removed) = SnapshotChanges.Between(before.Collections, after.Collections);
-        foreach (var collection in changed.Where(collection => !before.Collections.ContainsKey(collection.Name)))
+        foreach (var (previous, collection) in changes.Collections)
         {
-            var reason = after.Shards.GetValueOrDefault(collection.Routes.ShardIds.FirstOrDefault())?.PlacementReason ?? "";
-            var shards = collection.Routes.ShardIds.Length == 1 ? "1 shard" : $"{collection.Routes.ShardIds.Length} shards";
-            Add(after.ClockUnixMs, "collection", collection.Name, $"created with {shards}, replication factor {collection.ReplicationFactor}", reason);
-        }
-
-        foreach (var name in removed)
-        {
-            Add(after.ClockUnixMs, "collection", name, "deleted", "its shards stay listed until their workers have dropped them");
+            if (collection is null)
+            {
+                Add(after.ClockUnixMs, "collection", previous!.Name, "deleted", "its shards stay listed until their workers have dropped them");
+            }
+            else if (previous is null)
+            {
+                var reason = after.Shards.GetValueOrDefault(collection.Routes.ShardIds.FirstOrDefault())?.PlacementReason ?? "";
+                var shards = collection.Routes.ShardIds.Length == 1 ? "1 shard" : $"{collection.Routes.ShardIds.Length} shards";
+                Add(after.ClockUnixMs, "collection", collection.Name, $"created with {shards}, replication factor {collection.ReplicationFactor}", reason);
+            }
         }
     }
 
-    private void RecordWorkerChanges(PlacementSnapshot before, PlacementSnapshot after)
+    private void RecordWorkerChanges(StateChanges changes, PlacementSnapshot after)
     {
-        var (changed, removed) = SnapshotChanges.Between(before.Workers, after.Workers);
-        foreach (var worker in changed)
+        foreach (var (previous, current) in changes.Workers)
         {
-            var previous = before.Workers.GetValueOrDefault(worker.Id);
-            if (DescribeChange(previous, worker, after) is { Text: { } text } change)
+            if ((current is null ? ("removed", "") : DescribeChange(previous, current, after)) is ({ } text, var reason))
             {
-                Add(after.ClockUnixMs, "worker", FormatId(worker.Id), text, change.Reason);
+                Add(after.ClockUnixMs, "worker", FormatId((current ?? previous)!.Id), text, reason);
             }
-        }
-
-        foreach (var id in removed)
-        {
-            Add(after.ClockUnixMs, "worker", FormatId(id), "removed", "");
         }
     }
 
@@ -127,13 +122,11 @@ internal sealed class Journal
         _ => (null, ""),
     };
 
-    private void RecordLeaderChanges(PlacementSnapshot before, PlacementSnapshot after)
+    private void RecordLeaderChanges(StateChanges changes, PlacementSnapshot after)
     {
-        var (changed, _) = SnapshotChanges.Between(before.Shards, after.Shards);
-        var leaderChanges = changed
-            .Select(shard => (Previous: before.Shards.GetValueOrDefault(shard.Id), Current: shard))
-            .Where(pair => pair.Previous is not null && pair.Previous.LeaderId != pair.Current.LeaderId)
-            .ToLookup(pair => pair.Current.Collection);
+        var leaderChanges = changes.Shards
+            .Where(change => change is ({ } previous, { } current) && previous.LeaderId != current.LeaderId)
+            .ToLookup(change => change.After!.Collection);
         foreach (var group in leaderChanges)
         {
             if (group.Count() > MaxIndividualShardEntries)
@@ -144,7 +137,7 @@ internal sealed class Journal
 
             foreach (var (previous, current) in group)
             {
-                Add(after.ClockUnixMs, "shard", FormatId(current.Id), DescribeChange(previous!, current), "");
+                Add(after.ClockUnixMs, "shard", FormatId(current!.Id), DescribeChange(previous!, current), "");
             }
         }
     }

@@ -70,10 +70,8 @@ internal sealed record PageChange
     public static PageChange Between(
         PageState? previous, PageState current, PageNode node, GetClusterStatusResponse status, IReadOnlyList<JournalEntry> journal)
     {
-        var (oldSnapshot, newSnapshot) = (previous?.Snapshot ?? PlacementSnapshot.Empty, current.Snapshot);
-        var workers = SnapshotChanges.Between(oldSnapshot.Workers, newSnapshot.Workers);
-        var collections = SnapshotChanges.Between(oldSnapshot.Collections, newSnapshot.Collections);
-        var shards = SnapshotChanges.Between(oldSnapshot.Shards, newSnapshot.Shards);
+        var newSnapshot = current.Snapshot;
+        var changes = StateChanges.Between(previous?.Snapshot ?? PlacementSnapshot.Empty, newSnapshot);
         return new PageChange
         {
             Whole = previous is null,
@@ -85,13 +83,19 @@ internal sealed record PageChange
             Health = PageHealth.Of(current.Source, status.Health),
             Node = node,
             Members = [.. status.GetMembers().Select(member => PageMember.Of(status, member))],
-            Workers = workers.Changed.ConvertAll(PageWorker.Of),
-            WorkersGone = workers.Removed,
-            Collections = collections.Changed.ConvertAll(PageCollection.Of),
-            CollectionsGone = collections.Removed,
-            Shards = [.. shards.Changed.UnionBy(current.FindShardsWithChangedHealth(previous ?? current), shard => shard.Id).Select(shard => PageShard.Of(current, shard))],
-            ShardsGone = shards.Removed,
+            Workers = [.. GetPresent(changes.Workers).Select(PageWorker.Of)],
+            WorkersGone = [.. GetRemoved(changes.Workers).Select(worker => worker.Id)],
+            Collections = [.. GetPresent(changes.Collections).Select(PageCollection.Of)],
+            CollectionsGone = [.. GetRemoved(changes.Collections).Select(collection => collection.Name)],
+            Shards = [.. GetPresent(changes.Shards).UnionBy(current.FindShardsWithChangedHealth(previous ?? current), shard => shard.Id).Select(shard => PageShard.Of(current, shard))],
+            ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
             Journal = journal,
         };
     }
+
+    private static IEnumerable<T> GetPresent<T>(IEnumerable<EntityChange<T>> changes)
+        where T : class => changes.Select(change => change.After).OfType<T>();
+
+    private static IEnumerable<T> GetRemoved<T>(IEnumerable<EntityChange<T>> changes)
+        where T : class => changes.Where(change => change.After is null).Select(change => change.Before!);
 }

@@ -66,6 +66,23 @@ public sealed class IdDictionaryTests
     });
 
     [Fact]
+    public void FindChangesSince_MapsOfAnyHeight_ListsTheDifferencesInOrderOfId() => Gen.Select(AnyChanges, AnyChanges).Sample((first, second) =>
+    {
+        var earlier = Apply(new IdDictionary<string>(), first);
+        var later = Apply(earlier, second);
+        IdDictionary<string>[] maps = [new(), earlier, later, Apply(new(), second.Where(change => change.Id < 100))];
+        foreach (var (before, after) in maps.SelectMany(_ => maps, (before, after) => (before, after)))
+        {
+            after.FindChangesSince(before).Should().Equal(before.Keys.Union(after.Keys).Order()
+                .Select(id => new EntityChange<string>(before.GetValueOrDefault(id), after.GetValueOrDefault(id)))
+                .Where(change => !ReferenceEquals(change.Before, change.After)));
+        }
+
+        static IdDictionary<string> Apply(IdDictionary<string> map, IEnumerable<(int Operation, ulong Id)> changes) =>
+            changes.Aggregate(map, (result, change) => change.Operation < 6 ? result.SetItem(change.Id, $"{change}") : result.Remove(change.Id));
+    });
+
+    [Fact]
     public void Add_ExistingId_ThrowsAndNamesTheId()
     {
         var map = new IdDictionary<string>().Add(7, "seven");

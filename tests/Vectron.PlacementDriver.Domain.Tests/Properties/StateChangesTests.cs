@@ -33,6 +33,25 @@ public sealed class StateChangesTests
     });
 
     [Fact]
+    public void Between_AnyTwoStates_TurnsOneIntoTheOther() => Gen.Select(Steps.Any.Array[1, 40], Steps.Any.Array[1, 40]).Sample((first, second) =>
+    {
+        var cluster = new TestCluster();
+        Array.ForEach(first, step => cluster.Apply(step(cluster.Current)));
+        var earlier = cluster.Current;
+        Array.ForEach(second, step => cluster.Apply(step(cluster.Current)));
+
+        foreach (var (before, after) in new[] { (earlier, cluster.Current), (cluster.Current, earlier), (PlacementSnapshot.Empty, earlier) })
+        {
+            var copy = ApplyChanges(before, StateChanges.Between(before, after));
+            copy.Workers.Should().Equal(after.Workers);
+            copy.Shards.Should().Equal(after.Shards);
+            copy.Collections.Should().Equal(after.Collections);
+            copy.Peers.Should().Equal(after.Peers);
+            StateChanges.Between(copy, after).Count.Should().Be(0, "the states share all values");
+        }
+    });
+
+    [Fact]
     public void LastChanges_AfterAHeartbeatThatChangesOnlyTheLoad_AreEmpty()
     {
         var cluster = new TestCluster();

@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+
+namespace Vectron.PlacementDriver.Domain;
+
+/// <summary>Compares two maps.</summary>
+public sealed partial class IdDictionary<T>
+{
+    /// <summary>
+    /// Lists the values that are not the same instances as in another map, in order of id. Nodes that the maps share are
+    /// skipped, so the cost depends on the number of changes, not on the size of the maps.
+    /// </summary>
+    public ImmutableArray<EntityChange<T>> FindChangesSince(IdDictionary<T> before)
+    {
+        List<EntityChange<T>>? changes = null;
+        Compare(before.root, root, Math.Max(shift, before.shift));
+        return changes is null ? [] : [.. changes];
+
+        void Compare(Node? oldNode, Node? newNode, int levelShift)
+        {
+            for (var i = 0; oldNode != newNode && i < SlotsPerNode; i++)
+            {
+                var (oldSlot, newSlot) = (before.GetSlot(oldNode, levelShift, i), GetSlot(newNode, levelShift, i));
+                if (oldSlot != newSlot && levelShift > 0)
+                {
+                    Compare((Node?)oldSlot, (Node?)newSlot, levelShift - BitsPerLevel);
+                }
+                else if (oldSlot != newSlot)
+                {
+                    (changes ??= []).Add(new((T?)oldSlot, (T?)newSlot));
+                }
+            }
+        }
+    }
+
+    // The other map may be taller. Above its own root, this map has everything in the first slot.
+    private object? GetSlot(Node? node, int levelShift, int index) => levelShift <= shift ? node?.Slots[index] : index == 0 ? node : null;
+}
