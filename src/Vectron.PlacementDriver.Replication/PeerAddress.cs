@@ -1,6 +1,9 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication;
 
@@ -11,6 +14,9 @@ namespace Vectron.PlacementDriver.Replication;
 [JsonConverter(typeof(JsonStringConverter))]
 public readonly record struct PeerAddress
 {
+    // RFC 1035 section 2.3.4.
+    private const int MaxNameLength = 253;
+
     private PeerAddress(string host, int port)
     {
         Host = host;
@@ -27,26 +33,12 @@ public readonly record struct PeerAddress
     /// <returns>False if the host is missing or invalid, or the port is not between 1 and 65535.</returns>
     public static bool TryParse(string? text, out PeerAddress address)
     {
-        address = default;
-        var colonIndex = text?.LastIndexOf(':') ?? -1;
-        if (colonIndex <= 0
-            || !int.TryParse(text.AsSpan(colonIndex + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            || port is < 1 or > 65535)
-        {
-            return false;
-        }
-
-        var host = text![..colonIndex].ToLowerInvariant();
-        var isBracketed = host.StartsWith('[') && host.EndsWith(']');
+        var (host, port) = AddressParser.Split(text ?? "");
+        var isBracketed = host is ['[', .., ']'];
         host = isBracketed ? host[1..^1] : host;
-        var kind = Uri.CheckHostName(host);
-        if (kind is UriHostNameType.Unknown || isBracketed != (kind is UriHostNameType.IPv6))
-        {
-            return false;
-        }
-
-        address = new PeerAddress(host, port);
-        return true;
+        var isValid = port > 0 && (isBracketed ? IsIpv6Address(host) : IsNameOrIpv4Address(host));
+        address = isValid ? new PeerAddress(host.ToLowerInvariant(), port) : default;
+        return isValid;
     }
 
     /// <summary>Parses <c>host:port</c>.</summary>
@@ -58,6 +50,12 @@ public readonly record struct PeerAddress
     public override string ToString() => Host is null
         ? string.Empty
         : string.Create(CultureInfo.InvariantCulture, $"{(Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}");
+
+    private static bool IsIpv6Address(string host) => IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6;
+
+    private static bool IsNameOrIpv4Address(string host) => host.Length <= MaxNameLength
+        && host.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_')
+        && Uri.CheckHostName(host) is not UriHostNameType.Unknown;
 
     /// <summary>Serializes an address as a JSON string.</summary>
     internal sealed class JsonStringConverter : JsonConverter<PeerAddress>

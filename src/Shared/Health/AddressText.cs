@@ -11,8 +11,7 @@ internal static class AddressText
     /// </summary>
     public static string GetNormalizedHost(string address)
     {
-        var colon = address.LastIndexOf(':');
-        var host = (colon < 0 ? address : address[..colon]).TrimEnd('.').ToLowerInvariant();
+        var host = AddressParser.Split(address).Host.TrimEnd('.').ToLowerInvariant();
         return IPAddress.TryParse(host, out var ip) ? (ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip).ToString()
             : host == "localhost" ? IPAddress.Loopback.ToString()
             : host;
@@ -24,7 +23,7 @@ internal static class AddressText
     /// <summary>Finds the items that have the same address after normalization.</summary>
     /// <returns>Each group of two or more items, with a string that lists the ways their address is written.</returns>
     public static IEnumerable<(T[] Items, string Address)> FindDuplicates<T>(IEnumerable<T> items, Func<T, string> getAddress) => items
-        .GroupBy(item => (GetNormalizedHost(getAddress(item)), getAddress(item).Split(':')[^1].TrimStart('0')))
+        .GroupBy(item => (GetNormalizedHost(getAddress(item)), AddressParser.Split(getAddress(item)).Port))
         .Where(group => group.Count() > 1)
         .Select(group => (group.ToArray(), string.Join(", also written as ", group.Select(getAddress).Distinct(StringComparer.Ordinal))));
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
@@ -29,6 +30,6 @@ internal static class NodeAddress
             && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps)
             && uri.Host.Length > 0
             && uri.Port > 0
-            && uriText.TrimEnd('/').EndsWith($":{uri.Port}", StringComparison.Ordinal);
+            && AddressParser.Split(uriText.TrimEnd('/')).Port == uri.Port;
     }
 }

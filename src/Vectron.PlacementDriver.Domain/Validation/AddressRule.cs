@@ -1,4 +1,4 @@
-using System.Globalization;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Validation;
 
@@ -16,8 +16,7 @@ public static class AddressRule
             return error;
         }
 
-        var colonIndex = value.LastIndexOf(':');
-        return colonIndex > 0 && IsValidHost(value.AsSpan(0, colonIndex)) && IsValidPort(value.AsSpan(colonIndex + 1))
+        return AddressParser.Split(value) is ({ Length: > 0 } host, > 0) && IsValidHost(host)
             ? null
             : $"{field} {QuotedText.Of(value)} must be host:port with a port from 1 to 65535";
     }
@@ -48,7 +47,4 @@ public static class AddressRule
 
         return true;
     }
-
-    private static bool IsValidPort(ReadOnlySpan<char> port) =>
-        ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0;
 }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -42,7 +43,5 @@ internal static class GrpcAddressClaim
     private static bool IsAlive(Worker worker) => !worker.IsDown && (worker.Healthy || worker.State == WorkerState.Joining);
 
     private static bool HasSameHost(string raftAddress, string address) =>
-        GetHost(raftAddress).Equals(GetHost(address), StringComparison.OrdinalIgnoreCase);
-
-    private static ReadOnlySpan<char> GetHost(string address) => address.AsSpan(0, Math.Max(0, address.LastIndexOf(':')));
+        AddressParser.Split(raftAddress).Host.Equals(AddressParser.Split(address).Host, StringComparison.OrdinalIgnoreCase);
 }

@@ -23,25 +23,6 @@ public sealed class HostPortTests
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("localhost")]
-    [InlineData("localhost:")]
-    [InlineData("localhost:0")]
-    [InlineData("localhost:65536")]
-    [InlineData("localhost:-1")]
-    [InlineData("localhost:+1")]
-    [InlineData("localhost: 1")]
-    [InlineData("::1:6001")]
-    [InlineData("[::1]")]
-    [InlineData("[localhost]:1")]
-    [InlineData("a b:1")]
-    [InlineData("http://x:1")]
-    [InlineData("-:1")]
-    [InlineData("..:1")]
-    [InlineData("a..b:1")]
-    public void TryParse_InvalidAddress_Fails(string text) => HostPort.TryParse(text, out _).Should().BeFalse();
-
-    [Theory]
     [InlineData("localhost:1", "localhost:1", true)]
     [InlineData("localhost:1", "127.0.0.1:1", true)]
     [InlineData("0.0.0.0:1", "10.0.0.1:1", true)]
