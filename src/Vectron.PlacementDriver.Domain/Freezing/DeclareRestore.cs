@@ -14,18 +14,6 @@ public sealed record DeclareRestore(string Reason) : Command
     /// <inheritdoc/>
     public override string? Validate() => TextRule.Validate("reason", Reason);
 
-    /// <summary>
-    /// Freezes a restored state, so that a node that starts from a backup never answers a worker with outdated
-    /// assignments.
-    /// </summary>
-    public static PlacementSnapshot FreezeSnapshot(PlacementSnapshot restored, string reason)
-    {
-        var draft = new PlacementDraft(restored, restored.ClockUnixMs);
-        new DeclareRestore(reason).Apply(draft);
-        draft.EndCommand();
-        return draft.ToSnapshot(restored.AppliedIndex);
-    }
-
     /// <summary>The reason why a restored cluster is frozen.</summary>
     internal static CodedMessage CreateFreezeReason(string reason) => reason.Length == 0
         ? MessageCode.RestoredFromBackup.With()

@@ -91,9 +91,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
     private (int InZone, int InRack) CountNeighbours(Candidate candidate)
     {
         var neighbours = Topology.CountNeighbours(snapshot, shard, candidate.Worker.Location, sourceId);
-        return WorkerChange.HoldsMoves(snapshot, candidate.Worker)
-            && candidate.Worker.LastChange!.FormerLocation is { } formerLocation
-            && Topology.CountNeighbours(snapshot, shard, formerLocation, sourceId) is var formerNeighbours
+        return WorkerChange.AtSettledLocation(snapshot, candidate.Worker) is var settled && !ReferenceEquals(settled, candidate.Worker)
+            && Topology.CountNeighbours(snapshot, shard, settled.Location, sourceId) is var formerNeighbours
             && formerNeighbours.CompareTo(neighbours) > 0
             ? formerNeighbours
             : neighbours;

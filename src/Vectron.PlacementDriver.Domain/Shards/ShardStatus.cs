@@ -10,8 +10,4 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// </param>
 /// <param name="Targets">The workers to send searches to: replicas in the order of placement, then search-only workers.</param>
 /// <param name="IsReady">Whether the shard has a serving leader, and can therefore accept writes.</param>
-public sealed record ShardStatus(Shard Shard, Worker? Leader, ImmutableArray<Worker> Targets, bool IsReady)
-{
-    /// <summary>Whether a worker is among the targets.</summary>
-    public bool RoutesTo(ulong workerId) => Targets.Any(worker => worker.Id == workerId);
-}
+public sealed record ShardStatus(Shard Shard, Worker? Leader, ImmutableArray<Worker> Targets, bool IsReady);

@@ -248,12 +248,12 @@ public sealed class FreezeTests
         cluster.Apply(new LeaveFreeze(Force: true)).Message.Should().Be("the cluster is not frozen");
 
     [Fact]
-    public void DeclareRestore_OnABackup_FreezesTheClusterBeforeAnyWorkerGetsAssignments()
+    public void DeclareRestore_FreezesTheClusterAndChangesEveryAssignmentList()
     {
-        var restored = DeclareRestore.FreezeSnapshot(cluster.Current, "tape 7");
+        cluster.Apply(new DeclareRestore("tape 7"));
 
+        var restored = cluster.Current;
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
-        restored.AppliedIndex.Should().Be(cluster.Current.AppliedIndex);
         restored.Workers.Values.Should().OnlyContain(worker => worker.AssignmentsRevision == restored.Revision);
     }
 

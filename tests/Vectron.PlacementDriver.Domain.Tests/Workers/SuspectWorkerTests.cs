@@ -64,7 +64,7 @@ public sealed class SuspectWorkerTests
 
         fixture.RouteTargets.Should().Equal(1, 3);
         ShardRouter.Find(fixture.State, fixture.State.Collections["docs"], "a").Worker!.Id.Should().Be(1);
-        RouteChanges.Find(before, fixture.State, Cluster.Machine.LastChanges!).Should().ContainSingle().Which.After!.RoutesTo(2).Should().BeFalse();
+        RouteChanges.Find(before, fixture.State, Cluster.Machine.LastChanges!).Should().ContainSingle().Which.After!.Targets.Should().NotContain(worker => worker.Id == 2);
     }
 
     [Fact]
