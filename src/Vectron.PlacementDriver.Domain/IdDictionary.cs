@@ -110,7 +110,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         return node is null ? null : Unsafe.As<T?>(node.Slots[GetSlotIndex(id, 0)]);
     }
 
-    // Uses an explicit stack: nested iterators would pass each value up through every level.
+    // Uses an explicit stack: nested iterators would pass each value up through every level. Skips type checks as Find does.
     private static IEnumerable<KeyValuePair<ulong, T>> Enumerate(Node? root, int shift)
     {
         var path = new Stack<(Node Node, int Shift, ulong First, int Next)>();
@@ -125,9 +125,9 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             {
                 for (var i = 0; i < SlotsPerNode; i++)
                 {
-                    if (frame.Node.Slots[i] is T value)
+                    if (frame.Node.Slots[i] is { } value)
                     {
-                        yield return new KeyValuePair<ulong, T>(frame.First + (ulong)i, value);
+                        yield return new KeyValuePair<ulong, T>(frame.First + (ulong)i, Unsafe.As<T>(value));
                     }
                 }
 
@@ -137,9 +137,9 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             if (frame.Next < SlotsPerNode)
             {
                 path.Push(frame with { Next = frame.Next + 1 });
-                if (frame.Node.Slots[frame.Next] is Node child)
+                if (frame.Node.Slots[frame.Next] is { } child)
                 {
-                    path.Push((child, frame.Shift - BitsPerLevel, frame.First + ((ulong)frame.Next << frame.Shift), 0));
+                    path.Push((Unsafe.As<Node>(child), frame.Shift - BitsPerLevel, frame.First + ((ulong)frame.Next << frame.Shift), 0));
                 }
             }
         }
