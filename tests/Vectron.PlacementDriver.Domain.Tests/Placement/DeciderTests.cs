@@ -47,7 +47,7 @@ public sealed class DeciderTests
     }
 
     [Fact]
-    public void DrainOrMaintenanceDecider_DrainingWorker_ReturnsNo()
+    public void StayingDecider_DrainingWorker_ReturnsNo()
     {
         cluster.Apply(new DrainWorker(5)).IsAccepted.Should().BeTrue();
 
@@ -64,7 +64,7 @@ public sealed class DeciderTests
     }
 
     [Fact]
-    public void ForeignDiskDecider_WorkerThatRunsAnUnassignedShard_ReturnsNo()
+    public void HistoryDecider_WorkerThatRunsAnUnassignedShard_ReturnsNo()
     {
         cluster.Apply(TestCluster.Heartbeat(5) with { RunningShards = [1] });
 
@@ -72,7 +72,7 @@ public sealed class DeciderTests
     }
 
     [Fact]
-    public void DiskUsageDecider_NearlyFullDisk_ReturnsNo()
+    public void DiskDecider_NearlyFullDisk_ReturnsNo()
     {
         cluster.Apply(TestCluster.Heartbeat(5) with { Load = WorkerLoad.None with { DiskMilliPercent = 90_500 } });
 
