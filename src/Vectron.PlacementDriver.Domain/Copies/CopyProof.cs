@@ -143,9 +143,10 @@ internal static class CopyProof
     // A worker reports only the writes since its start, so the witness must be an initial member that has run since
     // before the shard existed. Basic workers never report writes.
     private static bool CanWitnessWrites(in Replica replica) =>
-        replica is { IsInitialMember: true, IsLive: true, HasRunSinceCreation: true, Worker: { } worker }
+        replica is { IsInitialMember: true, IsLive: true, Worker: { } worker }
         && replica.Shard.Replicas.Contains(worker.Id)
         && ReplicaIndexes.AreTracked(worker)
+        && replica.HasRunSinceCreation
         && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0);
 
     // An initial member that is about to start for the first time was not away. CopyEvidence handles a late start.

@@ -22,7 +22,18 @@ public readonly struct ShardReplicas(IPlacementState state, Shard shard) : IEnum
 
     /// <summary>Whether a replica matches a condition.</summary>
     /// <inheritdoc cref="Count"/>
-    public bool Any(Func<Replica, bool> matches, ulong exceptId = 0) => Count(matches, exceptId) > 0;
+    public bool Any(Func<Replica, bool> matches, ulong exceptId = 0)
+    {
+        foreach (var replica in this)
+        {
+            if (replica.WorkerId != exceptId && matches(replica))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Returns an enumerator that lives on the stack.</summary>
     public Enumerator GetEnumerator() => new(state, shard);

@@ -39,6 +39,18 @@ internal sealed class CollectionSpread
     /// <summary>The workers that hold replicas of the collection or did so before a planned move, with their excess.</summary>
     public IEnumerable<(ulong WorkerId, int Excess)> Holders => workerIds.Select((id, position) => (id, counts[position] - GetShare(id)));
 
+    /// <summary>The <see cref="Holders"/> with at least this excess. It skips those with too few replicas without computing their share.</summary>
+    public IEnumerable<(ulong WorkerId, int Excess)> FindHoldersWithExcess(int minExcess)
+    {
+        for (var position = 0; position < counts.Count; position++)
+        {
+            if (counts[position] >= minExcess && counts[position] - GetShare(workerIds[position]) is var excess && excess >= minExcess)
+            {
+                yield return (workerIds[position], excess);
+            }
+        }
+    }
+
     /// <summary>The number of replicas on a worker.</summary>
     public int GetCount(ulong workerId) => workerIds.BinarySearch(workerId) is >= 0 and var position ? counts[position] : 0;
 

@@ -105,8 +105,9 @@ internal static class CopyRule
 
     private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 
+    // The table ignores the replacement if replicas are trusted, so the costly forecast is skipped then.
     private static Replacement ForecastReplacement(IPlacementState state, Shard shard, Worker? target) =>
-        WillGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
+        CopyProof.IsRequired(state) && WillGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
 
     // Vector counts do not help here, because they can be compared only after the new replica exists.
     private static bool WillGetAllVectors(IPlacementState state, Shard shard, Worker? target) =>

@@ -18,10 +18,13 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admin call with 10,000 workers, 100,000 shards, a zone down and rules")
 {
     private const int WorkerCount = 10_000;
-    private const int WarmUpCalls = 2;
 
     // Lets the server's background work on a new state end before a call is measured.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMilliseconds(300);
+
+    // Zone z0 is down. Without trust_replicas, most moves are refused, and the refusals have a cost of their own.
+    private static readonly (string Name, string AvoidedZone, bool TrustsReplicas)[] Variants =
+        [("avoid z0", "z0", true), ("avoid z1", "z1", true), ("no trust", "z1", false)];
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
@@ -32,31 +35,45 @@ internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admi
         await using var server = await RunningServer.StartAsync(host, TimeProvider.System);
         var (times, sizes) = (new List<Figure>(), new List<Figure>());
         var revision = balanced.Revision;
-        foreach (var avoidedZone in new[] { "z0", "z1" })
+        var states = Array.ConvertAll(Variants, variant => (variant.Name, State: CreateState(balanced, variant.AvoidedZone, variant.TrustsReplicas)));
+
+        // The JIT compiler optimizes in the background, which would count as the cost of the first calls.
+        foreach (var (_, state) in states)
         {
-            var state = CreateState(balanced, avoidedZone);
+            foreach (var (_, call) in AdminCalls.List(server))
+            {
+                await MeasureAsync(state, call, TimeSpan.Zero);
+            }
+        }
+
+        foreach (var (variant, state) in states)
+        {
             foreach (var (name, call) in AdminCalls.List(server))
             {
-                var (milliseconds, megabytes, result) = (new List<double>(), new List<double>(), StatusCode.OK);
-                for (var round = -WarmUpCalls; round < run.Rounds; round++)
+                var costs = new List<(double Milliseconds, double Megabytes, StatusCode Result)>();
+                for (var round = 0; round < run.Rounds; round++)
                 {
-                    // A new revision keeps the server from sharing an earlier answer.
-                    host.Restore(state with { Revision = revision += 100, AppliedIndex = host.Status.LastIndex, ClockUnixMs = host.NowUnixMs });
-                    await Task.Delay(round < 0 ? TimeSpan.Zero : SettlingTime, run.Cancellation);
-                    var (processorTime, bytes) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes());
-                    result = await CallAsync(call);
-                    milliseconds.Add((Environment.CpuUsage.TotalTime - processorTime).TotalMilliseconds);
-                    megabytes.Add((GC.GetTotalAllocatedBytes() - bytes) / 1e6);
+                    costs.Add(await MeasureAsync(state, call, SettlingTime));
                 }
 
-                times.Add(new Figure($"processor time of the costliest admin call ({name})", milliseconds[WarmUpCalls..], "ms") { AtMost = 500 });
-                sizes.Add(new Figure($"memory that an admin call allocates at most ({name})", megabytes[WarmUpCalls..], "MB") { AtMost = 200 });
-                run.ReportProgress(FormattableString.Invariant($"z0 down, {avoidedZone} forbidden, {name}: {times[^1].Value:F0} ms, {sizes[^1].Value:F0} MB, {result}"));
+                times.Add(new Figure($"processor time of the costliest admin call ({name})", [.. costs.Select(cost => cost.Milliseconds)], "ms") { AtMost = 500 });
+                sizes.Add(new Figure($"memory that an admin call allocates at most ({name})", [.. costs.Select(cost => cost.Megabytes)], "MB") { AtMost = 200 });
+                run.ReportProgress(FormattableString.Invariant($"{variant}, {name}: {times[^1].Value:F0} ms, {sizes[^1].Value:F0} MB, {costs[^1].Result}"));
             }
         }
 
         run.Record(times.MaxBy(figure => figure.Value)!);
         run.Record(sizes.MaxBy(figure => figure.Value)!);
+
+        async Task<(double Milliseconds, double Megabytes, StatusCode Result)> MeasureAsync(PlacementSnapshot state, Func<Task> call, TimeSpan settlingTime)
+        {
+            // A new revision keeps the server from sharing an earlier answer.
+            host.Restore(state with { Revision = revision += 100, AppliedIndex = host.Status.LastIndex, ClockUnixMs = host.NowUnixMs });
+            await Task.Delay(settlingTime, run.Cancellation);
+            var (processorTime, bytes) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes());
+            var result = await CallAsync(call);
+            return ((Environment.CpuUsage.TotalTime - processorTime).TotalMilliseconds, (GC.GetTotalAllocatedBytes() - bytes) / 1e6, result);
+        }
     }
 
     // A refusal has a cost too, so it is measured like an answer.
@@ -73,11 +90,11 @@ internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admi
         }
     }
 
-    private static PlacementSnapshot CreateState(PlacementSnapshot balanced, string avoidedZone)
+    private static PlacementSnapshot CreateState(PlacementSnapshot balanced, string avoidedZone, bool trustsReplicas)
     {
         var state = balanced with
         {
-            Settings = balanced.Settings with { TrustReplicas = 1, MaxShards = 1_000_000 },
+            Settings = balanced.Settings with { TrustReplicas = trustsReplicas ? 1 : 0, MaxShards = 1_000_000 },
             Workers = balanced.Workers.SetItems(balanced.Workers.Values.Select(worker => KeyValuePair.Create(
                 worker.Id, worker with { Location = new WorkerLocation("", string.Create(CultureInfo.InvariantCulture, $"z{worker.Id % 3}"), "") }))),
             Collections = balanced.Collections.SetItems(balanced.Collections.Values.Select(collection => KeyValuePair.Create(

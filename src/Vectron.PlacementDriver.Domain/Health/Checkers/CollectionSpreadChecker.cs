@@ -20,8 +20,8 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         {
             var spread = context.GetSpread(collection.Name);
             var workers = context.GetMatchingWorkers(collection.Placement).Eligible;
-            var (workerId, _) = spread.Holders
-                .Where(holder => holder.Excess >= 2 && holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent && workers.Contains(holder.WorkerId))
+            var (workerId, _) = spread.FindHoldersWithExcess(2)
+                .Where(holder => holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent && workers.Contains(holder.WorkerId))
                 .DefaultIfEmpty().MaxBy(holder => holder.Excess);
             if (context.Snapshot.FindWorker(workerId) is { } fullest && FindEmptierWorker(context, collection, fullest) is { } emptier)
             {

@@ -27,5 +27,5 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         "use workers that announce full_snapshots");
 
     private static bool KeepsDeadReplica(PlacementSnapshot snapshot, Shard shard) =>
-        shard.Replicas.Any(id => snapshot.IsDead(shard, id) && CopyRule.IsKeptWhileSilent(snapshot, shard, id));
+        snapshot.GetReplicas(shard).Any(static replica => replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId));
 }

@@ -59,17 +59,18 @@ internal sealed class RedundancyChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
-        var deadReplicas = snapshot.Workers.Values
-            .SelectMany(worker => worker.IsDown ? worker.Shards : RunningReplicas.GetStoppedShardIds(worker), (worker, id) => (WorkerId: worker.Id, Shard: snapshot.FindShard(id)))
-            .Where(replica => replica.Shard is { } shard && shard.Replicas.Contains(replica.WorkerId) && snapshot.IsDead(shard, replica.WorkerId));
+
+        // After a zone has failed, these are most shards. Visiting them in the order of their ids is much faster.
+        var shardIds = snapshot.Workers.Values.SelectMany(worker => worker.IsDown ? worker.Shards : RunningReplicas.GetStoppedShardIds(worker)).ToArray();
+        Array.Sort(shardIds);
+        var withDeadReplicas = shardIds.Where((id, position) => position == 0 || id != shardIds[position - 1]).Select(snapshot.FindShard).OfType<Shard>()
+            .Where(shard => snapshot.GetReplicas(shard).Any(replica => replica.IsDead));
         var missingReplicas = snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
             .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLiveReplicas(shard) == shard.Replicas.Length);
 
-        // After a zone has failed this is a long list, of which a plan needs only the start. So it is sorted by groups.
-        return deadReplicas.GroupBy(replica => snapshot.CountLiveReplicas(replica.Shard!), replica => replica.Shard!.Id).OrderBy(group => group.Key)
-            .Concat(missingReplicas.GroupBy(shard => shard.Replicas.Length, shard => shard.Id).OrderBy(group => group.Key))
-            .SelectMany(group => group.Order().Distinct())
-            .Select(id => snapshot.Shards[id]);
+        return withDeadReplicas.GroupBy(shard => snapshot.CountLiveReplicas(shard)).OrderBy(group => group.Key)
+            .Concat(missingReplicas.GroupBy(shard => shard.Replicas.Length).OrderBy(group => group.Key))
+            .SelectMany(group => group);
     }
 
     private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)
