@@ -191,13 +191,6 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     /// <inheritdoc/>
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer) => placement.Observe(observer);
 
-    /// <summary>Transfers leadership from this node to another and waits until that node is the leader.</summary>
-    /// <returns>False when this node is not the leader, or no other node has every entry.</returns>
-    public Task<bool> TransferLeadershipAsync(CancellationToken cancellationToken) => node.LeadershipTransfer.TransferAsync(cancellationToken);
-
-    /// <summary>The node that could take over from this leader now; 0 when there is none, or this node is not the leader.</summary>
-    public Task<ulong> FindSuccessorAsync(CancellationToken cancellationToken) => node.LeadershipTransfer.FindSuccessorIdAsync(cancellationToken);
-
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

@@ -9,9 +9,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Validates an operator's request to add, remove or readmit a member, and refuses changes that would lose the quorum.
-/// It runs on the leader and makes all checks before changing anything. <see cref="MembershipChanges"/> carries out the
-/// change.
+/// Validates an operator's request to add, remove or readmit a member or to transfer leadership, and refuses changes
+/// that would lose the quorum. It runs on the leader and makes all checks before changing anything.
+/// <see cref="MembershipChanges"/> carries out a change of the members.
 /// </summary>
 public sealed class MemberAdministration
 {
@@ -155,6 +155,36 @@ public sealed class MemberAdministration
         return await node.ProveLeadershipAsync(witness: default, cancellationToken) is null ? NotLeaderResult
             : dryRun ? new(MemberChangeOutcome.Done, $"{member} would be a member again once it is up to date")
             : ToResult(await node.Membership.ReadmitAsync(member, cancellationToken), member, shouldBeMember: true, "is a member again");
+    }
+
+    /// <summary>Transfers leadership from this node, and waits until another node leads.</summary>
+    /// <param name="nodeId">The node that should lead; 0 for any other node.</param>
+    /// <param name="dryRun">Runs only the checks and changes nothing.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    public async Task<MemberChangeResult> TransferLeadershipAsync(ulong nodeId, bool dryRun, CancellationToken cancellationToken)
+    {
+        if (nodeId == node.Local.Identity.NodeId)
+        {
+            return new(MemberChangeOutcome.Done, $"node {nodeId} already leads");
+        }
+
+        if (nodeId != 0 && CurrentMembers.Find(nodeId) is null)
+        {
+            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
+        }
+
+        var refusal = Refuse($"{(nodeId == 0 ? "no other node is" : $"node {nodeId} is not")} both reachable and up to date, so leadership stays here");
+        if (dryRun || nodeId != 0)
+        {
+            // This check has a time limit. The transfer itself would wait for a dead node until it is cancelled.
+            var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
+            if (dryRun || successorId == 0)
+            {
+                return successorId == 0 ? refusal : new(MemberChangeOutcome.Done, $"node {successorId} is up to date and can lead");
+            }
+        }
+
+        return await node.LeadershipTransfer.TransferAsync(nodeId, cancellationToken) ? new(MemberChangeOutcome.Done, "another node leads") : refusal;
     }
 
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);

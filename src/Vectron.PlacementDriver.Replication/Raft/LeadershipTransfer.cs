@@ -17,6 +17,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     // It may take several elections to get a new leader. Each is started by the successor or by a follower's timer.
     private const int MaxElectionTimeoutsToWait = 4;
 
+    private const ulong AnyNode = 0;
+
     private readonly Lock sync = new();
     private Task<bool>? currentTransfer;
 
@@ -26,11 +28,14 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     /// time, or on cancellation.
     /// </summary>
     public Task<bool> TransferBeforeShutdownAsync(CancellationToken cancellationToken) =>
-        RunOrJoinTransferAsync(() => HandOverAsync(cancellationToken), cancellationToken);
+        RunOrJoinTransferAsync(() => HandOverAsync(AnyNode, cancellationToken), cancellationToken);
 
     /// <summary>Transfers leadership. This node continues as a follower and may be elected again later.</summary>
-    public Task<bool> TransferAsync(CancellationToken cancellationToken) =>
-        RunOrJoinTransferAsync(() => HandOverAndResumeAsync(cancellationToken), cancellationToken);
+    public Task<bool> TransferAsync(CancellationToken cancellationToken) => TransferAsync(AnyNode, cancellationToken);
+
+    /// <summary>Transfers leadership to a given node, or to any node for 0. Another node may still win the election.</summary>
+    public Task<bool> TransferAsync(ulong targetId, CancellationToken cancellationToken) =>
+        RunOrJoinTransferAsync(() => HandOverAndResumeAsync(targetId, cancellationToken), cancellationToken);
 
     // Run one transfer at a time. Otherwise the first transfer to finish would reopen the entry gate and re-enable
     // elections while the second is still running.
@@ -69,7 +74,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<bool> HandOverAndResumeAsync(CancellationToken cancellationToken)
+    private async Task<bool> HandOverAndResumeAsync(ulong targetId, CancellationToken cancellationToken)
     {
         if (engine.LeadershipToken.IsCancellationRequested)
         {
@@ -78,7 +83,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
 
         try
         {
-            return await HandOverAsync(cancellationToken);
+            return await HandOverAsync(targetId, cancellationToken);
         }
         finally
         {
@@ -86,12 +91,12 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<bool> HandOverAsync(CancellationToken cancellationToken)
+    private async Task<bool> HandOverAsync(ulong targetId, CancellationToken cancellationToken)
     {
         try
         {
             // Do not hold back entries unless another node can take over.
-            if (engine.LeadershipToken.IsCancellationRequested || await FindSuccessorAsync(cancellationToken) is null)
+            if (engine.LeadershipToken.IsCancellationRequested || await FindSuccessorAsync(targetId, cancellationToken) is null)
             {
                 return false;
             }
@@ -99,7 +104,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(engine.ElectionTimeout);
             await entryGate.CloseAsync().WaitAsync(timeout.Token);
-            return await FindSuccessorAsync(timeout.Token) is { } successor
+            return await FindSuccessorAsync(targetId, timeout.Token) is { } successor
                 && await TransferToAsync(successor, cancellationToken);
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException or TimeoutException)
@@ -114,9 +119,9 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
 
     /// <summary>
     /// Returns the id of a node that could take over now. Returns 0 if this node is not the leader, or if no up-to-date
-    /// follower answers within an election timeout.
+    /// follower answers within an election timeout. A target other than 0 is the only candidate.
     /// </summary>
-    public async Task<ulong> FindSuccessorIdAsync(CancellationToken cancellationToken)
+    public async Task<ulong> FindSuccessorIdAsync(ulong targetId, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(engine.ElectionTimeout);
@@ -124,7 +129,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         {
             return engine.LeadershipToken.IsCancellationRequested
                 ? 0
-                : (await FindSuccessorAsync(timeout.Token))?.Identity.NodeId ?? 0;
+                : (await FindSuccessorAsync(targetId, timeout.Token))?.Identity.NodeId ?? 0;
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException)
         {
@@ -173,7 +178,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<PeerMember?> FindSuccessorAsync(CancellationToken cancellationToken)
+    private async Task<PeerMember?> FindSuccessorAsync(ulong targetId, CancellationToken cancellationToken)
     {
         // A follower may have died or lost its disk since its last answer, so it must answer now.
         var startTimestamp = Stopwatch.GetTimestamp();
@@ -183,7 +188,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
             // ever match an index that is read after the round.
             var lastIndex = engine.AuditTrail.LastEntryIndex;
             await engine.ForceReplicationAsync(cancellationToken);
-            if (engine.Members.FirstOrDefault(IsUpToDate) is { } successor)
+            if (engine.Members.FirstOrDefault(member => IsUpToDate(member) && (targetId == AnyNode || member.Identity.NodeId == targetId)) is { } successor)
             {
                 return successor;
             }

@@ -98,6 +98,17 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    public async Task FindSuccessor_WithAStoppedTarget_DoesNotOfferAnotherNode()
+    {
+        await using var cluster = await TestCluster.StartAsync(3);
+        var (transfer, stopped) = (cluster.Leader.Raft.LeadershipTransfer, cluster.Followers.Last());
+        var stoppedId = stopped.Raft.Local.Identity.NodeId;
+        await stopped.StopAsync();
+
+        (await transfer.FindSuccessorIdAsync(stoppedId, CancellationToken.None)).Should().Be(0);
+    }
+
+    [Fact]
     public async Task Transfer_DuringWrites_GivesEveryWriteADefiniteOutcome()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -47,24 +47,9 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
     public override async Task<TransferLeadershipResponse> TransferLeadership(
         TransferLeadershipRequest request, ServerCallContext context)
     {
-        RequireLeader();
-        if (DryRunContext.Of(context) is { } dryRunContext)
-        {
-            var successorId = await calls.WithDeadlineAsync(
-                context, cancellationToken => new ValueTask<ulong>(replication.FindSuccessorAsync(cancellationToken)));
-            dryRunContext.AddMessage(successorId == 0 ? throw CreateNoSuccessorError() : $"node {successorId} is up to date and can lead");
-            return new TransferLeadershipResponse { LeaderNodeId = successorId };
-        }
-
-        var transferred = await calls.WithDeadlineAsync(
-            context, cancellationToken => new ValueTask<bool>(replication.TransferLeadershipAsync(cancellationToken)));
-        return transferred
-            ? new TransferLeadershipResponse { LeaderNodeId = replication.Status.LeaderNodeId }
-            : throw CreateNoSuccessorError();
+        await ChangeMembershipAsync(context, (dryRun, cancellationToken) => replication.Members.TransferLeadershipAsync(request.NodeId, dryRun, cancellationToken));
+        return new TransferLeadershipResponse { LeaderNodeId = replication.Status.LeaderNodeId };
     }
-
-    private static RpcException CreateNoSuccessorError() => new(new Status(
-        StatusCode.FailedPrecondition, "no other node is both reachable and up to date, so leadership stays here"));
 
     private async Task<string> ChangeMembershipAsync(
         ServerCallContext context, Func<bool, CancellationToken, Task<MemberChangeResult>> change)
