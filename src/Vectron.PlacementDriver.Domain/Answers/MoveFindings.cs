@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -14,8 +15,9 @@ internal static class MoveFindings
     /// <summary>Describes each relevant finding in one line.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="isForecastPartial">Whether the forecast has used up its budget, so that the shards are not checked again.</param>
+    /// <param name="isHypothetical">Whether the state is the result of a change that has not been made.</param>
     /// <returns>The lines, and whether any finding calls for a move.</returns>
-    public static (string[] Lines, bool NeedsMoves) Describe(PlacementSnapshot snapshot, bool isForecastPartial)
+    public static (string[] Lines, bool NeedsMoves) Describe(PlacementSnapshot snapshot, bool isForecastPartial, bool isHypothetical = false)
     {
         if (isForecastPartial)
         {
@@ -24,7 +26,17 @@ internal static class MoveFindings
 
         var findings = HealthReport.Of(snapshot, checker => checker.FixedBy is not null || checker.CanBlockMoves).Findings;
         return (
-            [.. findings.Select(finding => $"{Wording.ToSentence(finding.Problem)} {finding.Outlook}".TrimEnd())],
+            [.. findings.Select(finding => isHypothetical ? DescribeHypothetical(finding) : $"{Wording.ToSentence(finding.Problem)} {finding.Outlook}".TrimEnd()).OfType<string>()],
             findings.Any(finding => finding.Outlook.Length > 0));
+    }
+
+    // Says only what the plan's moves do not: the problems that would remain, and why. That a worker is draining is an
+    // assumption here, not a finding.
+    private static string? DescribeHypothetical(Finding finding)
+    {
+        var obstacles = finding.Outlook.Replace(FindingBuilder.MovesAboutToStart, "", StringComparison.Ordinal).Trim();
+        return finding.Outlook == FindingBuilder.MovesAboutToStart ? null
+            : finding.CheckName == DrainChecker.CheckName ? $"The drain of {Wording.FormatWorkers(finding.WorkerIds)} would have to wait. {obstacles}".TrimEnd()
+            : $"In that case: {Wording.ToSentence(finding.Problem)} {obstacles}".TrimEnd();
     }
 }

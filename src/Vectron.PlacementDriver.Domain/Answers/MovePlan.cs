@@ -33,7 +33,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
     /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
     public static ImmutableArray<string> DescribeChange(PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default) =>
-        CreateForAllMoves(after, cancellationToken) is var plan && (plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash) ? plan.Describe(after) : [];
+        CreateForAllMoves(after, cancellationToken) is var plan && (plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash) ? plan.Describe(after, after) : [];
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
@@ -43,7 +43,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var sentences = ImmutableArray.CreateBuilder<string>();
         var countsByKind = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
             .Select(group => InvariantText.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
-        var (findings, needsMoves) = MoveFindings.Describe(hypothetical ?? snapshot, IsPartial);
+        var (findings, needsMoves) = MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);
         sentences.Add(!Moves.IsEmpty ? $"{Plural.Of(Moves.Length, "move")}: {string.Join(", ", countsByKind)}."
             : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
             : needsMoves ? "No move can start now."
@@ -56,7 +56,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var loads = LoadMap.Of(snapshot);
         foreach (var start in ReshapePlanner.Plan(snapshot, loads))
         {
-            sentences.Add(InvariantText.Of($"A {ReshapeName.Of(start)} will start: {start.Reason}."));
+            sentences.Add(InvariantText.Of($"A {ReshapeName.Of(start)} is due: {start.Reason}."));
         }
 
         if (ReshapePlanner.FindBlockedReshape(snapshot, loads) is var (blockedReshape, obstacle))

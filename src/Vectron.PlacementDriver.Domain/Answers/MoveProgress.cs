@@ -21,7 +21,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 public sealed record MoveProgress(
     long Revision, ImmutableArray<Shard> MovingShards, int PlannedCount, int RecentlyCompletedCount, long RemainingBytes, long RemainingMs)
 {
-    /// <summary>The longest period over which the rate of moves is measured.</summary>
+    /// <summary>The period in which a completed move counts as recent.</summary>
     public const long RecentPeriodMs = 600_000;
 
     /// <summary>Whether the forecast stopped early, so that <see cref="PlannedCount"/> and <see cref="RemainingBytes"/> are lower bounds.</summary>
@@ -33,7 +33,6 @@ public sealed record MoveProgress(
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         var plannedMoves = plan.Moves;
-        var (completed, rate) = (CountCompleted(snapshot), MoveRate.Of(snapshot, RecentPeriodMs));
         var remainingMoves = moving.Length + plannedMoves.Length;
         var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => EstimateReplicaBytes(snapshot, shard.Id))
             + plannedMoves.Where(move => move.TargetId != 0).Sum(move => EstimateReplicaBytes(snapshot, move.ShardId));
@@ -41,9 +40,9 @@ public sealed record MoveProgress(
             snapshot.Revision,
             moving,
             plannedMoves.Length,
-            completed,
+            CountCompleted(snapshot),
             bytes,
-            remainingMoves == 0 ? 0 : plan.IsPartial || rate.CompletedCount == 0 || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : Math.Max(remainingMoves * rate.ElapsedMs / rate.CompletedCount, 1_000))
+            remainingMoves == 0 ? 0 : plan.IsPartial || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : MoveTimeEstimator.EstimateMs(snapshot, plannedMoves.Length))
         {
             IsPartial = plan.IsPartial,
         };

@@ -14,6 +14,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="planning">A scratch plan that ignores the move limits and is never executed.</param>
 internal sealed class FindingBuilder(MovePlanning planning)
 {
+    /// <summary>The outlook of a finding whose moves nothing holds back.</summary>
+    public const string MovesAboutToStart = "The moves are about to start.";
+
     private const int MaxFindingsPerChecker = 20;
     private const int MaxListedIds = 100;
 
@@ -113,7 +116,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
             movingShardCount == 0 ? null : $"{Plural.Of(movingShardCount, "move")} {(movingShardCount == 1 ? "is" : "are")} in progress.",
             !hasPlannedMove ? null
             : WaitExplainer.DescribeFreezeOrPause(snapshot, kind) is { } freezeOrPause ? freezeOrPause
-            : snapshot.MovingShards.IsEmpty ? "The moves are about to start."
+            : snapshot.MovingShards.IsEmpty ? MovesAboutToStart
             : "Further moves start as the limits on concurrent moves allow.",
 
             // Prefer to report a wait that needs an operator over a wait that will end by itself.

@@ -49,6 +49,9 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// <inheritdoc/>
     public override string ToString() => EnglishMessages.Table.Render(this);
 
+    /// <summary>Converts a history entry's message to text that says what would happen. Plain text stays as it is.</summary>
+    public string ToForecast() => ForecastMessages.Table.Render(this);
+
     /// <inheritdoc/>
     public bool Equals(CodedMessage? other) => other is not null
         && Code == other.Code && Text == other.Text && Arguments.SequenceEqual(other.Arguments);

@@ -50,8 +50,7 @@ internal sealed class MessageTable
             return message.Text;
         }
 
-        // This may be the table for feature level 1 (Level1Messages), which has no templates for newer codes. In that
-        // case, use the current English template.
+        // Level1Messages and ForecastMessages cover only some codes. The others use the current English template.
         var template = FindTemplate(code) ?? EnglishMessages.Table.FindTemplate(code) ?? code.ToString();
         var text = new StringBuilder(template.Length + 32);
         for (var i = 0; i < template.Length; i++)

@@ -106,7 +106,19 @@ public sealed class MovePlanTests
         var simulatedState = MovePlan.CreateHypotheticalState(cluster.Current, [], [3, 4]);
 
         MovePlan.CreateForAllMoves(simulatedState).Describe(cluster.Current, simulatedState).Should()
-            .StartWith("No move can start now.").And.ContainMatch("4 shards * have too few replicas * Shard 1 is waiting. *");
+            .StartWith("No move can start now.").And.ContainMatch("In that case: 4 shards * have too few replicas * Shard 1 is waiting. *");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Describe_SimulatedDrainOrFailure_DoesNotClaimThatItHappened(bool isDrain)
+    {
+        var simulatedState = MovePlan.CreateHypotheticalState(cluster.Current, isDrain ? [1] : [], isDrain ? [] : [1]);
+
+        var sentences = MovePlan.CreateForAllMoves(simulatedState).Describe(cluster.Current, simulatedState);
+
+        sentences.Should().StartWith(isDrain ? "3 moves: 3 drain." : "3 moves: 3 repair.").And.NotContainMatch("*is draining*").And.NotContainMatch("*about to start*");
     }
 
     private void SendHeartbeat(ulong id) => cluster.Apply(TestCluster.Heartbeat(id) with

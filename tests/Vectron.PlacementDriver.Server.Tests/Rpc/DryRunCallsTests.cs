@@ -22,7 +22,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         var dryRun = await SendDryRunAsync(new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = "1" } });
 
         dryRun.Revision.Should().Be(before.Revision);
-        dryRun.Sentences.Should().ContainSingle().Which.Should().StartWith("worker 1 is draining: its ");
+        dryRun.Sentences.Should().ContainSingle().Which.Should().StartWith("worker 1 would be drained: its ");
         (dryRun.Workers, dryRun.Collections, dryRun.Shards).Should().Be((1, 0, 0), "only one worker would change");
         dryRun.Plan[0].Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
         dryRun.Plan.Should().OnlyHaveUniqueItems();

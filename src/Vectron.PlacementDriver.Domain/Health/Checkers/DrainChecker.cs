@@ -12,7 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Moves replicas off draining workers. Each replica leaves after its replacement has caught up.</summary>
 internal sealed class DrainChecker : WorkerChecker
 {
-    public override string Name => "worker-draining";
+    public const string CheckName = "worker-draining";
+
+    public override string Name => CheckName;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Drain;
 

@@ -74,7 +74,7 @@ internal sealed class DryRunContext(bool includePlan)
     private void RecordChanges(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
         response.Sentences.AddRange(after.History.Entries
-            .Where(entry => entry.Revision > before.Revision).Select(entry => entry.Text.ToString()).Take(MaxHistoryEntries));
+            .Where(entry => entry.Revision > before.Revision).Select(entry => entry.Text.ToForecast()).Take(MaxHistoryEntries));
         response.Workers += changes.Workers.Length;
         response.Collections += changes.Collections.Length;
         response.Shards += changes.Shards.Length;

@@ -1,0 +1,77 @@
+using Vectron.PlacementDriver.Domain.History;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>
+/// Estimates how long the remaining moves take, from the pace of the current series (a run of moves without a long gap).
+/// Moves run in waves, so those in progress count as partly done. Moves that were held up say nothing about the others,
+/// so they do not count.
+/// </summary>
+internal static class MoveTimeEstimator
+{
+    // Within a series, the scheduler starts the next move after a few seconds at most.
+    private const long MaxGapInSeriesMs = 15_000;
+
+    // The typical duration is the median of this many moves.
+    private const int SampleSize = 5;
+
+    /// <summary>Returns the estimate in milliseconds; -1 while the pace is not known, or if all moves are held up.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="plannedCount">The number of moves that have not started yet.</param>
+    public static long EstimateMs(PlacementSnapshot snapshot, int plannedCount)
+    {
+        var (now, completed) = (snapshot.ClockUnixMs, FindCompletedMoves(snapshot));
+        if (completed.Count < SampleSize)
+        {
+            return -1;
+        }
+
+        var typicalMs = Math.Max(completed.TakeLast(SampleSize).Select(move => move.End - move.Start).Order().ElementAt(SampleSize / 2), 1_000);
+        var heldUpAfterMs = (2 * typicalMs) + MaxGapInSeriesMs;
+        long[] agesMs = [.. snapshot.MovingShards.Select(id => now - snapshot.Shards[id].Move!.StartedUnixMs).Where(age => age <= heldUpAfterMs)];
+        var (seriesStart, series) = (now - agesMs.DefaultIfEmpty().Max(), new List<(long Start, long End)>());
+        foreach (var move in completed.Where(move => move.End - move.Start <= heldUpAfterMs).Reverse())
+        {
+            if (seriesStart - move.End > MaxGapInSeriesMs || now - move.End > Math.Max(MoveProgress.RecentPeriodMs, 3 * typicalMs))
+            {
+                break;
+            }
+
+            series.Add(move);
+            seriesStart = Math.Min(seriesStart, move.Start);
+        }
+
+        // The first wave may have been held up as a whole, so most of the sample must come from a later one.
+        if (series.Count(move => move.Start >= series[^1].End) <= SampleSize / 2 || (agesMs.Length == 0 && !snapshot.MovingShards.IsEmpty))
+        {
+            return -1;
+        }
+
+        // Work is measured in milliseconds of a typical move.
+        var partlyDone = agesMs.Sum(age => Math.Min(age, typicalMs));
+        var (done, remaining) = ((series.Count * typicalMs) + partlyDone, ((plannedCount + snapshot.MovingShards.Count) * typicalMs) - partlyDone);
+        var atCurrentPaceMs = (long)((Int128)remaining * (now - seriesStart) / done);
+
+        // The last move takes its time, however few run beside it.
+        return Math.Max(Math.Max(atCurrentPaceMs, typicalMs - (plannedCount > 0 ? 0 : agesMs.DefaultIfEmpty().Min())), 1_000);
+    }
+
+    // Returns the completed moves in the history, oldest first. A move starts with the previous entry about its shard.
+    private static List<(long Start, long End)> FindCompletedMoves(PlacementSnapshot snapshot)
+    {
+        var (starts, moves) = (new SortedDictionary<ulong, long>(), new List<(long, long)>());
+        foreach (var entry in snapshot.History.Entries.Where(entry => entry.Subject == HistorySubject.Move))
+        {
+            if (!entry.Text.IndicatesCompletion)
+            {
+                starts[entry.ShardId] = entry.UnixMs;
+            }
+            else if (starts.TryGetValue(entry.ShardId, out var start))
+            {
+                moves.Add((start, entry.UnixMs));
+            }
+        }
+
+        return moves;
+    }
+}

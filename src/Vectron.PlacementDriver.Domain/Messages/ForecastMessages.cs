@@ -1,0 +1,36 @@
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Messages;
+
+/// <summary>How a dry run words the history entries that its change would add. These texts are never stored.</summary>
+internal static class ForecastMessages
+{
+    private const string FreezeOutcome =
+        "the members reported by shard leaders would be adopted (shards changed: {1}); the next worker id would be {2}, and the next shard id {3}";
+
+    public static MessageTable Table { get; } = new(QuotedText.Of,
+    [
+        (MessageCode.CollectionCreated, "collection {0:q} would be created with {1:shard}, ids {2} to {3}"),
+        (MessageCode.CollectionDeleted, "collection {0:q} would be deleted, and its shards removed from the workers"),
+        (MessageCode.CollectionPlacementSet, "collection {0:q} would be set to {1:replica} per shard{2}{3}{4}"),
+        (MessageCode.CollectionProtected, "collection {0:q} would be protected from deletion"),
+        (MessageCode.CollectionUnprotected, "collection {0:q} would no longer be protected from deletion"),
+        (MessageCode.WorkerDraining, "worker {0} would be drained: its {1:replica} would be moved away"),
+        (MessageCode.WorkerUndrained, "worker {0} would stop draining and keep {1:replica}"),
+        (MessageCode.WorkerRemoved, "worker {0} would be removed"),
+        (MessageCode.WorkerRetired, "worker {0} would be retired, and its {2:replica} replaced"),
+        (MessageCode.MaintenanceBegun, "worker {0} would be in maintenance for {1} s: its replicas would stay in place"),
+        (MessageCode.MaintenanceEnded, "worker {0} would no longer be in maintenance"),
+        (MessageCode.CopiesConfirmed, "the copies on worker {0} ({1} in total) would count as complete"),
+        (MessageCode.MoveBegun, "{0} would begin: {1}"),
+        (MessageCode.MoveGivenUp, "{0} would be given up after {1} s: {2}"),
+        (MessageCode.MoveRolledBack, "{0} would be rolled back: {1}"),
+        (MessageCode.SchedulingPaused, "{0} would be paused"),
+        (MessageCode.SchedulingPausedBecause, "{0} would be paused: {1}"),
+        (MessageCode.SchedulingResumed, "{0} would be resumed"),
+        (MessageCode.ClusterFrozen, "the cluster would be frozen: {0}"),
+        (MessageCode.ClusterThawed, "the freeze would end after {0} s: " + FreezeOutcome),
+        (MessageCode.ClusterThawedByForce, "the freeze would be ended by force after {0} s: " + FreezeOutcome),
+        (MessageCode.GroupAdopted, "shard {0} would be on workers {1}, as its leader reported, instead of {2}"),
+    ]);
+}
