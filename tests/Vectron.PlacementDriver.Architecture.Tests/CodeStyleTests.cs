@@ -83,6 +83,14 @@ public sealed partial class CodeStyleTests
             .Should().BeEmpty();
 
     [Fact]
+    public void ProductStrings_HaveNoPluralEndingInParentheses() =>
+        SourceFile.ProductFiles
+            .SelectMany(file => file.Root.DescendantTokens()
+                .Where(token => OptionalPluralRegex().IsMatch(token.Text))
+                .Select(token => $"{file.Path}: {token}"))
+            .Should().BeEmpty("Plural.Of formats a count with its noun");
+
+    [Fact]
     public void ProductCode_LogsOnlyThroughLoggerMessageMethods() =>
         SourceFile.ProductFiles
             .SelectMany(file => file.Root.DescendantNodes().OfType<InvocationExpressionSyntax>()
@@ -131,6 +139,9 @@ public sealed partial class CodeStyleTests
 
     [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX)\b")]
     private static partial Regex ToDoMarkerRegex();
+
+    [GeneratedRegex(@"[a-z]\((s|es|ies)\)")]
+    private static partial Regex OptionalPluralRegex();
 
     [GeneratedRegex("^Log(Trace|Debug|Information|Warning|Error|Critical)$")]
     private static partial Regex DirectLogCallRegex();

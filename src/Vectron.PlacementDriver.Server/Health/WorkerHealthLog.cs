@@ -137,7 +137,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         [LoggerMessage(3231, LogLevel.Information, "Worker {WorkerId} at {GrpcAddress} (raft {RaftAddress}) is up again")]
         public static partial void WorkerBack(ILogger logger, ulong workerId, string grpcAddress, string raftAddress);
 
-        [LoggerMessage(EventId = 3232, Message = "{Count} more worker(s) changed to {Status}: see 'vectron-pd workers'")]
+        [LoggerMessage(EventId = 3232, Message = "More workers ({Count}) changed to {Status}: see 'vectron-pd workers'")]
         public static partial void MoreWorkers(ILogger logger, LogLevel level, int count, string status);
     }
 }

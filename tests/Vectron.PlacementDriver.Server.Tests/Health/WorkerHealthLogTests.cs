@@ -80,7 +80,7 @@ public sealed class WorkerHealthLogTests
         healthLog.Update(silent);
 
         logger.Lines.Should().HaveCount(WorkerHealthLog.MaxNamedWorkersPerMinute + 1)
-            .And.EndWith((LogLevel.Warning, "4980 more worker(s) changed to silent: see 'vectron-pd workers'"));
+            .And.EndWith((LogLevel.Warning, "More workers (4980) changed to silent: see 'vectron-pd workers'"));
     }
 
     [Fact]
