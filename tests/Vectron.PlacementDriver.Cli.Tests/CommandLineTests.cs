@@ -28,7 +28,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
         var run = await CliProcess.RunAsync("worker");
 
         run.ExitCode.Should().Be((int)ExitCode.WrongUsage);
-        run.Output.Should().Contain("Usage:").And.Contain("undrain");
+        run.Errors.Should().Contain("a command is missing").And.Contain("undrain");
     }
 
     [Fact]

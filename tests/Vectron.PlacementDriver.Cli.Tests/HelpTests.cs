@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// <summary>Help must work when no driver is reachable, so printing help must never contact the driver.</summary>
 public sealed class HelpTests
 {
-    public static TheoryData<string> Commands => [.. GetCommandPaths(CommandTree.Build(), "")];
+    public static TheoryData<string> Commands => [.. CommandPaths.All.Keys];
 
     [Theory]
     [MemberData(nameof(Commands))]
@@ -28,6 +28,15 @@ public sealed class HelpTests
         fakeDriver.Pending().Should().BeFalse("help must not contact the driver");
     }
 
-    private static IEnumerable<string> GetCommandPaths(Command command, string commandPath) =>
-        command.Subcommands.SelectMany(subcommand => GetCommandPaths(subcommand, $"{commandPath} {subcommand.Name}".Trim())).Prepend(commandPath);
+    [Theory]
+    [MemberData(nameof(Commands))]
+    public async Task HelpCommand_ForEveryCommand_PrintsTheSameAsTheHelpOption(string commandPath)
+    {
+        var words = commandPath.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+        var run = await InProcessCli.RunAsync(["help", .. words]);
+
+        run.Output.Should().Contain("Usage:");
+        run.Should().Be(await InProcessCli.RunAsync([.. words, "--help"]));
+    }
 }

@@ -19,6 +19,23 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         after.Output.Should().NotBe(before.Output);
     }
 
+    [Fact]
+    public async Task Transfer_ToEachNode_MakesThatNodeTheLeader()
+    {
+        foreach (var node in cluster.Nodes)
+        {
+            var run = await cluster.RunAsync("leader", "transfer", $"{node.NodeId}");
+            await cluster.WaitUntilAllMembersServeAsync();
+
+            run.Output.Trim().Should().Be($"node {node.NodeId} leads", run.Errors);
+            (await cluster.RunAsync("leader")).Output.Trim().Should().Be(node.Addresses.Grpc);
+        }
+
+        (await cluster.RunAsync("leader", "transfer", "3")).Output.Trim().Should().Be("node 3 leads");
+        (await cluster.RunAsync("leader", "transfer", "2", "--dry-run")).Output.Should().StartWith("node 2 is up to date and can lead");
+        (await cluster.RunAsync("leader", "transfer", "9")).ExitCode.Should().Be((int)ExitCode.NotFound);
+    }
+
     [Theory]
     [InlineData("members-remove-unconfirmed", "remove", "3")]
     [InlineData("members-remove-unknown", "remove", "9", "--yes")]

@@ -45,7 +45,9 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
         var dryRun = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon", "--dry-run");
         var unchanged = await cluster.RunAsync("placement", "show", "docs", "-o", "json");
         var changed = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon");
-        var cleared = await cluster.RunAsync("placement", "set", "docs", "--clear", "avoid-zone", "-o", "json");
+        var repeated = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon");
+        var withoutRules = await cluster.RunAsync("placement", "set", "docs");
+        var cleared = await cluster.RunAsync("placement", "set", "docs", "--clear", "Avoid-Zone", "-o", "JSON");
 
         using var rules = JsonDocument.Parse(before.Output);
         var replicationFactor = rules.RootElement.GetProperty("replicationFactor").GetInt32();
@@ -54,6 +56,9 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
             + "allowed zones          any\nforbidden zones        moon\nwarning: ");
         unchanged.Output.Should().Be(before.Output);
         (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves, run 'vectron-pd moves'"));
+        repeated.Output.Should().StartWith("docs: nothing was changed: it already has these rules");
+        withoutRules.ExitCode.Should().Be(0);
+        withoutRules.Output.Should().StartWith("docs: nothing was changed, because no rule was given").And.Contain("moon");
         cleared.Output.Should().Be(before.Output);
     }
 
@@ -120,7 +125,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "worker '9' not found", "worker", "drain", "9")]
     [InlineData(4, "worker '9' not found", "worker", "undrain", "9")]
     [InlineData(4, "worker '9' not found", "worker", "disk-lost", "9")]
-    [InlineData(2, "worker_id 'x' must be", "worker", "drain", "x")]
+    [InlineData(2, "'x' is not a worker's id", "worker", "drain", "x")]
     [InlineData(2, "'soon' must be a time like", "worker", "maintenance", "1", "soon")]
     [InlineData(2, "7 days", "worker", "maintenance", "1", "200h")]
     [InlineData(5, "still holds", "worker", "remove", "1")]

@@ -24,13 +24,4 @@ public sealed class StallReporterTests
             return reporter.UpdateAsync(remaining, CancellationToken.None);
         }
     }
-
-    private sealed class ManualClock : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
-    }
 }

@@ -49,13 +49,7 @@ internal static class ChangeWaiter
         {
             return change.Poll is { } poll ? poll(ReportRemaining, timeoutSource.Token) : WatchAsync(session, change, ReportRemaining, timeoutSource.Token);
 
-            void ReportRemaining(int current)
-            {
-                if (current != remaining)
-                {
-                    showRemaining(remaining = current);
-                }
-            }
+            void ReportRemaining(int current) => showRemaining(remaining = current);
         }
     }
 

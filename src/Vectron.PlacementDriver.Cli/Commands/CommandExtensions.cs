@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 
@@ -34,7 +35,7 @@ internal static class CommandExtensions
         try
         {
             await using var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
-            return await run(new Session(parsed, client), cancellationToken);
+            return await run(await WorkerReference.ResolveAsync(new Session(parsed, client), cancellationToken), cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -63,6 +64,7 @@ internal static class CommandExtensions
         PlacementDriverException driverError => (GetExitCode(driverError), Describe(driverError)),
         NotConfirmedException => (ExitCode.NotConfirmed, failure.Message),
         NotFoundException => (ExitCode.NotFound, failure.Message),
+        RefusedException => (ExitCode.Refused, failure.Message),
 
         // A check found a problem, such as a damaged backup file.
         InvalidDataException => (ExitCode.No, failure.Message),

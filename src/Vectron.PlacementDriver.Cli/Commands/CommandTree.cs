@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Invocation;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Commands.Cluster;
 using Vectron.PlacementDriver.Cli.Commands.Collections;
@@ -14,17 +13,29 @@ internal static class CommandTree
     /// <summary>Runs a command line.</summary>
     public static async Task<ExitCode> RunAsync(string[] args)
     {
-        // An argument that begins with @ is a plain value, not a response file.
-        var parsed = Build().Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
-        if (parsed.Action is ParseErrorAction parseError)
+        var root = Build();
+        var parsed = Parse(root, args);
+        var isValid = parsed.Errors.Count == 0;
+
+        // Synonyms apply only to a line that means nothing as it is typed, so they never change what a command means.
+        // --help hides errors, so unknown words are checked too.
+        if ((!isValid || parsed.UnmatchedTokens.Count > 0) && Synonyms.Translate(args) is { } translated)
         {
-            // The full help text would bury the error message, so show the help only if a subcommand may be missing.
-            parseError.ShowHelp = parsed.CommandResult.Command.Subcommands.Count > 0;
+            parsed = Parse(root, translated);
+            isValid = parsed.Errors.Count == 0 && parsed.UnmatchedTokens.Count == 0;
         }
 
-        var code = await parsed.InvokeAsync();
-        return parsed.Errors.Count > 0 ? ExitCode.WrongUsage : (ExitCode)code;
+        if (!isValid)
+        {
+            UsageError.Write(parsed);
+            return ExitCode.WrongUsage;
+        }
+
+        return (ExitCode)await parsed.InvokeAsync();
     }
+
+    /// <summary>Parses a command line. An argument that begins with @ is a plain value, not a response file.</summary>
+    public static ParseResult Parse(Command root, IReadOnlyList<string> args) => root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
 
     /// <summary>Builds the root command with all subcommands.</summary>
     public static RootCommand Build()

@@ -32,8 +32,9 @@ internal static class CompletionCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var shell = new Argument<string>("shell") { Description = "bash, zsh or fish" };
-        shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
+        string[] shells = ["bash", "zsh", "fish"];
+        var shell = new Argument<string>("shell") { Description = "bash, zsh or fish", CustomParser = result => Choices.Parse(result, "shell", shells)[0] };
+        shell.CompletionSources.Add(shells);
         var command = new Command("completion", "Prints a script that completes commands in your shell") { shell };
         command.SetAction(parsed => Console.Out.WriteLine(parsed.GetValue(shell) switch
         {

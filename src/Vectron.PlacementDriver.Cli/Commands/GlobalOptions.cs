@@ -20,7 +20,7 @@ internal static class GlobalOptions
     private const string JsonFormat = "json";
 
     /// <summary>The addresses of the driver's nodes.</summary>
-    public static Option<string> Address { get; } = new("--address", "-a")
+    public static Option<string> Address { get; } = new("--address", "-a", "--endpoints")
     {
         Description = $"Addresses of the driver's nodes, host:port, separated by commas; one is enough "
             + $"(default: {AddressVariable}, else {DefaultAddress})",
@@ -43,10 +43,11 @@ internal static class GlobalOptions
         "--token-file", "File with a bearer token, in place of a certificate", TokenFileVariable);
 
     /// <summary>The output format: table or json.</summary>
-    public static Option<string> Output { get; } = new("--output", "-o")
+    public static Option<string> Output { get; } = new("--output", "-o", "-w")
     {
         Description = "Output format: table for people, json for scripts",
         DefaultValueFactory = _ => "table",
+        CustomParser = result => Choices.Parse(result, "--output", "table", JsonFormat)[0],
         Recursive = true,
     };
 
@@ -113,7 +114,7 @@ internal static class GlobalOptions
 
     private static ImmutableArray<Option> ConfigureOptions()
     {
-        Output.AcceptOnlyFromAmong("table", JsonFormat);
+        Output.CompletionSources.Add("table", JsonFormat);
         Timeout.Validators.Add(result => Durations.Validate("--timeout", result));
         return [Address, Ca, Cert, Key, TokenFile, Output, Timeout];
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Numerics;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
@@ -66,6 +67,12 @@ internal static class NumberParsers
         if (T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
         {
             return number;
+        }
+
+        if (result.Parent is OptionResult { Option.HelpName: WorkerReference.HelpName } && WorkerReference.IsAddress(text))
+        {
+            // The line is parsed again once the address has been replaced with an id.
+            return T.Zero;
         }
 
         result.AddError(string.Create(CultureInfo.InvariantCulture, $"{name} is '{text}', but must be a whole number from {T.MinValue} to {T.MaxValue}"));

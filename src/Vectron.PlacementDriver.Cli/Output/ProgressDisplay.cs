@@ -4,9 +4,11 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 
-/// <summary>Shows how much work is left: as a bar on a terminal, otherwise as lines on standard error.</summary>
+/// <summary>Shows how much work is left: as a bar on a terminal, otherwise as occasional lines on standard error.</summary>
 internal static class ProgressDisplay
 {
+    private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(30);
+
     /// <summary>Runs an operation and displays its progress.</summary>
     /// <param name="label">Says what is being counted, such as "shards to scrub".</param>
     /// <param name="work">The operation. It receives a callback for reporting the number of remaining items. The
@@ -15,7 +17,21 @@ internal static class ProgressDisplay
         ? Terminal.StandardError.Progress()
             .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())
             .StartAsync(context => work(CreateBar(context, label)))
-        : work(remaining => CommandOutput.WriteNote(string.Create(CultureInfo.InvariantCulture, $"{label}: {remaining} left")));
+        : work(CreateLines(label, CommandOutput.WriteNote, TimeProvider.System));
+
+    /// <summary>Writes the first number, and later ones only if they differ and the last line is not recent.</summary>
+    internal static Action<int> CreateLines(string label, Action<string> writeLine, TimeProvider time)
+    {
+        (int Remaining, long Timestamp)? lastLine = null;
+        return remaining =>
+        {
+            if (lastLine is not { } last || (remaining != last.Remaining && time.GetElapsedTime(last.Timestamp) >= LineInterval))
+            {
+                lastLine = (remaining, time.GetTimestamp());
+                writeLine(string.Create(CultureInfo.InvariantCulture, $"{label}: {remaining} left"));
+            }
+        };
+    }
 
     private static Action<int> CreateBar(ProgressContext context, string label)
     {

@@ -14,18 +14,30 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 internal sealed record PlanReport(
     long Revision, string Hash, int Total, ImmutableArray<string> Sentences, ImmutableArray<PlanReport.PlannedMove> Moves) : Report
 {
-    /// <summary>Creates the report from a response.</summary>
-    public static PlanReport Of(PlanMovesResponse response) => new(
+    /// <summary>What the plan assumes, such as "worker 1 were draining"; empty for a plan of the real state.</summary>
+    private string Assumptions { get; init; } = "";
+
+    /// <summary>Creates the report from a request and its response.</summary>
+    public static PlanReport Of(PlanMovesRequest request, PlanMovesResponse response) => new(
         response.Revision,
         response.Hash,
         response.Total,
         [.. response.Sentences],
         [.. response.Moves.Select(move => new PlannedMove(
-            move.ShardId, move.Kind, move.SourceWorkerId, move.TargetWorkerId, move.ShardEpoch, move.Reason))]);
+            move.ShardId, move.Kind, move.SourceWorkerId, move.TargetWorkerId, move.ShardEpoch, move.Reason))])
+    {
+        Assumptions = string.Join(" and ", request.DrainingWorkerIds.Select(id => $"worker {id} were draining")
+            .Concat(request.DownWorkerIds.Select(id => $"worker {id} were down")).Distinct(StringComparer.Ordinal)),
+    };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
+        if (Assumptions.Length > 0)
+        {
+            console.WriteLine($"Nothing was changed. If {Assumptions}, the plan would be:");
+        }
+
         if (!Moves.IsEmpty)
         {
             var table = Display.CreateTable("shard#", "kind", "from#", "to#", "why");

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -10,10 +11,10 @@ internal static class HistoryCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var worker = new Option<string>("--worker") { Description = "Only entries about this worker" };
+        var worker = WorkerReference.CreateOption<string>("--worker", "Only entries about this worker");
         var shard = new Option<ulong>("--shard") { Description = "Only entries about this shard" };
         var collection = new Option<string>("--collection") { Description = "Only entries about this collection" };
-        var subject = new Option<string>("--subject") { Description = "Only entries with this subject: worker, collection, move, scheduling or cluster" };
+        var subject = new Option<string>("--subject") { Description = "Only entries with this subject: worker, collection, move, scheduling or cluster", CustomParser = Choices.ToLowerCase };
         var after = new Option<long>("--after") { Description = "Only entries after this revision" };
         var limit = new Option<int?>("--limit") { Description = "Show the newest N entries, up to 1000 (default: 100)" };
         return new Command("history", "Shows what happened to workers, collections and shards, and why")

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 
-/// <summary><c>leader</c> and <c>leader transfer</c>: shows the leader or transfers leadership.</summary>
+/// <summary><c>leader</c> and <c>leader transfer [NODE]</c>: shows the leader or transfers leadership.</summary>
 internal static class LeaderCommand
 {
     /// <summary>Builds the command and its subcommands.</summary>
@@ -17,12 +17,43 @@ internal static class LeaderCommand
     internal static async Task<ChangeCommand.Result> TransferAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var response = await session.Admin.TransferLeadershipAsync(change.TransferLeadership, null, cancellationToken);
-        return new ChangeCommand.Result($"node {response.Value.LeaderNodeId} leads");
+        var (targetId, leaderId) = (change.TransferLeadership.NodeId, response.Value.LeaderNodeId);
+        return targetId == 0 || leaderId == targetId
+            ? new ChangeCommand.Result($"node {leaderId} leads")
+            : throw new RefusedException($"node {targetId} did not win the election: {(leaderId == 0 ? "the leader is not known yet" : $"node {leaderId} leads")}");
     }
 
-    private static Command BuildTransfer() => new ChangeCommand
+    private static Command BuildTransfer()
     {
-        BuildRequests = ChangeCommand.SingleRequest(_ => new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() }),
-        Execute = TransferAsync,
-    }.AttachTo(new Command("transfer", "Transfers leadership to another node, for example before maintenance of the current leader"));
+        var node = new Argument<ulong>("node") { Description = "The node that should lead (default: any other node)", Arity = ArgumentArity.ZeroOrOne };
+        return new ChangeCommand
+        {
+            BuildRequests = async (session, cancellationToken) =>
+            {
+                if (session.ParseResult.GetResult(node) is { Tokens.Count: > 0 })
+                {
+                    await CheckTargetAsync(session, session.Get(node), cancellationToken);
+                }
+
+                return [new DryRunRequest { TransferLeadership = new TransferLeadershipRequest { NodeId = session.Get(node) } }];
+            },
+            Execute = TransferAsync,
+        }.AttachTo(new Command("transfer", "Transfers leadership to another node, for example before maintenance of the current leader") { node });
+    }
+
+    // The driver takes 0 as "any node", and a leader older than 1.0.0 ignores the target. Both would choose a node
+    // that the operator did not ask for.
+    private static async Task CheckTargetAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
+    {
+        if (nodeId == 0)
+        {
+            throw new UsageException("node is 0, must be at least 1");
+        }
+
+        var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
+        if (status.Nodes.FirstOrDefault(node => node.NodeId == status.LeaderNodeId) is { Version: ['0', '.', ..] } leader)
+        {
+            throw new RefusedException($"node {leader.NodeId} leads with version {leader.Version}, which chooses its successor itself: upgrade it, or name no node");
+        }
+    }
 }

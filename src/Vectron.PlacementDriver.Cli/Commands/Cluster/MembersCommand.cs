@@ -32,7 +32,7 @@ internal static class MembersCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => CreateRemoveRequest(session.GetRequired(id))),
             DescribeIrreversibleEffects = (session, _) => Task.FromResult<string?>(
-                $"Node {session.GetRequired(id)} will no longer be a member, and its data directory will be unusable."),
+                $"Node {session.GetRequired(id)} will no longer be a member. It keeps its data directory, and can be added again."),
             Execute = ExecuteAsync,
         }.AttachTo(new Command("remove", "Removes a running or dead node, unless the remaining nodes would have no majority") { id });
     }

@@ -28,7 +28,7 @@ internal static class SettingsCommand
         return new Command("get", "Shows the settings and their allowed ranges") { name }.WithReport(async (session, cancellationToken) =>
         {
             var response = await session.Admin.GetSettingsAsync(null, cancellationToken);
-            return SettingsReport.Of(response.Value, session.Get(name));
+            return SettingsReport.Of(response.Value, session.Get(name)?.ToLowerInvariant());
         });
     }
 
@@ -102,11 +102,11 @@ internal static class SettingsCommand
     private static (string Name, long Value) ParseAssignment(string text)
     {
         var separatorIndex = text.IndexOf('=', StringComparison.Ordinal);
-        var value = separatorIndex < 1 ? "" : text[(separatorIndex + 1)..];
+        var (name, value) = separatorIndex < 1 ? ("", "") : (text[..separatorIndex].ToLowerInvariant(), text[(separatorIndex + 1)..]);
         return long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            ? (text[..separatorIndex], number)
-            : Durations.Parse(value) is { } duration && text[..separatorIndex].EndsWith("_ms", StringComparison.Ordinal)
-                ? (text[..separatorIndex], (long)duration.TotalMilliseconds)
+            ? (name, number)
+            : Durations.Parse(value) is { } duration && name.EndsWith("_ms", StringComparison.Ordinal)
+                ? (name, (long)duration.TotalMilliseconds)
                 : throw new UsageException(
                     $"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Google.Protobuf;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -14,7 +15,7 @@ internal static class WatchCommand
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(false));
 
     private static readonly Option<string> Collection = new("--collection") { Description = "Only this collection and its shards" };
-    private static readonly Option<ulong> Worker = new("--worker") { Description = "Only this worker and its shards" };
+    private static readonly Option<ulong> Worker = WorkerReference.CreateOption<ulong>("--worker", "Only this worker and its shards");
     private static readonly Option<string> Duration = new("--for") { Description = "Stop after this time, for example 30s" };
     private static readonly Option<bool> Progress = new("--progress") { Description = "Also show the periodic 'up to date' messages" };
 

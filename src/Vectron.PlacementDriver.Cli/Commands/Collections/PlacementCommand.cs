@@ -36,13 +36,7 @@ internal static class PlacementCommand
         var (factor, required, allowedZones, forbiddenZones) = (PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.AllowedZones, PlacementRuleOptions.ForbiddenZones);
         var clear = PlacementRuleOptions.CreateMultiValueOption("--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
         clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
-        clear.Validators.Add(result =>
-        {
-            foreach (var rule in result.Tokens.Select(token => token.Value).Where(rule => rule is not (RequireRule or UseZoneRule or AvoidZoneRule)))
-            {
-                result.AddError($"--clear is '{rule}', must be {RequireRule}, {UseZoneRule} or {AvoidZoneRule}");
-            }
-        });
+        clear.CustomParser = result => Choices.Parse(result, clear.Name, RequireRule, UseZoneRule, AvoidZoneRule);
         var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
         return new Command("set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
         {
@@ -51,7 +45,12 @@ internal static class PlacementCommand
         {
             var name = session.GetRequired(collection);
             var rules = await GetRulesAsync(session, name, cancellationToken);
-            var clearedRules = session.Get(clear) ?? [];
+            if (new Option[] { factor, required, allowedZones, forbiddenZones, clear }.All(option => session.ParseResult.GetResult(option) is null))
+            {
+                return PlacementReport.Of(name, "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'", rules);
+            }
+
+            var (oldRules, clearedRules) = (rules.Clone(), session.Get(clear) ?? []);
             var lowersFactor = session.Get(factor) < rules.ReplicationFactor;
             rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;
             UpdateRule(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
@@ -70,7 +69,8 @@ internal static class PlacementCommand
             }
 
             var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-            return PlacementReport.Of(name, "changed; to see the moves, run 'vectron-pd moves'", rules) with { Warnings = [.. response.Warnings] };
+            var summary = oldRules.Equals(rules) ? "nothing was changed: it already has these rules" : "changed; to see the moves, run 'vectron-pd moves'";
+            return PlacementReport.Of(name, summary, rules) with { Warnings = [.. response.Warnings] };
         });
     }
 
@@ -79,7 +79,7 @@ internal static class PlacementCommand
 
     private static void UpdateRule(RepeatedField<string> rule, string[]? values, bool isCleared)
     {
-        if (values is { Length: > 0 } || isCleared)
+        if ((values is { Length: > 0 } || isCleared) && !rule.ToHashSet(StringComparer.Ordinal).SetEquals(values ?? []))
         {
             rule.Clear();
             rule.AddRange(values ?? []);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
@@ -14,15 +15,20 @@ internal static class ShardsCommand
             Description = "Only the shards of this collection",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var worker = new Option<ulong?>("--worker") { Description = "Only shards with a replica on this worker" };
+        var worker = WorkerReference.CreateOption<ulong?>("--worker", "Only shards with a replica on this worker");
         var problems = new Option<bool>("--problems") { Description = "Only shards with a problem" };
         return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health") { collection, worker, problems }.WithReport(
             async (session, cancellationToken) =>
             {
                 var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
-                return session.Get(collection) is { } name && !picture.Collections.ContainsKey(name)
-                    ? throw new NotFoundException($"collection '{name}' not found")
-                    : ShardsReport.Of(picture, session.Get(collection), session.Get(worker), session.Get(problems));
+                var name = session.Get(collection);
+                if (name is not null && !picture.Collections.ContainsKey(name))
+                {
+                    // "shards list" lists all shards, unless a collection has that name.
+                    name = name is "list" or "ls" ? null : throw new NotFoundException($"collection '{name}' not found");
+                }
+
+                return ShardsReport.Of(picture, name, session.Get(worker), session.Get(problems));
             });
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -14,7 +15,7 @@ internal static class ExplainCommand
     public static Command Build()
     {
         var shard = new Argument<ulong>("shard") { Description = "The shard's id" };
-        var worker = new Option<string>("--worker") { Description = "Explain why the shard is not on this worker" };
+        var worker = WorkerReference.CreateOption<string>("--worker", "Explain why the shard is not on this worker");
         var revision = new Option<long>("--revision") { Description = "Explain the state at this revision, if the node still has that revision" };
         return new Command("explain", "Explains why a shard is where it is, and what it is waiting for") { shard, worker, revision }.WithReport(
             async (session, cancellationToken) => SentencesReport.Of((await session.Admin.ExplainShardAsync(

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
@@ -17,8 +18,8 @@ internal static class MovesCommand
     private static Command BuildStart()
     {
         var shard = CreateShardArgument();
-        var from = new Option<ulong>("--from") { Description = "The source worker", Required = true };
-        var to = new Option<ulong>("--to") { Description = "The target worker", Required = true };
+        var from = WorkerReference.CreateOption<ulong>("--from", "The source worker", isRequired: true);
+        var to = WorkerReference.CreateOption<ulong>("--to", "The target worker", isRequired: true);
         DryRunRequest BuildRequest(Session session) => new()
         {
             MoveReplica = new MoveReplicaRequest

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -12,18 +13,19 @@ internal static class PlanCommand
     public static Command Build()
     {
         var showAll = new Option<bool>("--whole") { Description = "Show all moves, not only those that can start now" };
-        var draining = new Option<string[]>("--drain") { Description = "Assume that this worker is draining; may be repeated" };
-        var down = new Option<string[]>("--down") { Description = "Assume that this worker is permanently down; may be repeated" };
+        var draining = WorkerReference.CreateOption<string[]>("--drain", "Assume that this worker is draining; may be repeated");
+        var down = WorkerReference.CreateOption<string[]>("--down", "Assume that this worker is permanently down; may be repeated");
         return new Command("plan", "Shows what the driver would move") { showAll, draining, down, BuildApply() }.WithReport(
-            async (session, cancellationToken) => PlanReport.Of((await session.Admin.PlanMovesAsync(
-                new PlanMovesRequest
+            async (session, cancellationToken) =>
+            {
+                var request = new PlanMovesRequest
                 {
                     Whole = session.Get(showAll),
                     DrainingWorkerIds = { session.Get(draining) ?? [] },
                     DownWorkerIds = { session.Get(down) ?? [] },
-                },
-                null,
-                cancellationToken)).Value));
+                };
+                return PlanReport.Of(request, (await session.Admin.PlanMovesAsync(request, null, cancellationToken)).Value);
+            });
     }
 
     private static Command BuildApply()

@@ -111,7 +111,7 @@ internal static class SchedulingCommand
     private static Argument<string> CreateKindArgument(params string[] extraKinds)
     {
         string[] kinds = ["repair", "drain", "rebalance", "leader-balance", "split", "merge", .. extraKinds];
-        var kind = new Argument<string>("kind") { Description = $"{string.Join(", ", kinds[..^1])} or {kinds[^1]}" };
+        var kind = new Argument<string>("kind") { Description = $"{string.Join(", ", kinds[..^1])} or {kinds[^1]}", CustomParser = Choices.ToLowerCase };
         kind.CompletionSources.Add(kinds);
         return kind;
     }

@@ -10,7 +10,7 @@ internal static class CanStopCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var workers = new Argument<string[]>("worker") { Description = "Worker ids", Arity = ArgumentArity.ZeroOrMore };
+        var workers = new Argument<string[]>("worker") { Description = "The workers' ids, addresses or hosts", HelpName = WorkerReference.HelpName, Arity = ArgumentArity.ZeroOrMore };
         var zone = new Option<string>("--zone") { Description = "All workers in this zone" };
         return new Command("can-stop", "Checks whether workers can be stopped safely: quorum, redundancy, and space for their replicas") { workers, zone }
             .WithReport(async (session, cancellationToken) =>

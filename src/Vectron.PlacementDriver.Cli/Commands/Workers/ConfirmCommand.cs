@@ -20,7 +20,7 @@ internal static class ConfirmCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var id = WorkerCommand.CreateIdArgument();
+        var id = WorkerReference.CreateArgument();
         return new Command("confirm", "Scrubs a worker's shards, then marks its current copies as complete")
         {
             id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, AllowEmpty, ChangeCommand.DryRun, Confirmation.Yes,

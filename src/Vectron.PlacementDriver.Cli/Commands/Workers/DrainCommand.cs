@@ -15,7 +15,7 @@ internal static class DrainCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var worker = new Argument<string>("worker") { Description = "The worker's id" };
+        var worker = WorkerReference.CreateArgument();
         DryRunRequest BuildRequest(Session session) => new() { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } };
         return new ChangeCommand
         {

@@ -16,7 +16,7 @@ internal static class MaintenanceCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var id = WorkerCommand.CreateIdArgument();
+        var id = WorkerReference.CreateArgument();
         var duration = new Argument<string>("time") { Description = "How long the worker may be offline, such as 15m; 0 ends the maintenance" };
         var routeTtl = new Option<string>("--route-ttl")
         {

@@ -24,7 +24,7 @@ internal static class WorkerCommand
 
     private static Command BuildUndrain()
     {
-        var id = CreateIdArgument();
+        var id = WorkerReference.CreateArgument();
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = session.GetRequired(id) } }),
@@ -39,7 +39,7 @@ internal static class WorkerCommand
 
     private static Command BuildRemove()
     {
-        var id = CreateIdArgument();
+        var id = WorkerReference.CreateArgument();
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { RemoveWorker = new RemoveWorkerRequest { WorkerId = session.GetRequired(id) } }),
@@ -53,7 +53,7 @@ internal static class WorkerCommand
 
     private static Command BuildDiskLost()
     {
-        var id = CreateIdArgument();
+        var id = WorkerReference.CreateArgument();
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } }),
@@ -112,7 +112,4 @@ internal static class WorkerCommand
         ];
         return [.. losses.Where(loss => loss.ShardCount > 0).Select(loss => $"Number of shards that would {loss.Consequence} while the worker is away: {loss.ShardCount}.")];
     }
-
-    /// <summary>Creates the argument for the worker's id.</summary>
-    public static Argument<string> CreateIdArgument() => new("id") { Description = "The worker's id" };
 }

@@ -1,0 +1,73 @@
+using System.CommandLine;
+using System.Text.RegularExpressions;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Translates what users of etcdctl, Qdrant and kubectl type into the commands of this program.</summary>
+internal static class Synonyms
+{
+    private const string Show = "(?:get|list|ls|show|describe)";
+    private const string Subjects = "(?:member|node|worker|collection|shard|move|setting|backup)s?|leader|placement|scheduling|history|status|plan";
+
+    // Each pattern matches the first words of a command line. The rules apply in order, each to the result of the last.
+    private static readonly (string Pattern, string Replacement)[] Rules =
+    [
+        ("help( .+)?", "$1 --help"),
+        ("version", "--version"),
+        ($"({Show}|create|delete|remove|rm|add|set|drain|undrain|uncordon) ({Subjects})", "$2 $1"),
+        ("(drain|undrain|uncordon)", "worker $1"),
+        ("(?:member|nodes?)", "members"),
+        ("(collection|shard|move|setting)", "$1s"),
+        ("move-leader", "leader transfer"),
+        ("endpoint status", "members"),
+        ("endpoint health", "status"),
+        ("(?:snapshot|backups)", "backup"),
+        ("backup (?:save|create)", "backup"),
+        ("backup status", "backup check"),
+        ("backup restore", "restore"),
+        ("backup (?:ls|get)", "backup list"),
+        ("shards describe", "explain"),
+        ($"settings {Show}", "settings get"),
+        ($"placement {Show}", "placement show"),
+        ($"worker {Show}", "workers"),
+        ($"(members|workers|collections|shards|moves|leader|scheduling|history|status|plan) {Show}", "$1"),
+        ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|confirm)", "worker $1"),
+        ("worker uncordon", "worker undrain"),
+        ("(members|worker) (?:delete|rm)", "$1 remove"),
+        ("collections (?:remove|rm)", "collections delete"),
+        ("collections add", "collections create"),
+        ("(members|workers?|collections|moves|leader|scheduling|freeze|plan|settings|placement) help", "$1 --help"),
+    ];
+
+    /// <summary>Returns the translated command line; null if it has no synonym.</summary>
+    public static string[]? Translate(string[] args)
+    {
+        // Global options may stand before and between the words, so they are moved behind them.
+        var (words, options, next) = (new List<string>(), new List<string>(), 0);
+        for (; next < args.Length; next++)
+        {
+            if (args[next] is [not '-', ..] word && word.All(letter => char.IsAsciiLetter(letter) || letter == '-'))
+            {
+                words.Add(word);
+            }
+            else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next])) && next + 1 < args.Length)
+            {
+                options.AddRange(args[next], args[++next]);
+            }
+            else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next].Split('=')[0])))
+            {
+                options.Add(args[next]);
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        var typed = string.Join(' ', words);
+        var meant = Rules.Aggregate(typed, (line, rule) => Regex.Replace(line, $"^{rule.Pattern}(?= |$)", rule.Replacement).TrimStart());
+        return meant == typed ? null : [.. meant.Split(' '), .. options, .. args[next..]];
+    }
+
+    private static bool IsNameOf(Option option, string text) => option.Name == text || option.Aliases.Contains(text);
+}

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Explains a command line that cannot be parsed, in at most five lines.</summary>
+internal static class UsageError
+{
+    private const int MaxProblems = 3;
+
+    /// <summary>Writes what is wrong, how the command is used, and where its help is, to standard error.</summary>
+    public static void Write(ParseResult parsed)
+    {
+        var (command, path) = (parsed.CommandResult.Command, GetPath(parsed.CommandResult));
+        foreach (var problem in DescribeProblems(parsed).Distinct(StringComparer.Ordinal).Take(MaxProblems))
+        {
+            CommandOutput.WriteError(VisibleText.Of(problem));
+        }
+
+        string[] parameters =
+        [
+            .. command.Arguments.Select(argument => argument.Arity.MinimumNumberOfValues > 0 ? FormatValue(argument) : $"[{FormatValue(argument)}]"),
+            .. command.Options.Where(option => !option.Hidden && !option.Recursive).Select(option => option.Required ? FormatOption(option) : $"[{FormatOption(option)}]"),
+        ];
+        var subcommands = $"{path} {string.Join('|', command.Subcommands.Select(subcommand => subcommand.Name))}";
+        var direct = string.Join(' ', parameters.Prepend(path));
+        CommandOutput.WriteNote($"usage: {(command.Subcommands.Count == 0 ? direct : command.Action is null ? subcommands : $"{direct}, or {subcommands}")}");
+        CommandOutput.WriteNote($"For more, run '{path} --help'.");
+    }
+
+    private static IEnumerable<string> DescribeProblems(ParseResult parsed)
+    {
+        // The words after an unknown one are probably its arguments, so only the first is named.
+        var (command, unmatched) = (parsed.CommandResult.Command, parsed.UnmatchedTokens);
+        if (unmatched is [var word, ..])
+        {
+            yield return $"{(word.StartsWith('-') ? "unknown option" : command is { Subcommands.Count: > 0, Arguments.Count: 0 } ? "unknown command" : "unexpected argument")} '{word}'";
+        }
+        else if (command.Action is null)
+        {
+            yield return "a command is missing";
+        }
+
+        foreach (var error in parsed.Errors.Where(error => error.SymbolResult is not CommandResult))
+        {
+            yield return error.SymbolResult switch
+            {
+                ArgumentResult { Tokens.Count: 0, Parent: CommandResult, Argument: var argument } => $"{FormatValue(argument)} is missing: {argument.Description}",
+                ArgumentResult { Tokens.Count: 0, Parent: OptionResult option } => DescribeMissing(option),
+                OptionResult { Tokens.Count: 0, Option.Arity.MaximumNumberOfValues: > 0 } option => DescribeMissing(option),
+                _ => error.Message,
+            };
+        }
+    }
+
+    private static string DescribeMissing(OptionResult result) =>
+        $"{result.Option.Name} {(result.IdentifierToken is null ? "is missing" : "needs a value")}: {result.Option.Description}";
+
+    private static string GetPath(CommandResult result) => result.Parent is CommandResult parent ? $"{GetPath(parent)} {result.Command.Name}" : "vectron-pd";
+
+    private static string FormatValue(Argument argument) => $"<{argument.HelpName ?? argument.Name}>{(argument.Arity.MaximumNumberOfValues > 1 ? "..." : "")}";
+
+    private static string FormatOption(Option option) =>
+        option.Arity.MinimumNumberOfValues == 0 && option.Arity.MaximumNumberOfValues <= 1 ? option.Name : $"{option.Name} <{option.HelpName ?? "value"}>";
+}
