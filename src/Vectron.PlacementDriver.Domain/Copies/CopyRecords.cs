@@ -11,6 +11,20 @@ public static class CopyRecords
     /// <summary>The workers whose copies a scrub has marked, ascending. Includes search-only workers.</summary>
     public static ImmutableArray<ulong> GetMarkedWorkerIds(this Shard shard) => shard.MarkedCopies ?? [];
 
+    /// <summary>The worker of the first marked replica; 0 for none.</summary>
+    internal static ulong FindMarkedReplica(this Shard shard)
+    {
+        foreach (var id in shard.GetMarkedWorkerIds())
+        {
+            if (shard.Replicas.Contains(id))
+            {
+                return id;
+            }
+        }
+
+        return 0;
+    }
+
     /// <summary>The workers whose replicas have a poor index, ascending.</summary>
     internal static ImmutableArray<ulong> GetPoorIndexWorkerIds(this Shard shard) => shard.PoorIndexes ?? [];
 

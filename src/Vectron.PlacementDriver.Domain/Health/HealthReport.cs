@@ -71,9 +71,6 @@ public sealed class HealthReport
     /// <summary>The number of shards with the given health.</summary>
     public int CountOf(ShardHealth health) => shardCountsByHealth[(int)health];
 
-    /// <summary>The number of violations that a check found.</summary>
-    public int CountViolations(string checkName) => Findings.Where(finding => finding.CheckName == checkName).Sum(finding => finding.Count);
-
     /// <summary>Describes each of a shard's violations in a few words; empty if there are none.</summary>
     public ImmutableArray<string> DescribeShardProblems(ulong shardId) =>
     [
@@ -90,7 +87,7 @@ public sealed class HealthReport
         var shard = tally.Shard;
         shardCountsByHealth[(int)tally.Health]++;
         LeaderlessShardCount += tally.HasLeader ? 0 : 1;
-        SuspectShardCount += shard is { Bootstrapped: true, Move: null } && (tally.UnverifiedCount > 0 || CopyMarks.FindMarkedReplica(shard) != 0) ? 1 : 0;
+        SuspectShardCount += shard is { Bootstrapped: true, Move: null } && (tally.UnverifiedCount > 0 || shard.FindMarkedReplica() != 0) ? 1 : 0;
         foreach (var (checker, shardIds) in violations)
         {
             if (checker.IsViolated(context, tally))

@@ -45,7 +45,7 @@ internal static class Level3CopyRule
     {
         if (!move.IsRollBack && !DoMarksAllowRemoval(state, shard, move.SourceId))
         {
-            return MessageCode.ShardHasMarkedReplica.With(CopyMarks.FindMarkedReplica(shard), shard.Id);
+            return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
         }
 
         if (IsOnlyCompleteCopy(state, shard, move.SourceId))
@@ -69,7 +69,7 @@ internal static class Level3CopyRule
     /// itself and another replica holds all the vectors.
     /// </summary>
     public static bool DoMarksAllowRemoval(IPlacementState state, Shard shard, ulong workerId) =>
-        CopyMarks.FindMarkedReplica(shard) == 0
+        shard.FindMarkedReplica() == 0
         || state.GetReplica(shard, workerId).IsDiskLost
         || (state.GetReplica(shard, workerId).IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete));
 

@@ -17,7 +17,7 @@ internal static class RemovalTable
         {
             { IsDiskLost: true } => RemovalVerdict.DiskLost,
             _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
-            _ when CopyMarks.FindMarkedReplica(replica.Shard) != 0 && !(replica.IsMarked && provenOthers > 0) => RemovalVerdict.KeptForMark,
+            _ when replica.Shard.FindMarkedReplica() != 0 && !(replica.IsMarked && provenOthers > 0) => RemovalVerdict.KeptForMark,
             _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
             { IsNewcomer: true } when provenOthers > 0 => RemovalVerdict.NeverProven,
             _ when provenOthers >= replica.Shard.ReplicationFactor => RemovalVerdict.EnoughProven,

@@ -61,7 +61,7 @@ internal static class CopyRule
         (IsLegacy(state)
             ? !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId)
             : RemovalTable.Decide(state.GetReplica(shard, workerId), Replacement.None) == RemovalVerdict.KeptForMark)
-        ? MessageCode.ShardHasMarkedReplica.With(CopyMarks.FindMarkedReplica(shard), shard.Id)
+        ? MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id)
         : null;
 
     /// <summary>Whether a replica would be kept if its worker went silent, because its replacement might be empty.</summary>

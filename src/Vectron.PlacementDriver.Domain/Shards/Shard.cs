@@ -139,7 +139,8 @@ public sealed record Shard
 
     /// <summary>
     /// The workers whose copy lacks vectors according to a scrub, ascending; null for none. The list may include
-    /// search-only workers. See <see cref="Copies.CopyMarks"/>.
+    /// search-only workers. Whatever <c>trust_replicas</c> says, a mark can block the removal of a replica but never triggers
+    /// one, because a marked replica may still hold vectors that no other replica has.
     /// </summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }

@@ -76,7 +76,7 @@ public sealed class HealthReportTests
         var report = HealthReport.Of(fleet.State);
 
         // The first 20 workers get one finding each. One more finding covers the other 30.
-        report.CountViolations("worker-down").Should().Be(50);
+        report.Findings.Where(finding => finding.CheckName == "worker-down").Sum(finding => finding.Count).Should().Be(50);
         report.Findings.Count(finding => finding.CheckName == "worker-down").Should().Be(21);
     }
 
