@@ -33,5 +33,10 @@ public sealed partial class IdDictionary<T>
     }
 
     // The other map may be taller. Above its own root, this map has everything in the first slot.
-    private object? GetSlot(Node? node, int levelShift, int index) => levelShift <= shift ? node?.Slots[index] : index == 0 ? node : null;
+    private object? GetSlot(Node? node, int levelShift, int index) => (levelShift > shift, index) switch
+    {
+        (false, _) => node?.Slots[index],
+        (true, 0) => node,
+        _ => null,
+    };
 }

@@ -76,7 +76,8 @@ public sealed record StateChanges(long FromRevision, long Revision)
         }
 
         var changes = ImmutableArray.CreateBuilder<EntityChange<T>>();
-        using IEnumerator<KeyValuePair<TKey, T>> old = before.GetEnumerator(), current = after.GetEnumerator();
+        using var old = before.GetEnumerator();
+        using var current = after.GetEnumerator();
         var (hasOld, hasCurrent) = (old.MoveNext(), current.MoveNext());
         while (hasOld || hasCurrent)
         {
