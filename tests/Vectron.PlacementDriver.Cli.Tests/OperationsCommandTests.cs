@@ -24,6 +24,17 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
         run.ToString().Should().Contain(expectedText);
     }
 
+    [Theory]
+    [InlineData("--drain", "were draining")]
+    [InlineData("--down", "were down")]
+    public async Task Plan_WithAnAssumption_DoesNotClaimThatItHappened(string option, string assumption)
+    {
+        var run = await cluster.RunAsync("plan", option, "1");
+
+        run.Output.Should().StartWith($"Nothing was changed. If worker 1 {assumption}, the plan would be:")
+            .And.NotContainAny("is draining", "is dead", "about to start");
+    }
+
     [Fact]
     public async Task Explain_OfAShard_DescribesTheShardAndItsReplicas()
     {

@@ -27,7 +27,7 @@ public sealed class SynonymsTests
     [InlineData("snapshot status today.jsonl", "backup check today.jsonl")]
     [InlineData("backups ls /backups", "backup list /backups")]
     [InlineData("help workers drain", "worker drain --help")]
-    [InlineData("version", "--version")]
+    [InlineData("version -a pd1:6001", "--version")]
     [InlineData("-a nodes member --timeout=5s list", "members -a nodes --timeout=5s")]
     public void Translate_AFamiliarLine_GivesAValidCommand(string typed, string expected)
     {

@@ -66,7 +66,9 @@ internal static class Synonyms
 
         var typed = string.Join(' ', words);
         var meant = Rules.Aggregate(typed, (line, rule) => Regex.Replace(line, $"^{rule.Pattern}(?= |$)", rule.Replacement).TrimStart());
-        return meant == typed ? null : [.. meant.Split(' '), .. options, .. args[next..]];
+        return meant == typed ? null
+            : meant == "--version" ? [meant]
+            : [.. meant.Split(' '), .. options, .. args[next..]];
     }
 
     private static bool IsNameOf(Option option, string text) => option.Name == text || option.Aliases.Contains(text);

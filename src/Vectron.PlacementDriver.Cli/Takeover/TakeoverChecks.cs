@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
@@ -125,7 +126,7 @@ internal sealed class TakeoverChecks
         }
         else if (shard.Replicas.Count > replicationFactor)
         {
-            AddObstacle($"{shardLabel} has {shard.Replicas.Count} replicas instead of {replicationFactor}, on workers {string.Join(", ", shard.Replicas)}: a move is in progress, or one was never finished");
+            AddObstacle($"{shardLabel} has {Plural.Of(shard.Replicas.Count, "replica")} instead of {replicationFactor}, on workers {string.Join(", ", shard.Replicas)}: a move is in progress, or one was never finished");
         }
 
         foreach (var id in shard.Replicas)

@@ -49,7 +49,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// <inheritdoc/>
     public override string ToString() => EnglishMessages.Table.Render(this);
 
-    /// <summary>Converts a history entry's message to text that says what would happen. Plain text stays as it is.</summary>
+    /// <summary>Converts the message to text that says what would happen. Plain text stays as it is.</summary>
     public string ToForecast() => ForecastMessages.Table.Render(this);
 
     /// <inheritdoc/>

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Messages;
 
-/// <summary>How a dry run words the history entries that its change would add. These texts are never stored.</summary>
+/// <summary>The wording for what has not happened: a dry run's history entries, and the reasons in a what-if plan. These texts are never stored.</summary>
 internal static class ForecastMessages
 {
     private const string FreezeOutcome =
@@ -32,5 +32,7 @@ internal static class ForecastMessages
         (MessageCode.ClusterThawed, "the freeze would end after {0} s: " + FreezeOutcome),
         (MessageCode.ClusterThawedByForce, "the freeze would be ended by force after {0} s: " + FreezeOutcome),
         (MessageCode.GroupAdopted, "shard {0} would be on workers {1}, as its leader reported, instead of {2}"),
+        (MessageCode.DeciderDraining, "to drain worker {0}"),
+        (MessageCode.PlanDeadReplica, "to replace the replica on worker {0} (live replicas: {1} of {2})"),
     ]);
 }

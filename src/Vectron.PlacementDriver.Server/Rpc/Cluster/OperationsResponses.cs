@@ -48,7 +48,7 @@ internal static class OperationsResponses
             SourceWorkerId = move.SourceId,
             TargetWorkerId = move.TargetId,
             ShardEpoch = move.Epoch,
-            Reason = move.Reason,
+            Reason = hypotheticalState is null ? move.Reason : move.Reason.ToForecast(),
         }));
         response.Sentences.AddRange(plan.Describe(snapshot, hypotheticalState));
         return response;
