@@ -8,10 +8,12 @@ var root = new RootCommand("Tests the placement driver with simulated workers an
     new ReplayCommand().Build(),
 };
 
+// After Ctrl+C, a run still prints its report. On a busy machine that takes longer than the default of two seconds.
+var configuration = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(30) };
 var parsed = root.Parse(args);
 return parsed.Errors.Count > 0
     ? await ReportUsageErrorAsync(parsed)
-    : await parsed.InvokeAsync();
+    : await parsed.InvokeAsync(configuration);
 
 static async Task<int> ReportUsageErrorAsync(ParseResult parsed)
 {
