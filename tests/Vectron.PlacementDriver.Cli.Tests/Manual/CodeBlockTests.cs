@@ -1,0 +1,66 @@
+namespace Vectron.PlacementDriver.Cli.Tests.Manual;
+
+/// <summary>Every fenced block of the manual is used by a <see cref="Session"/>, or is listed here with the reason why not.</summary>
+public sealed class CodeBlockTests
+{
+    private static readonly Dictionary<string, (string Page, string Text)[]> BlocksWithoutSession = new()
+    {
+        ["needs Docker; .ci/compose starts and upgrades this cluster"] =
+        [
+            ("README.md", "docker compose --profile demo up"),
+            ("compose.md", "docker compose --profile demo up"),
+            ("upgrading.md", "docker compose build"),
+        ],
+        ["needs a registry, three hosts or Kubernetes"] =
+        [
+            ("hosts.md", "docker push"),
+            ("hosts.md", "echo NODE=1"),
+            ("hosts.md", "kubectl apply"),
+            ("hosts.md", "/eviction"),
+        ],
+        ["needs root and systemd"] =
+        [
+            ("installation.md", "sudo tar"),
+            ("installation.md", "sudo systemctl enable"),
+            ("upgrading.md", "sudo systemctl stop"),
+        ],
+        ["builds, packs or tests the repository, as .ci/run does"] =
+        [
+            ("changing-decisions.md", "--filter GoldenFileTests"),
+            ("contributing.md", "dotnet format"),
+            ("contributing.md", ".ci/native"),
+            ("installation.md", ".ci/archive"),
+            ("installation.md", "dotnet tool install"),
+        ],
+        ["is a benchmark that takes minutes"] = [("performance.md", "bench scenario table"), ("performance.md", "--workers 10000")],
+        ["is read by DeploymentManualTests"] = [("hosts.md", "network_mode: host"), ("hosts.md", "kind: StatefulSet")],
+        ["is run by ScheduledBackupTests, with TLS"] = [("backups.md", "backup list ."), ("backups.md", "freeze leave")],
+        ["is a diagram or a pattern"] = [("architecture.md", "one of them leads"), ("security.md", "CLUSTER_ID/ROLE/NAME")],
+    };
+
+    [Fact]
+    public void EveryBlock_IsRunOrHasAReason()
+    {
+        var run = Session.Names.SelectMany(name => new Session(name).Blocks).ToArray();
+        var notRun = BlocksWithoutSession.Values.SelectMany(blocks => blocks).Select(block => CodeBlock.Find(block.Page, block.Text)).ToArray();
+
+        // Excerpts of C# are neither commands nor output.
+        string.Join('\n', CodeBlock.All.Where(block => block.Language != "csharp").Except(run).Except(notRun))
+            .Should().BeEmpty("each block needs a step in Manual/Sessions, or a reason in this class");
+        notRun.Intersect(run).Should().BeEmpty("a block that is run needs no reason");
+    }
+
+    [Theory]
+    [InlineData("a  b\n──\nc", "a b\n────\nc\n", false, true)]
+    [InlineData("a\n...\nd", "a\nb\nc\nd", false, true)]
+    [InlineData("a\n...\nb", "a\nb", false, true)]
+    [InlineData("a", "a\nb", false, false)]
+    [InlineData("b", "a\nb", false, false)]
+    [InlineData("changed, revision 19", "changed, revision 4", false, true)]
+    [InlineData("10 moves", "12 moves", false, false)]
+    [InlineData("10 moves on 1, 2 and 3", "12 moves on 4 and 5", true, true)]
+    [InlineData("10 moves", "10 drains", true, false)]
+    [InlineData("feature level 2", "feature level 4", true, false)]
+    public void PrintedOutput_MatchesOnlyWhatMayVary(string shown, string real, bool countsVary, bool matches) =>
+        PrintedOutput.Matches(shown, real, countsVary).Should().Be(matches);
+}

@@ -1,0 +1,30 @@
+# The tour of the compose cluster.
+unset VECTRON_PD_UNHEALTHY_AFTER
+docker compose up
+await_ready pd{1,2,3}:8001
+docker compose up demo
+await_leaders demo 96
+example compose.md 'export COMPOSE_PROFILES'
+await prints '112 full' pd status
+
+# Move all replicas in one round.
+pd settings set max_moves_per_leader=16 max_moves_per_worker=100
+example roughly compose.md 'worker drain 4'
+pd explain 97
+pd leader transfer 2
+
+# A person needs longer to type the next command than the nodes need for an election.
+pd() {
+  if [ "$1" = status ]; then await prints '^pd[13]:' pd leader && await_ready pd{1,3}:8001; fi
+  docker compose exec -T pd1 vectron-pd "$@"
+}
+example roughly compose.md 'pd leader'
+await_ready pd2:8001
+
+example recovery.md 'docker compose exec -T'
+pd backup check saved.jsonl
+example compose.md 'docker volume rm'
+example compose.md 'pd restore'
+sleep() { await pd freeze leave --dry-run; }
+example compose.md 'freeze leave'
+prints '^passed' example compose.md 'docker compose stop demo'

@@ -1,0 +1,22 @@
+# The first steps with one node, and what its data directory then holds.
+as=node example README.md 'dotnet run' >>node.log &
+await_newest_level
+stop node
+
+as=node example getting-started.md 'dotnet run --project src/Vectron.PlacementDriver.Server' >>node.log &
+await_ready localhost:8001
+example getting-started.md 'curl localhost:8001/readyz'
+example command-line.md 'completion bash'
+
+as=simulator extra='--beat 500ms' example getting-started.md '--workers 5' &
+simulation=$!
+await_leaders simulator 32
+prints '^0 of 1000 local lookups differ' example api.md 'gateway localhost:6001'
+example getting-started.md 'collections create products'
+stop simulator
+wait $simulation
+
+stop node
+example roughly recovery.md 'diff pd-data 8 9'
+vectron-placementdriver inspect pd-data 8
+vectron-placementdriver dump pd-data 8 >dump.jsonl

@@ -1,0 +1,26 @@
+# Questions about placement, and an import. The node stands in for the Go driver, because an import uses only calls that both serve.
+start_node node
+start_node new -grpc-addr pd2:6001 -raft-addr pd2:7001 -http-addr pd2:8001 -initial-members 1:pd2:7001 -data-dir new -insecure
+await_ready localhost:8001 pd2:8001
+await_newest_level
+as=simulator vectron-simulator simulate --workers 5 --beat 500ms --duration 10m >/dev/null &
+await_leaders simulator 16
+await prints '16 full' vectron-pd status
+
+VECTRON_PD_ADDRESS=pd2:6001 vectron-pd import pd-old:6001 --dry-run | shows roughly migration.md 'could be imported'
+VECTRON_PD_ADDRESS=pd2:6001 example migration.md 'import pd-old:6001 --dry-run'
+stop new
+
+exits=7 example operations.md 'can-stop 1 2'
+exits=5 example command-line.md 'worker drain 4 --dry-run'
+example placement.md 'plan --drain 1'
+
+# With one move for each leader, shard 1 reaches the limit whichever worker leads it. Paused workers keep the moves in their first phase.
+vectron-pd settings set max_moves_per_leader=1
+vectron-pd worker drain 1
+plan=$(vectron-pd plan --output json | grep -oP '"hash": *"\K\w+')
+send STOP simulator
+vectron-pd plan apply "$plan" --yes
+example roughly placement.md 'Initial placement'
+example roughly placement.md 'explain 1 --worker 4'
+example roughly placement.md 'vectron-pd moves'

@@ -1,0 +1,25 @@
+# Recorded traffic fills three nodes. They are backed up, lose their majority, and are restored into a new cluster.
+for id in 1 2 3; do
+  start_node node$id -node-id $id -grpc-addr localhost:600$id -raft-addr localhost:700$id -http-addr localhost:800$id \
+    -initial-members 1:localhost:7001,2:localhost:7002,3:localhost:7003
+done
+await_ready localhost:800{1,2,3}
+extra=--fast example contributing.md 'replay'
+example recovery.md 'backup check saved.jsonl'
+
+stop node3
+await_ready localhost:8001
+example recovery.md 'third.jsonl'
+exits=2 example roughly recovery.md 'salvaged.jsonl'
+
+stop node2
+cli_timeout=10s
+await prints 'no leader' vectron-pd status
+exits=3 example recovery.md 'status --address localhost:6001'
+
+cli_timeout=1m
+stop node1 KILL
+start_node new -cluster-id 2 -data-dir new
+await_ready localhost:8001
+await_newest_level
+example roughly recovery.md 'restore saved.jsonl'

@@ -1,0 +1,26 @@
+# Certificates, tokens and the audit log.
+needs openssl
+example security.md '>> tokens'
+example security.md 'mkdir -p tls'
+
+# The service's settings file, with the certificate of node 2. The node waits for the others.
+(set -a; example installation.md 'VECTRON_PD_NODE_ID=2'; printenv) | grep ^VECTRON_PD_ | sed 's|/etc/vectron|tls/pd2|' >service.env
+as=service env $(cat service.env) vectron-placementdriver -auth-tokens tokens >>service.log &
+await curl --silent --fail --cacert tls/ca.pem https://pd2:8001/healthz
+curl --silent --fail --cacert tls/ca.pem --user "tom:$(cat tom.token)" https://pd2:8001/metrics >/dev/null
+stop service KILL
+
+example security.md 'docker-compose.override.yml' >started.log
+grep -q '"stateHash"' started.log
+await vectron-placementdriver healthcheck -tls-ca tls/ca.pem
+
+# call METHOD MESSAGE OPTION...: sends a gRPC message, which is given with its length prefix.
+call() {
+  printf "$2" | curl --silent --http2 --cacert tls/ca.pem --header content-type:application/grpc --data-binary @- "${@:3}" \
+    "https://pd1:6001/vectron.placementdriver.v1.PlacementService/$1"
+}
+call DeleteCollection '\0\0\0\0\6\n\4docs' --header "authorization: Bearer $(cat tls/tom.token)"
+await grep 'Audit: .*DeleteCollection' pd1.log
+call DrainWorker '\0\0\0\0\3\n\0011' --cert tls/edge.pem --key tls/edge.key
+await grep 'Audit: .*DrainWorker' pd1.log
+grep -o 'Audit: .*' pd1.log | shows security.md 'Audit: operator/tom'

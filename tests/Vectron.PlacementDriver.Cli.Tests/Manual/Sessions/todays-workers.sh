@@ -1,0 +1,13 @@
+# Workers that behave like Vectron's own. One has missed writes, and another is restarted.
+start_node node -shards-per-collection 2
+await_newest_level
+as=workers vectron-simulator serve --outage --vectors 1000 --dimension 4 >>workers.log &
+await grep 'Serving for' workers.log
+await vectron-pd can-stop 2
+exits=7 example roughly vectron-workers.md 'scrub docs'
+
+# Do not wait half a minute for gateways.
+vectron-pd() {
+  if [[ $* == *'15m --wait' ]]; then command vectron-pd "$@" --route-ttl 1s; else command vectron-pd "$@"; fi
+}
+example vectron-workers.md 'worker maintenance 2 15m'
