@@ -5,9 +5,10 @@ await_ready pd{1,2,3}:8001
 docker compose up demo
 await_leaders demo 96
 example compose.md 'export COMPOSE_PROFILES'
-await prints '112 full' pd status
+await prints '112 full\); 0 without leader' pd status
 
-# Move all replicas in one round.
+# Move all replicas in one round, and none afterwards.
+pd scheduling pause rebalance
 pd settings set max_moves_per_leader=16 max_moves_per_worker=100
 example roughly compose.md 'worker drain 4'
 pd explain 97
