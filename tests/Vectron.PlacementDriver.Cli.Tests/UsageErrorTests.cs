@@ -55,9 +55,9 @@ public sealed class UsageErrorTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("shard is 'abc', but must be a whole number from 0 to 18446744073709551615", "explain", "abc")]
-    [InlineData("--worker is '-1', but must be a whole number from 0 to 18446744073709551615", "shards", "--worker", "-1")]
-    [InlineData("--dimension is '3.5', but must be a whole number from -2147483648 to 2147483647", "collections", "create", "docs", "--dimension", "3.5")]
+    [InlineData("shard is 'abc', but must be a whole number", "explain", "abc")]
+    [InlineData("--worker is '-1', which is too small", "shards", "--worker", "-1")]
+    [InlineData("--dimension is '3.5', but must be a whole number", "collections", "create", "docs", "--dimension", "3.5")]
     [InlineData("specify the workers by their ids, or with --zone", "can-stop")]
     [InlineData("--limit is 0, must be at least 1", "history", "--limit", "0")]
     [InlineData("/nowhere/saved cannot be written: its folder does not exist", "backup", "/nowhere/saved")]

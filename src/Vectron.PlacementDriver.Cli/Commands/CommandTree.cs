@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Commands.Cluster;
 using Vectron.PlacementDriver.Cli.Commands.Collections;
 using Vectron.PlacementDriver.Cli.Commands.Scheduling;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
+using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
@@ -31,7 +33,16 @@ internal static class CommandTree
             return ExitCode.WrongUsage;
         }
 
-        return (ExitCode)await parsed.InvokeAsync();
+        try
+        {
+            // Commands report their own errors. The help and the version are written by the library, synchronously.
+            return (ExitCode)await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = parsed.Action is not SynchronousCommandLineAction });
+        }
+        catch (IOException failure)
+        {
+            CommandOutput.WriteError(failure.Message);
+            return ExitCode.WrongUsage;
+        }
     }
 
     /// <summary>Parses a command line. An argument that begins with @ is a plain value, not a response file.</summary>

@@ -43,7 +43,7 @@ internal static class GlobalOptions
         "--token-file", "File with a bearer token, in place of a certificate", TokenFileVariable);
 
     /// <summary>The output format: table or json.</summary>
-    public static Option<string> Output { get; } = new("--output", "-o", "-w")
+    public static Option<string> Output { get; } = new("--output", "-o", "-w", "--write-out")
     {
         Description = "Output format: table for people, json for scripts",
         DefaultValueFactory = _ => "table",

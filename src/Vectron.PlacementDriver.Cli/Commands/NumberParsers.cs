@@ -61,7 +61,7 @@ internal static class NumberParsers
     }
 
     private static T? ParseNumber<T>(ArgumentResult result, string name)
-        where T : struct, IBinaryInteger<T>, IMinMaxValue<T>
+        where T : struct, IBinaryInteger<T>
     {
         var text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";
         if (T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
@@ -75,7 +75,8 @@ internal static class NumberParsers
             return T.Zero;
         }
 
-        result.AddError(string.Create(CultureInfo.InvariantCulture, $"{name} is '{text}', but must be a whole number from {T.MinValue} to {T.MaxValue}"));
+        var isNumber = BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value);
+        result.AddError($"{name} is '{text}', {(!isNumber ? "but must be a whole number" : value.Sign < 0 ? "which is too small" : "which is too large")}");
         return null;
     }
 }

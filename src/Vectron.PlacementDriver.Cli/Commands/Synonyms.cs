@@ -14,6 +14,10 @@ internal static class Synonyms
     [
         ("help( .+)?", "$1 --help"),
         ("version", "--version"),
+        ("get all", "status"),
+
+        // In Kubernetes, the machines that are drained are called nodes.
+        ("(drain|undrain|uncordon) nodes?", "$1"),
         ($"({Show}|create|delete|remove|rm|add|set|drain|undrain|uncordon) ({Subjects})", "$2 $1"),
         ("(drain|undrain|uncordon)", "worker $1"),
         ("(?:member|nodes?)", "members"),
@@ -29,8 +33,11 @@ internal static class Synonyms
         ("shards describe", "explain"),
         ($"settings {Show}", "settings get"),
         ($"placement {Show}", "placement show"),
-        ($"worker {Show}", "workers"),
-        ($"(members|workers|collections|shards|moves|leader|scheduling|history|status|plan) {Show}", "$1"),
+        ($"(members|shards|moves|leader|scheduling|history|status|plan) {Show}", "$1"),
+        (@"collections (?:get|show|describe|info) (\S+)", "shards $1"),
+        (@"workers? (?:get|show|describe|info) (\S+)", "shards --worker $1"),
+        ($"workers? {Show}", "workers"),
+        ($"collections {Show}", "collections"),
         ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|confirm)", "worker $1"),
         ("worker uncordon", "worker undrain"),
         ("(members|worker) (?:delete|rm)", "$1 remove"),
@@ -46,9 +53,13 @@ internal static class Synonyms
         var (words, options, next) = (new List<string>(), new List<string>(), 0);
         for (; next < args.Length; next++)
         {
-            if (args[next] is [not '-', ..] word && word.All(letter => char.IsAsciiLetter(letter) || letter == '-'))
+            if (args[next] is [not '-', ..] word && !word.Any(char.IsWhiteSpace))
             {
                 words.Add(word);
+            }
+            else if (args[next..] is ["-o", "wide", ..])
+            {
+                options.Add($"--{args[++next]}");
             }
             else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next])) && next + 1 < args.Length)
             {
@@ -66,7 +77,7 @@ internal static class Synonyms
 
         var typed = string.Join(' ', words);
         var meant = Rules.Aggregate(typed, (line, rule) => Regex.Replace(line, $"^{rule.Pattern}(?= |$)", rule.Replacement).TrimStart());
-        return meant == typed ? null
+        return meant == typed && !options.Contains("--wide") ? null
             : meant == "--version" ? [meant]
             : [.. meant.Split(' '), .. options, .. args[next..]];
     }

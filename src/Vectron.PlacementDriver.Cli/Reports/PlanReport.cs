@@ -14,6 +14,8 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 internal sealed record PlanReport(
     long Revision, string Hash, int Total, ImmutableArray<string> Sentences, ImmutableArray<PlanReport.PlannedMove> Moves) : Report
 {
+    private const int MaxListedWorkers = 5;
+
     /// <summary>What the plan assumes, such as "worker 1 were draining"; empty for a plan of the real state.</summary>
     private string Assumptions { get; init; } = "";
 
@@ -26,8 +28,7 @@ internal sealed record PlanReport(
         [.. response.Moves.Select(move => new PlannedMove(
             move.ShardId, move.Kind, move.SourceWorkerId, move.TargetWorkerId, move.ShardEpoch, move.Reason))])
     {
-        Assumptions = string.Join(" and ", request.DrainingWorkerIds.Select(id => $"worker {id} were draining")
-            .Concat(request.DownWorkerIds.Select(id => $"worker {id} were down")).Distinct(StringComparer.Ordinal)),
+        Assumptions = string.Join(" and ", DescribeWorkers(request.DrainingWorkerIds, "draining").Concat(DescribeWorkers(request.DownWorkerIds, "down"))),
     };
 
     /// <inheritdoc/>
@@ -64,6 +65,14 @@ internal sealed record PlanReport(
             console.WriteLine($"To start these moves now, run 'vectron-pd plan apply {Hash}'.");
         }
     }
+
+    private static string[] DescribeWorkers(IEnumerable<string> ids, string state) => ids.Distinct(StringComparer.Ordinal).ToArray() switch
+    {
+        [] => [],
+        [var id] => [$"worker {id} were {state}"],
+        { Length: <= MaxListedWorkers } few => [$"workers {string.Join(", ", few)} were {state}"],
+        var many => [$"these {many.Length} workers were {state}"],
+    };
 
     /// <summary>One planned move.</summary>
     internal sealed record PlannedMove(

@@ -32,11 +32,8 @@ internal static class MoveFindings
 
     // Says only what the plan's moves do not: the problems that would remain, and why. That a worker is draining is an
     // assumption here, not a finding.
-    private static string? DescribeHypothetical(Finding finding)
-    {
-        var obstacles = finding.Outlook.Replace(FindingBuilder.MovesAboutToStart, "", StringComparison.Ordinal).Trim();
-        return finding.Outlook == FindingBuilder.MovesAboutToStart ? null
-            : finding.CheckName == DrainChecker.CheckName ? $"The drain of {Wording.FormatWorkers(finding.WorkerIds)} would have to wait. {obstacles}".TrimEnd()
-            : $"In that case: {Wording.ToSentence(finding.Problem)} {obstacles}".TrimEnd();
-    }
+    private static string? DescribeHypothetical(Finding finding) =>
+        finding is { Outlook.Length: > 0, Obstacles.Length: 0 } ? null
+        : finding.CheckName == DrainChecker.CheckName ? $"The drain of {Wording.FormatWorkers(finding.WorkerIds)} would have to wait. {finding.Obstacles}".TrimEnd()
+        : $"In that case: {Wording.ToSentence(finding.Problem)} {finding.Obstacles}".TrimEnd();
 }

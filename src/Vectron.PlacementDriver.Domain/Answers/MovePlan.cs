@@ -50,7 +50,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             : "Nothing has to move.");
         if (!snapshot.MovingShards.IsEmpty)
         {
-            sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} already in progress.");
+            sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {(ReferenceEquals(snapshot, hypothetical) ? "that would be" : "already")} in progress.");
         }
 
         var loads = LoadMap.Of(snapshot);

@@ -23,4 +23,8 @@ public sealed record Finding(
     ImmutableArray<ulong> WorkerIds,
     string Problem,
     string Outlook,
-    string Advice);
+    string Advice)
+{
+    /// <summary>The part of <see cref="Outlook"/> that says why moves cannot start; empty if nothing holds them up.</summary>
+    internal string Obstacles { get; init; } = "";
+}

@@ -14,9 +14,6 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="planning">A scratch plan that ignores the move limits and is never executed.</param>
 internal sealed class FindingBuilder(MovePlanning planning)
 {
-    /// <summary>The outlook of a finding whose moves nothing holds back.</summary>
-    public const string MovesAboutToStart = "The moves are about to start.";
-
     private const int MaxFindingsPerChecker = 20;
     private const int MaxListedIds = 100;
 
@@ -41,14 +38,14 @@ internal sealed class FindingBuilder(MovePlanning planning)
         ];
         foreach (var (worker, violation) in violations.Take(MaxFindingsPerChecker))
         {
-            var outlook = checker.FixedBy is { } kind
+            var (outlook, obstacles) = checker.FixedBy is { } kind
                 ? DescribeOutlook(
                     kind,
                     worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id),
                     checker.FindShardsToMove(planning, worker),
                     shard => checker.PlanFix(planning, worker, shard))
-                : violation.Outlook;
-            yield return ToFinding(checker, violation) with { WorkerIds = [worker.Id], Outlook = outlook };
+                : (violation.Outlook, violation.Outlook);
+            yield return ToFinding(checker, violation) with { WorkerIds = [worker.Id], Outlook = outlook, Obstacles = obstacles };
         }
 
         if (violations.Length > MaxFindingsPerChecker)
@@ -67,23 +64,27 @@ internal sealed class FindingBuilder(MovePlanning planning)
             yield break;
         }
 
-        var outlook = checker.FixedBy is { } kind
+        var (outlook, obstacles) = checker.FixedBy is { } kind
             ? DescribeOutlook(
                 kind,
                 planning.Snapshot.MovingShards.Count(id => shardIds.BinarySearch(id) >= 0),
                 shardIds.Select(id => planning.Snapshot.Shards[id]),
                 shard => checker.PlanFix(planning, shard))
-            : "";
+            : ("", "");
         yield return ToFinding(checker, checker.Summarize(planning.Health, shardIds)) with
         {
             Count = shardIds.Count,
             ShardIds = [.. shardIds.Take(MaxListedIds)],
             Outlook = outlook,
+            Obstacles = obstacles,
         };
     }
 
     private static Finding ToFinding(Checker checker, Violation violation) =>
-        new(checker.Name, violation.Severity, violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, violation.Outlook, violation.Advice);
+        new(checker.Name, violation.Severity, violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, violation.Outlook, violation.Advice)
+        {
+            Obstacles = violation.Outlook,
+        };
 
     private static Finding SummarizeRemaining(Checker checker, Violation[] violations, string noun)
     {
@@ -95,7 +96,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
         };
     }
 
-    private string DescribeOutlook(SchedulingKind kind, int movingShardCount, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
+    private (string Outlook, string Obstacles) DescribeOutlook(SchedulingKind kind, int movingShardCount, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
     {
         var (waits, hasPlannedMove) = (new List<Wait>(), false);
         foreach (var shard in shards.Where(shard => !shard.IsMoving).Take(MaxShardsToPlan))
@@ -111,18 +112,18 @@ internal sealed class FindingBuilder(MovePlanning planning)
         }
 
         var snapshot = planning.Snapshot;
-        string?[] messages =
-        [
-            movingShardCount == 0 ? null : $"{Plural.Of(movingShardCount, "move")} {(movingShardCount == 1 ? "is" : "are")} in progress.",
-            !hasPlannedMove ? null
-            : WaitExplainer.DescribeFreezeOrPause(snapshot, kind) is { } freezeOrPause ? freezeOrPause
-            : snapshot.MovingShards.IsEmpty ? MovesAboutToStart
-            : "Further moves start as the limits on concurrent moves allow.",
+        var inProgress = movingShardCount == 0 ? null : $"{Plural.Of(movingShardCount, "move")} {(movingShardCount == 1 ? "is" : "are")} in progress.";
+        var freezeOrPause = hasPlannedMove ? WaitExplainer.DescribeFreezeOrPause(snapshot, kind) : null;
+        var next = !hasPlannedMove ? null
+            : freezeOrPause ?? (snapshot.MovingShards.IsEmpty
+                ? "The moves are about to start, unless the driver has only just elected its leader."
+                : "Further moves start as the limits on concurrent moves allow.");
 
-            // Prefer to report a wait that needs an operator over a wait that will end by itself.
-            waits.Count == 0 ? null : DescribeWait(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard)).First()),
-        ];
-        return string.Join(' ', messages.OfType<string>());
+        // Prefer to report a wait that needs an operator over a wait that will end by itself.
+        var waiting = waits.Count == 0 ? null : DescribeWait(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard)).First());
+        return (Join(inProgress, next, waiting), Join(freezeOrPause, waiting));
+
+        static string Join(params string?[] sentences) => string.Join(' ', sentences.OfType<string>());
     }
 
     private string DescribeWait(Wait wait) => InvariantText.Of($"Shard {wait.Shard.Id} is waiting. {WaitExplainer.Explain(planning.Snapshot, wait)}");

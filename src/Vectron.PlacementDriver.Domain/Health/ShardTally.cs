@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health.Checkers;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -39,6 +40,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
             }
 
             var (replicaHealth, copyHealth) = (replica.IsDead ? ReplicaHealth.Dead : replica.ExpectedHealth, replica.Copy);
+            replicaHealth = replicaHealth == ReplicaHealth.Stopped && StartingShardChecker.IsStarting(replica) ? ReplicaHealth.Live : replicaHealth;
             live += replicaHealth.Allows(Permission.Vote) ? 1 : 0;
             usable += replicaHealth.Allows(Permission.Redundancy) && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             complete += replicaHealth.Allows(Permission.Vote) && replicaHealth != ReplicaHealth.CatchingUp && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;

@@ -173,21 +173,24 @@ public sealed class MemberAdministration
             return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
         }
 
-        var refusal = Refuse($"{(nodeId == 0 ? "no other node is" : $"node {nodeId} is not")} both reachable and up to date, so leadership stays here");
         if (dryRun || nodeId != 0)
         {
             // This check has a time limit. The transfer itself would wait for a dead node until it is cancelled.
             var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
             if (dryRun || successorId == 0)
             {
-                return successorId == 0 ? refusal : new(MemberChangeOutcome.Done, $"node {successorId} is up to date and can lead");
+                return successorId == 0 ? RefuseTransfer(nodeId) : new(MemberChangeOutcome.Done, $"node {successorId} is up to date and can lead");
             }
         }
 
-        return await node.LeadershipTransfer.TransferAsync(nodeId, cancellationToken) ? new(MemberChangeOutcome.Done, "another node leads") : refusal;
+        return await node.LeadershipTransfer.TransferAsync(nodeId, cancellationToken) ? new(MemberChangeOutcome.Done, "another node leads") : RefuseTransfer(nodeId);
     }
 
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
+
+    private MemberChangeResult RefuseTransfer(ulong nodeId) => Refuse(node.IsLeader
+        ? $"{(nodeId == 0 ? "no other node is" : $"node {nodeId} is not")} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading"
+        : $"node {node.Local.Identity.NodeId} lost its leadership meanwhile, to another transfer or an election");
 
     // Growing to five members needs a higher feature level, because level-1 nodes refuse to start with five initial
     // members.

@@ -67,6 +67,29 @@ public sealed class ForecastLimitTests
     }
 
     [Fact]
+    public void NewCollection_WhoseLeaderIsReportedBeforeTheOtherReplicas_IsAnOutageOnlyIfTheyDoNotStart()
+    {
+        var cluster = TestCluster.WithWorkers(3);
+        cluster.CreateCollection("docs");
+        var shardIds = cluster.Worker(1).Shards;
+        void SendHeartbeats()
+        {
+            cluster.Apply(TestCluster.Heartbeat(2));
+            cluster.Apply(TestCluster.Heartbeat(3));
+            cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [.. shardIds], Leaders = [.. shardIds.Select(id => new ShardLeaderReport(id, 1))] });
+        }
+
+        SendHeartbeats();
+        cluster.Current.GetReplica(cluster.Shard(1), 2).Health.Should().Be(ReplicaHealth.Stopped);
+        HealthReport.Of(cluster.Current).IsDegraded.Should().BeFalse();
+
+        cluster.UnixMs += 30_000;
+        SendHeartbeats();
+
+        cluster.Current.GetFinding("shards-no-majority")!.Count.Should().Be(16);
+    }
+
+    [Fact]
     public void NewCollection_IsAnOutageOnlyIfItStaysWithoutLeaders()
     {
         var cluster = TestCluster.WithWorkers(4);

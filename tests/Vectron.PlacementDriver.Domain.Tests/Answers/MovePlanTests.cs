@@ -121,6 +121,18 @@ public sealed class MovePlanTests
         sentences.Should().StartWith(isDrain ? "3 moves: 3 drain." : "3 moves: 3 repair.").And.NotContainMatch("*is draining*").And.NotContainMatch("*about to start*");
     }
 
+    [Fact]
+    public void Describe_AnotherChangeDuringADrain_DoesNotSayThatTheDrainWaits()
+    {
+        cluster.Apply(new DrainWorker(1));
+        cluster.Apply(new StartMoves(MovePlan.CreateForNextMoves(cluster.Current).Moves));
+        cluster.Current.MovingShards.Should().NotBeEmpty();
+
+        var sentences = MovePlan.CreateForAllMoves(cluster.Current).Describe(cluster.Current, cluster.Current);
+
+        sentences.Should().ContainMatch("Not counted: * that would be in progress.").And.NotContainMatch("*have to wait*");
+    }
+
     private void SendHeartbeat(ulong id) => cluster.Apply(TestCluster.Heartbeat(id) with
     {
         RunningShards = [.. cluster.Worker(id).Shards],

@@ -200,6 +200,19 @@ public sealed class ProvenRemovalTests
         StopForecaster.Forecast(cluster.Current, [2]).CanStop.Should().BeTrue();
     }
 
+    [Theory]
+    [InlineData("full_snapshots", false)]
+    [InlineData("gpu", true)]
+    public void LostLeader_IsReportedAsARiskOfEmptyReplicas_OnlyIfItsSuccessorMayLackVectors(string capability, bool isReported)
+    {
+        cluster = CreateCluster(FeatureLevels.Newest, capability);
+        Report(index: 150, 1, 2, 3);
+
+        cluster.MarkDown(Shard.LeaderId);
+
+        FindingNames().Contains("copies").Should().Be(isReported);
+    }
+
     private static TestCluster CreateCluster(int featureLevel, params string[] capabilities)
     {
         var created = TestCluster.WithWorkers(0, new() { ShardsPerCollection = 1 }, featureLevel);

@@ -67,7 +67,7 @@ public sealed class ReplicaSpreadTests
         var fleet = new Fleet("a/1 a/1 a/1 a/1 a/1 a/1").CreateCollection();
 
         fleet.AddWorkers("a/2 a/3");
-        fleet.State.GetFinding("rack-spread")!.Should().BeEquivalentTo(new { Count = 8, Outlook = "The moves are about to start." });
+        fleet.State.GetFinding("rack-spread")!.Should().BeEquivalentTo(new { Count = 8, Outlook = "The moves are about to start, unless the driver has only just elected its leader." });
         fleet.RunMinutes(30);
 
         fleet.Shards.Should().OnlyContain(shard => shard.Replicas.Contains(7ul) && shard.Replicas.Contains(8ul));

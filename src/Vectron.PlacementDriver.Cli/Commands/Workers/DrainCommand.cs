@@ -31,7 +31,7 @@ internal static class DrainCommand
                     await WarnIfDrainPausedAsync(session, cancellationToken);
                 }
 
-                var worker = ulong.Parse(id, CultureInfo.InvariantCulture);
+                var (worker, seenPhases) = (ulong.Parse(id, CultureInfo.InvariantCulture), new HashSet<(ulong ShardId, long SinceUnixMs)>());
                 return new ChangeCommand.Result(
                     $"worker {id} is draining (replicas to move: {replicaCount})",
                     $"replicas on worker {id}",
@@ -39,7 +39,7 @@ internal static class DrainCommand
                     $"worker {id} no longer holds replicas: it may be stopped and removed")
                 {
                     FindAbortReason = CreateUndrainDetector(worker),
-                    ExplainStall = token => ExplainStallAsync(session, worker, token),
+                    ExplainStall = token => ExplainStallAsync(session, worker, seenPhases, token),
                 };
             },
             ShouldShowWarnings = true,
@@ -57,14 +57,16 @@ internal static class DrainCommand
         }
     }
 
-    // Explains what the worker's moves are waiting for. If the worker has no moves, returns the driver's health
-    // findings about the worker.
-    private static async Task<IEnumerable<string>> ExplainStallAsync(Session session, ulong worker, CancellationToken cancellationToken)
+    // Explains the worker's moves that are in the same phase as at an earlier call. If the worker has no moves, returns
+    // the driver's health findings about the worker.
+    private static async Task<IEnumerable<string>> ExplainStallAsync(
+        Session session, ulong worker, HashSet<(ulong ShardId, long SinceUnixMs)> seenPhases, CancellationToken cancellationToken)
     {
         var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
-        if (progress.Moves.Where(move => move.SourceWorkerId == worker).Take(MaxExplainedMoves).ToArray() is [_, ..] moves)
+        if (progress.Moves.Where(move => move.SourceWorkerId == worker).ToArray() is [_, ..] moves)
         {
-            return moves.Select(move => $"shard {move.ShardId} is waiting: {move.WaitsFor}");
+            var stalled = moves.Where(move => !seenPhases.Add((move.ShardId, move.PhaseSinceUnixMs))).ToArray();
+            return stalled.Take(MaxExplainedMoves).Select(move => $"shard {move.ShardId} is waiting: {move.WaitsFor}");
         }
 
         var health = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.Health;

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 
@@ -17,7 +18,8 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.Bootstrapped
         && (CopyRule.NewReplicaMayBeEmpty(context.Snapshot, tally.Shard)
-            || (tally.LiveCount < tally.Shard.Replicas.Length && KeepsDeadReplica(context.Snapshot, tally.Shard)));
+            || (tally.LiveCount < tally.Shard.Replicas.Length && KeepsDeadReplica(context.Snapshot, tally.Shard)))
+        && !NeedsOnlyAnElection(context.Snapshot, tally.Shard);
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
@@ -25,6 +27,12 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         Severity.Warning,
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
         "use workers that announce full_snapshots");
+
+    // The leader is gone, but any successor could send all vectors. Other checks report the missing leader.
+    private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard) =>
+        !snapshot.IsLive(shard, shard.LeaderId)
+        && !snapshot.GetReplicas(shard).Any(static replica => !CopyProof.CanSendAllVectors(replica.State, replica.Shard, replica.WorkerId), exceptId: shard.LeaderId)
+        && shard.Replicas.Length > 1;
 
     private static bool KeepsDeadReplica(PlacementSnapshot snapshot, Shard shard) =>
         snapshot.GetReplicas(shard).Any(static replica => replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId));

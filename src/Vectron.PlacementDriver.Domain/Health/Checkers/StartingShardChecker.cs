@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -12,8 +13,14 @@ internal sealed class StartingShardChecker : ShardChecker
 
     /// <summary>Whether a shard is still within the time that it normally needs to elect its first leader.</summary>
     public static bool IsStarting(PlacementSnapshot snapshot, in ShardTally tally) =>
-        tally is { Shard.Bootstrapped: false, Health: < ShardHealth.NoMajority }
-        && snapshot.ClockUnixMs - snapshot.FindCollection(tally.Shard.Collection)?.CreatedUnixMs < Math.Max(snapshot.Settings.UnhealthyAfterMs, MinStartTimeMs);
+        tally is { Shard.Bootstrapped: false, Health: < ShardHealth.NoMajority } && IsNew(snapshot, tally.Shard);
+
+    /// <summary>
+    /// Whether a replica of a new shard has probably started since its worker's last heartbeat. One replica may report
+    /// the first leader several seconds before the others report that they run.
+    /// </summary>
+    public static bool IsStarting(in Replica replica) =>
+        replica is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 } && IsNew(replica.State, replica.Shard);
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => IsStarting(context.Snapshot, tally);
 
@@ -23,4 +30,7 @@ internal sealed class StartingShardChecker : ShardChecker
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "is", "are")} new and still starting",
         "wait a few seconds: a new shard takes writes once it has elected a leader");
+
+    private static bool IsNew(IPlacementState state, Shard shard) =>
+        state.ClockUnixMs - state.FindCollection(shard.Collection)?.CreatedUnixMs < Math.Max(state.Settings.UnhealthyAfterMs, MinStartTimeMs);
 }
