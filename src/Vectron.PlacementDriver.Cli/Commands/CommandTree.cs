@@ -12,18 +12,20 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>Assembles the command line from all commands.</summary>
 internal static class CommandTree
 {
+    // Commands share static options, which remember every tree that they were added to. So a process builds only one.
+    private static readonly RootCommand Root = Build();
+
     /// <summary>Runs a command line.</summary>
     public static async Task<ExitCode> RunAsync(string[] args)
     {
-        var root = Build();
-        var parsed = Parse(root, args);
+        var parsed = Parse(Root, args);
         var isValid = parsed.Errors.Count == 0;
 
         // Synonyms apply only to a line that means nothing as it is typed, so they never change what a command means.
         // --help hides errors, so unknown words are checked too.
         if ((!isValid || parsed.UnmatchedTokens.Count > 0) && Synonyms.Translate(args) is { } translated)
         {
-            parsed = Parse(root, translated);
+            parsed = Parse(Root, translated);
             isValid = parsed.Errors.Count == 0 && parsed.UnmatchedTokens.Count == 0;
         }
 
