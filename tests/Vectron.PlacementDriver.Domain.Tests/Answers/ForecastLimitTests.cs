@@ -83,6 +83,9 @@ public sealed class ForecastLimitTests
         cluster.Current.GetReplica(cluster.Shard(1), 2).Health.Should().Be(ReplicaHealth.Stopped);
         HealthReport.Of(cluster.Current).IsDegraded.Should().BeFalse();
 
+        cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [.. shardIds.Remove(5)] });
+        cluster.Current.GetFinding("shards-under-replicated")!.ShardIds.Should().Equal([5], "worker 2 has started all other shards");
+
         cluster.UnixMs += 30_000;
         SendHeartbeats();
 

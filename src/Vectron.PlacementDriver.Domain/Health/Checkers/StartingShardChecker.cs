@@ -20,7 +20,8 @@ internal sealed class StartingShardChecker : ShardChecker
     /// the first leader several seconds before the others report that they run.
     /// </summary>
     public static bool IsStarting(in Replica replica) =>
-        replica is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 } && IsNew(replica.State, replica.Shard);
+        replica is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 } && IsNew(replica.State, replica.Shard)
+        && !RunsNeighbour(replica, -1) && !RunsNeighbour(replica, 1);
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => IsStarting(context.Snapshot, tally);
 
@@ -30,6 +31,17 @@ internal sealed class StartingShardChecker : ShardChecker
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "is", "are")} new and still starting",
         "wait a few seconds: a new shard takes writes once it has elected a leader");
+
+    // A worker gets all shards of a new collection together. If it runs the one before or after, it has tried this one too.
+    private static bool RunsNeighbour(in Replica replica, int offset)
+    {
+        var shardIds = replica.Worker!.Shards;
+        var position = shardIds.IndexOf(replica.Shard.Id) + offset;
+        return position >= 0 && position < shardIds.Count
+            && replica.State.FindShard(shardIds[position]) is { } neighbour
+            && neighbour.Collection == replica.Shard.Collection
+            && !replica.State.GetReplica(neighbour, replica.WorkerId).IsStopped;
+    }
 
     private static bool IsNew(IPlacementState state, Shard shard) =>
         state.ClockUnixMs - state.FindCollection(shard.Collection)?.CreatedUnixMs < Math.Max(state.Settings.UnhealthyAfterMs, MinStartTimeMs);
