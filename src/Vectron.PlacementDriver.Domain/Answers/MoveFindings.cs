@@ -12,6 +12,9 @@ internal static class MoveFindings
     /// <summary>What a forecast says if it stopped early.</summary>
     public const string PartialForecastNote = "The forecast stops here to limit its cost, so more moves may follow. 'vectron-pd doctor' lists the problems that call for them.";
 
+    /// <summary>What a complete plan says instead of the findings if it has used up its budget.</summary>
+    public const string OmittedFindingsNote = "The reasons why replicas stay are left out to limit the cost. 'vectron-pd doctor' lists them.";
+
     /// <summary>Describes each relevant finding in one line.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="isForecastPartial">Whether the forecast has used up its budget, so that the shards are not checked again.</param>

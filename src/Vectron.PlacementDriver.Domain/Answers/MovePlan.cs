@@ -23,6 +23,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
+    private bool IsOverBudget { get; init; }
+
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
     public static MovePlan CreateForNextMoves(PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
         Create(snapshot, enforcesMoveLimits: true, cancellationToken);
@@ -43,7 +45,9 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var sentences = ImmutableArray.CreateBuilder<string>();
         var countsByKind = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
             .Select(group => InvariantText.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
-        var (findings, needsMoves) = MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);
+        var (findings, needsMoves) = IsOverBudget && !IsPartial
+            ? ([MoveFindings.OmittedFindingsNote], true)
+            : MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);
         sentences.Add(!Moves.IsEmpty ? $"{Plural.Of(Moves.Length, "move")}: {string.Join(", ", countsByKind)}."
             : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
             : needsMoves ? "No move can start now."
@@ -124,6 +128,6 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         }
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
-        return new MovePlan(snapshot.Revision, hash, moves) { IsPartial = planning.IsPartial };
+        return new MovePlan(snapshot.Revision, hash, moves) { IsPartial = planning.IsPartial, IsOverBudget = planning.Budget.IsExhausted };
     }
 }

@@ -35,7 +35,7 @@ internal static class StopForecastDescriber
 
         if (forecast.RoutedShardCount > 0)
         {
-            sentences.Add($"Gateways send requests to these workers for {Plural.Of(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.");
+            sentences.Add($"Gateways send requests to {(forecast.WorkerIds.Length == 1 ? "this worker" : "these workers")} for {Plural.Of(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.");
         }
 
         sentences.AddRange(DescribeRepair(snapshot, forecast, otherWorkers));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -28,20 +29,23 @@ public static class StopForecaster
         var (unrepairable, keepingReplicas) = (NewIdList(), NewIdList());
         var (shardCount, routedCount, losingQuorumWithMaintenanceCount, canDrain) = (0, 0, 0, true);
         var canReplaceReplicas = CreateReplacementCheck(context);
+        var isStopping = stopping.ContainsKey;
+        Func<Worker, bool> isStoppingWorker = worker => isStopping(worker.Id);
+        Predicate<ulong> keepsRunning = id => !isStopping(id);
 
         // A zone may hold a replica of every shard, so one pass answers all questions.
-        foreach (var shard in stopping.Values.SelectMany(worker => worker.Shards.Concat(worker.Copies)).Order().Distinct().Select(snapshot.FindShard).OfType<Shard>())
+        foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. stopping.Values]))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            routedCount += HealthContext.ShouldCheck(shard) && ShardRouter.GetRoute(snapshot, shard).Targets.Any(worker => stopping.ContainsKey(worker.Id)) ? 1 : 0;
-            if (shard.Retiring || !shard.Hosts.Any(stopping.ContainsKey))
+            routedCount += HealthContext.ShouldCheck(shard) && ShardRouter.GetRoute(snapshot, shard).Targets.Any(isStoppingWorker) ? 1 : 0;
+            if (shard.Retiring || !shard.Hosts.Any(isStopping))
             {
                 continue;
             }
 
             var (live, liveAfterStop, liveOutsideMaintenance) = CountLiveMembers(snapshot, shard, stopping);
             var majority = (shard.MemberCount / 2) + 1;
-            var sourceIds = shard.Replicas.RemoveAll(id => !stopping.ContainsKey(id));
+            var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
             shardCount++;
             (live < majority ? withoutQuorum : liveAfterStop < majority ? losingQuorum : liveAfterStop < live ? losingRedundancy : null)?.Add(shard.Id);
             (HoldLastCompleteCopies(snapshot, shard, stopping) ? losingLastCopy : null)?.Add(shard.Id);

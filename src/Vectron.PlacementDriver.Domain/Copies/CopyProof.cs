@@ -119,7 +119,7 @@ internal static class CopyProof
 
     /// <summary>Whether nothing was ever written to a shard: no replica reports progress, although one would know of it.</summary>
     public static bool WasNeverWrittenTo(IPlacementState state, Shard shard) =>
-        GetHighestAppliedIndex(state, shard) == 0 && state.GetReplicas(shard).Any(replica => CanWitnessWrites(replica));
+        !state.GetReplicas(shard).Any(replica => replica.HighestAppliedIndex != 0) && state.GetReplicas(shard).Any(replica => CanWitnessWrites(replica));
 
     /// <summary>Whether a proven replica reports its number of vectors, which allows a comparison with a new replica.</summary>
     public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>

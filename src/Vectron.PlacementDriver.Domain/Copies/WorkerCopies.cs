@@ -17,6 +17,15 @@ public static class WorkerCopies
             .OfType<Shard>()
             .Where(shard => shard is { Retiring: false, IsForming: false } && (worker.IsSearchOnly || shard.Replicas.Contains(worker.Id)));
 
+    /// <summary>
+    /// The shards of the given workers, in order of id. If these are many, it returns all shards, because a scan is
+    /// faster than merging the workers' lists.
+    /// </summary>
+    internal static IEnumerable<Shard> GetShardsToScan(PlacementSnapshot snapshot, IReadOnlyCollection<Worker> workers) =>
+        workers.Sum(worker => (long)worker.Shards.Count + worker.Copies.Count) > snapshot.Shards.Count / 4
+            ? snapshot.Shards.Values
+            : workers.SelectMany(worker => worker.Shards.Concat(worker.Copies)).Distinct().Order().Select(snapshot.FindShard).OfType<Shard>();
+
     /// <summary>The search-only workers that run a shard, in order of id.</summary>
     public static IEnumerable<Worker> FindSearchOnlyWorkers(PlacementSnapshot snapshot, ulong shardId) => snapshot.SearchOnlyWorkerIds.IsEmpty
         ? []

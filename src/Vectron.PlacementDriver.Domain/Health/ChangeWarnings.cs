@@ -76,7 +76,7 @@ public static class ChangeWarnings
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
             shards.Where(shard => hasMultipleZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZoneFailure(snapshot, shard)),
             moreColocated: [],
-            shards.Where(shard => shard.ReplicationFactor > 1 && !context.GetMatchingWorkers(shard).HasSpareWorker(shard))));
+            shards.Where(shard => shard.ReplicationFactor > 1 && !HasSpareWorker(context, shard))));
     }
 
     private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)
@@ -90,7 +90,7 @@ public static class ChangeWarnings
 
         yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
             + "To make the worker eligible for all shards again, give it a new id: drain it, and then follow the advice of 'vectron-pd doctor'.";
-        if (formerShards.Where(shard => !context.GetMatchingWorkers(shard).HasSpareWorker(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
+        if (formerShards.Where(shard => !HasSpareWorker(context, shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
             yield return Wording.ToSentence($"{Wording.FormatShards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.ConsequenceMessage}");
         }
@@ -109,7 +109,12 @@ public static class ChangeWarnings
         var scope = after.Shards.Count <= MaxPredictedShards ? null : affectedShardIds.Where(before.Shards.ContainsKey).Take(MaxPredictedShards).ToImmutableSortedSet();
         var oldContext = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
         var newContext = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
-        (Shard Old, Shard New)[] shards = [.. newContext.Shards.Select(shard => (Old: oldContext.Snapshot.FindShard(shard.Id) ?? shard, New: shard))];
+        (Shard Old, Shard New)[] shards =
+        [
+            .. newContext.Snapshot.Shards.FindChangesSince(oldContext.Snapshot.Shards)
+                .Where(change => change is { Before: not null, After: { } shard } && HealthContext.ShouldCheck(shard))
+                .Select(change => (change.Before!, change.After!)),
+        ];
         var shardsBySpread = shards.Where(pair => pair.New.Replicas != pair.Old.Replicas && pair.New.Replicas.Length > 1).ToLookup(pair =>
             Topology.SurvivesAnyZoneFailure(oldContext.Snapshot, pair.Old) && !Topology.SurvivesAnyZoneFailure(newContext.Snapshot, pair.New) ? SpreadChange.Exposed
             : pair.New.Replicas.Length <= pair.Old.Replicas.Length
@@ -125,11 +130,12 @@ public static class ChangeWarnings
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
                 shardsBySpread[SpreadChange.Exposed],
                 shardsBySpread[SpreadChange.Crowded],
-                shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.GetMatchingWorkers(pair.New).HasSpareWorker(pair.New) && oldContext.GetMatchingWorkers(pair.Old).HasSpareWorker(pair.Old))
-                    .Select(pair => pair.New))
+                newContext.Shards.Where(shard => shard.ReplicationFactor > 1 && !HasSpareWorker(newContext, shard) && HasSpareWorker(oldContext, oldContext.Snapshot.FindShard(shard.Id) ?? shard)))
             .Concat(remainingViolations)
             .Concat(freezeOrPause is null ? [] : [freezeOrPause]);
     }
+
+    private static bool HasSpareWorker(HealthContext context, Shard shard) => context.GetMatchingWorkers(shard).HasSpareWorker(shard);
 
     private static IEnumerable<Finding> FindRemainingViolations(MovePlanning planning, Collection collection)
     {

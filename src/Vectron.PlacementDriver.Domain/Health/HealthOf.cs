@@ -6,6 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>Derives the health of workers from the state, and looks up each <see cref="Replica"/>.</summary>
 public static class HealthOf
 {
+    // A worker gets a new shard with one heartbeat and reports its leader with a later one, after an election.
+    private const long MinStartTimeMs = 30_000;
+
     /// <summary>The health of a worker.</summary>
     public static WorkerHealth Worker(Worker worker) => worker switch
     {
@@ -34,6 +37,10 @@ public static class HealthOf
 
     /// <inheritdoc cref="Replica.IsComplete"/>
     public static bool IsComplete(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsComplete;
+
+    /// <summary>Whether a shard is within the time that its replicas normally need to start and to elect a leader.</summary>
+    internal static bool IsNew(this IPlacementState state, Shard shard) =>
+        state.ClockUnixMs - state.FindCollection(shard.Collection)?.CreatedUnixMs < Math.Max(state.Settings.UnhealthyAfterMs, MinStartTimeMs);
 
     /// <summary>Counts the replicas of a shard that take part in its Raft group.</summary>
     internal static int CountLiveReplicas(this IPlacementState state, Shard shard) => state.GetReplicas(shard).Count(replica => replica.IsLive);

@@ -46,7 +46,7 @@ internal static class PlacementForecast
         var (shards, workers, misreplicated) = (snapshot.Shards.ToBuilder(), snapshot.Workers.ToBuilder(), snapshot.MisreplicatedShards.ToBuilder());
         foreach (var (id, sourceId, targetId) in moves)
         {
-            var bytes = ReplicaSize.Of(snapshot, shards[id]).ReportedBytes;
+            var bytes = ReplicaSize.GetReportedBytes(snapshot, shards[id]);
             var shard = shards[id] = SimulateCompletion(shards[id], sourceId, targetId).WithProof(snapshot, targetId);
             _ = shard.Replicas.Length == shard.ReplicationFactor ? misreplicated.Remove(id) : misreplicated.Add(id);
             foreach (var worker in new[] { sourceId, targetId }.Select(workerId => workers.GetValueOrDefault(workerId)).OfType<Worker>())

@@ -113,6 +113,13 @@ public readonly struct Replica
     /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
     public bool HasJustRestarted => Worker is { HasJustRestarted: true };
 
+    /// <summary>
+    /// Whether the replica of a new shard has probably started since its worker's last heartbeat. One replica may report
+    /// the first leader several seconds before the others report that they run.
+    /// </summary>
+    internal bool IsStarting =>
+        this is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 } && State.IsNew(Shard) && !RunsNeighbour(-1) && !RunsNeighbour(1);
+
     /// <summary>Whether the copy is recorded as complete, regardless of marks, restarts and <c>trust_replicas</c>.</summary>
     internal bool WasComplete => !IsDiskLost && IsRecordedAsComplete;
 
@@ -134,6 +141,16 @@ public readonly struct Replica
         Worker.IsServing ? GetStoppedDeadlineUnixMs(Worker) : Worker.LastHeartbeatUnixMs + State.Settings.EffectiveDownAfterMs);
 
     private ReplicaHealth RunningHealth => IsCatchingUp ? ReplicaHealth.CatchingUp : IsHung ? ReplicaHealth.Hung : ReplicaHealth.Live;
+
+    // A worker gets all shards of a new collection together. If it runs the one before or after, it has tried this one too.
+    private bool RunsNeighbour(int offset)
+    {
+        var position = Worker!.Shards.IndexOf(Shard.Id) + offset;
+        return position >= 0 && position < Worker.Shards.Count
+            && State.FindShard(Worker.Shards[position]) is { } neighbour
+            && neighbour.Collection == Shard.Collection
+            && !State.GetReplica(neighbour, Worker).IsStopped;
+    }
 
     private bool HasStoppedTooLong(Worker worker) =>
         !(worker.IsInMaintenance && State.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance)

@@ -23,7 +23,9 @@ internal abstract class WorkerChecker : Checker
     /// <inheritdoc/>
     public sealed override void Plan(MovePlanning planning)
     {
-        foreach (var worker in planning.Snapshot.Workers.Values)
+        var snapshot = planning.Snapshot;
+        var workers = planning.Scope?.SelectMany(id => snapshot.Shards[id].Replicas).Distinct().Order().Select(id => snapshot.Workers[id]);
+        foreach (var worker in workers ?? snapshot.Workers.Values)
         {
             foreach (var shard in FindShardsToMove(planning, worker))
             {

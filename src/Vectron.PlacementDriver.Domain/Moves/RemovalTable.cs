@@ -10,22 +10,18 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 internal static class RemovalTable
 {
     /// <summary>Finds the first row that applies.</summary>
-    public static RemovalVerdict Decide(in Replica replica, Replacement replacement)
+    public static RemovalVerdict Decide(in Replica replica, Replacement replacement) => replica switch
     {
-        var provenOthers = CountProvenOthers(replica);
-        return replica switch
-        {
-            { IsDiskLost: true } => RemovalVerdict.DiskLost,
-            _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
-            _ when replica.Shard.FindMarkedReplica() != 0 && !(replica.IsMarked && provenOthers > 0) => RemovalVerdict.KeptForMark,
-            _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
-            { IsNewcomer: true } when provenOthers > 0 => RemovalVerdict.NeverProven,
-            _ when provenOthers >= replica.Shard.ReplicationFactor => RemovalVerdict.EnoughProven,
-            _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
-            _ when replacement == Replacement.Assured && provenOthers > 0 => RemovalVerdict.Replaceable,
-            _ => RemovalVerdict.KeptAsUnproven,
-        };
-    }
+        { IsDiskLost: true } => RemovalVerdict.DiskLost,
+        _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
+        _ when replica.Shard.FindMarkedReplica() != 0 && !(replica.IsMarked && HasProvenOthers(replica, 1)) => RemovalVerdict.KeptForMark,
+        _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
+        { IsNewcomer: true } when HasProvenOthers(replica, 1) => RemovalVerdict.NeverProven,
+        _ when HasProvenOthers(replica, replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
+        _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
+        _ when replacement == Replacement.Assured && HasProvenOthers(replica, 1) => RemovalVerdict.Replaceable,
+        _ => RemovalVerdict.KeptAsUnproven,
+    };
 
     /// <summary>Whether the replica may be removed.</summary>
     public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict is not (RemovalVerdict.KeptForMark or RemovalVerdict.KeptAsUnproven);
@@ -33,6 +29,10 @@ internal static class RemovalTable
     /// <summary>Counts the other proven replicas. One that is not live may be missing writes, so it does not count.</summary>
     public static int CountProvenOthers(in Replica replica) =>
         replica.State.GetReplicas(replica.Shard).Count(other => other is { IsProven: true, IsLive: true }, exceptId: replica.WorkerId);
+
+    // Reports ask this about every shard, and most shards do not even have that many other replicas.
+    private static bool HasProvenOthers(in Replica replica, int count) =>
+        replica.Shard.Replicas.Length - replica.Shard.Replicas.AsSpan().Count(replica.WorkerId) >= count && CountProvenOthers(replica) >= count;
 
     // A rollback restores the members from before the move, unless the new replica seems to be the only complete one.
     private static bool IsUnprovenRollBack(in Replica replica) =>

@@ -14,9 +14,9 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
 
     private readonly Queue<ImmutableArray<ulong>> replicaSets = [];
 
-    public ulong Id => worker.Id;
+    public ulong Id { get; } = worker.Id;
 
-    public Worker Worker => worker;
+    public Worker Worker { get; } = worker;
 
     public Rack Rack => rack;
 

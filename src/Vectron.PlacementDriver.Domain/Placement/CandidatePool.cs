@@ -18,6 +18,7 @@ internal sealed class CandidatePool
 
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
     private readonly Candidate[] candidatesById;
+    private readonly WorkerIndex index;
     private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation = new(LocationComparer.ByZone);
     private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation = new(LocationComparer.ByRack);
 
@@ -59,13 +60,14 @@ internal sealed class CandidatePool
         zones.UnionWith(zonesByLocation.Values);
         HasUniformCapacity = candidatesById.All(candidate => candidate.Capacity == candidatesById[0].Capacity);
         Array.Sort(candidatesById, (one, other) => one.Id.CompareTo(other.Id));
+        index = new WorkerIndex(Array.ConvertAll(candidatesById, candidate => candidate.Worker));
     }
 
     /// <summary>The number of candidates.</summary>
     public int Count => candidatesById.Length;
 
     /// <summary>A candidate by id; null when the worker is not a candidate.</summary>
-    public Candidate? Find(ulong id) => candidatesById.AsSpan().BinarySearch(new CandidateById(id)) is >= 0 and var position ? candidatesById[position] : null;
+    public Candidate? Find(ulong id) => index.IndexOf(id) is >= 0 and var position ? candidatesById[position] : null;
 
     /// <summary>All candidates, in order of their ids.</summary>
     public IReadOnlyList<Candidate> All => candidatesById;
@@ -272,9 +274,4 @@ internal sealed class CandidatePool
 
     private static bool HasNoChosenCandidate(Rack rack, IReadOnlyList<Candidate> chosen) =>
         !chosen.Any(candidate => candidate.Rack == rack);
-
-    private readonly struct CandidateById(ulong id) : IComparable<Candidate>
-    {
-        public int CompareTo(Candidate? other) => id.CompareTo(other!.Id);
-    }
 }

@@ -36,14 +36,12 @@ internal sealed class CollectionSpread
         }
     }
 
-    /// <summary>The workers that hold replicas of the collection or did so before a planned move, with their excess.</summary>
-    public IEnumerable<(ulong WorkerId, int Excess)> Holders => workerIds.Select((id, position) => (id, counts[position] - GetShare(id)));
-
-    /// <summary>The <see cref="Holders"/> with at least this excess. It skips those with too few replicas without computing their share.</summary>
-    public IEnumerable<(ulong WorkerId, int Excess)> FindHoldersWithExcess(int minExcess)
+    /// <summary>The workers with at least this excess that hold replicas of the collection, or did so before a planned move.</summary>
+    public IEnumerable<(ulong WorkerId, int Excess)> FindHoldersWithExcess(long minExcess)
     {
         for (var position = 0; position < counts.Count; position++)
         {
+            // The count is checked first, because that is much cheaper than computing the share.
             if (counts[position] >= minExcess && counts[position] - GetShare(workerIds[position]) is var excess && excess >= minExcess)
             {
                 yield return (workerIds[position], excess);

@@ -18,33 +18,41 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
 {
     private const int MaxReplicas = 16;
 
-    /// <summary>
-    /// Calculates the size of one replica of a shard. Like <see cref="LoadMap"/>, this method uses the lower median of
-    /// the vector counts that the replicas report.
-    /// </summary>
+    /// <summary>Calculates the size of one replica of a shard.</summary>
     public static ReplicaSize Of(IPlacementState state, Shard shard)
     {
-        Span<long> vectorCounts = stackalloc long[MaxReplicas];
-        var (reportCount, bytesPerReplica) = (0, 0L);
+        var bytesPerReplica = 0L;
         foreach (var id in shard.Replicas)
         {
-            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
+            if (state.FindWorker(id) is { Shards.IsEmpty: false } worker)
             {
-                continue;
+                var usedBytesPerShard = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
+                bytesPerReplica = usedBytesPerShard > 0 && (bytesPerReplica == 0 || usedBytesPerShard < bytesPerReplica) ? usedBytesPerShard : bytesPerReplica;
             }
+        }
 
-            if (worker.CountVectors(shard.Id) is { } count && reportCount < MaxReplicas)
+        var reportedBytes = GetReportedBytes(state, shard);
+        return new ReplicaSize(reportedBytes, Math.Clamp(bytesPerReplica, reportedBytes, LoadMap.MaxBytes));
+    }
+
+    /// <summary>
+    /// Calculates only <see cref="ReportedBytes"/>. Like <see cref="LoadMap"/>, this method uses the lower median of the
+    /// vector counts that the replicas report.
+    /// </summary>
+    public static long GetReportedBytes(IPlacementState state, Shard shard)
+    {
+        Span<long> vectorCounts = stackalloc long[MaxReplicas];
+        var reportCount = 0;
+        foreach (var id in shard.Replicas)
+        {
+            if (state.FindWorker(id) is { } worker && worker.CountVectors(shard.Id) is { } count && !worker.Shards.IsEmpty && reportCount < MaxReplicas)
             {
                 vectorCounts[reportCount++] = count;
             }
-
-            var usedBytesPerShard = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
-            bytesPerReplica = usedBytesPerShard > 0 && (bytesPerReplica == 0 || usedBytesPerShard < bytesPerReplica) ? usedBytesPerShard : bytesPerReplica;
         }
 
         vectorCounts[..reportCount].Sort();
-        var reportedBytes = reportCount == 0 ? 0 : LoadMap.GetBytes(shard, vectorCounts[(reportCount - 1) / 2]);
-        return new ReplicaSize(reportedBytes, Math.Clamp(bytesPerReplica, reportedBytes, LoadMap.MaxBytes));
+        return reportCount == 0 ? 0 : LoadMap.GetBytes(shard, vectorCounts[(reportCount - 1) / 2]);
     }
 
     /// <summary>Returns the sum of this size and another size.</summary>

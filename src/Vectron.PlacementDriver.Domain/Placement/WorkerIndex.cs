@@ -8,27 +8,20 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 internal readonly struct WorkerIndex(Worker[] workers)
 {
+    // Reading the ids from the workers would cost a cache miss for each step of a search.
+    private readonly ulong[] ids = Array.ConvertAll(workers, worker => worker.Id);
+
     public Worker? Find(ulong id) => IndexOf(id) is >= 0 and var position ? workers[position] : null;
 
     /// <summary>The position of a worker; -1 when it is missing.</summary>
     public int IndexOf(ulong id)
     {
-        if (workers.Length == 0 || id < workers[0].Id)
+        if (ids.Length == 0 || id < ids[0])
         {
             return -1;
         }
 
-        var expectedPosition = id - workers[0].Id;
-        if (expectedPosition < (ulong)workers.Length && workers[(int)expectedPosition].Id == id)
-        {
-            return (int)expectedPosition;
-        }
-
-        return Math.Max(-1, workers.AsSpan().BinarySearch(new WorkerById(id)));
-    }
-
-    private readonly struct WorkerById(ulong id) : IComparable<Worker>
-    {
-        public int CompareTo(Worker? other) => id.CompareTo(other!.Id);
+        var expectedPosition = id - ids[0];
+        return expectedPosition < (ulong)ids.Length && ids[expectedPosition] == id ? (int)expectedPosition : Math.Max(-1, ids.AsSpan().BinarySearch(id));
     }
 }

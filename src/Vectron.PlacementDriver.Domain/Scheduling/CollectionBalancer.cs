@@ -29,11 +29,16 @@ internal static class CollectionBalancer
 
     private static bool Plan(MovePlanning planning, Collection collection)
     {
+        if (!collection.Routes.ShardIds.Any(planning.CanCopySafely))
+        {
+            return false;
+        }
+
         var spread = planning.Health.GetSpread(collection.Name);
         var targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
         var lowestExcess = spread.FindLowestExcess(targets);
-        var donors = new SortedSet<(int Excess, UInt128 Load, ulong Id)>(spread.Holders
-            .Where(holder => holder.Excess - 2 >= lowestExcess).Select(holder => planning.Pool.Find(holder.WorkerId)).OfType<Candidate>().Select(GetRank));
+        var donors = new SortedSet<(int Excess, UInt128 Load, ulong Id)>(
+            spread.FindHoldersWithExcess(lowestExcess + 2L).Select(holder => planning.Pool.Find(holder.WorkerId)).OfType<Candidate>().Select(GetRank));
         if (donors.Count == 0)
         {
             return false;
@@ -52,7 +57,7 @@ internal static class CollectionBalancer
             donors.Remove(next);
             var donor = planning.Pool.Find(next.Id)!;
             var search = new BalancingSearch(planning, donor, evensTotals: false);
-            if (planning.ShouldTry(donor) && search.Find(shardsByWorker[donor.Id]) is var (shard, target))
+            if (planning.ShouldTry(donor.Id) && search.Find(shardsByWorker[donor.Id]) is var (shard, target))
             {
                 planning.Add(
                     shard, MoveKind.Rebalance, donor.Id, target, MessageCode.PlanLopsidedCollection.With(donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id)));

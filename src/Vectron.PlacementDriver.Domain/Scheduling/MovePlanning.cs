@@ -17,13 +17,13 @@ internal sealed class MovePlanning
     // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
     private const int MaxBusyTargets = 1_000;
 
-    private const int DonorSamplingRatio = 64;
+    private const int SamplingRatio = 64;
 
     private readonly List<(MatchingWorkers Workers, CandidatePool Pool)> pools = [];
     private readonly SortedSet<ulong> plannedShardIds = [];
-    private readonly SortedDictionary<ulong, bool> isCutOffByWorkerId = [];
+    private readonly CachedPredicate isCutOff;
+    private readonly CachedPredicate canCopySafely;
     private int busyTargetCount;
-    private ulong[]? safeShardIds;
 
     public MovePlanning(PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken = default)
     {
@@ -32,6 +32,8 @@ internal sealed class MovePlanning
         Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
+        isCutOff = new(id => MoveObstacle.FindLivenessWitness(snapshot, id) != 0);
+        canCopySafely = new(id => snapshot.FindShard(id) is { } shard && !CopyRule.NewReplicaMayBeEmpty(snapshot, shard));
     }
 
     public PlacementSnapshot Snapshot { get; }
@@ -46,6 +48,12 @@ internal sealed class MovePlanning
 
     /// <summary>The only shards whose violations are fixed; null for all shards.</summary>
     public ImmutableSortedSet<ulong>? Scope { get; init; }
+
+    /// <summary>
+    /// Whether targets are also chosen by their share of the collection. A plan for a few shards of a large cluster skips
+    /// that, because counting the collections would be most of its cost.
+    /// </summary>
+    public bool SpreadsCollections => Scope is null && Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread;
 
     /// <summary>Whether this is a forecast that stopped early, so that more moves may be needed.</summary>
     public bool IsPartial => !Context.EnforcesMoveLimits && Budget.IsExhausted;
@@ -76,10 +84,11 @@ internal sealed class MovePlanning
     public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread ? GetPool(Context.GetMatchingWorkers(shard)) : Pool;
 
     /// <summary>
-    /// Whether to search a donor's shards. After much fruitless work only a sample of the donors is searched. The sample
-    /// changes with the clock, so a later plan finds what this one misses.
+    /// Whether to look for an optional move of this shard, or from this worker. After much fruitless work only a sample
+    /// of them is tried. The sample changes with the clock, so a later plan finds what this one misses.
     /// </summary>
-    public bool ShouldTry(Candidate donor) => !Budget.IsExhausted || (donor.Id + (ulong)(Snapshot.ClockUnixMs / 1000)) % DonorSamplingRatio == 0;
+    public bool ShouldTry(ulong id) =>
+        !Budget.IsExhausted || Snapshot.FeatureLevel < FeatureLevels.CollectionSpread || (id + (ulong)(Snapshot.ClockUnixMs / 1000)) % SamplingRatio == 0;
 
     /// <summary>Whether balancing may choose a move by itself. An operator may choose any move that the deciders allow.</summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
@@ -91,15 +100,8 @@ internal sealed class MovePlanning
     /// <summary>Whether a shard has a move in progress or in this plan. Another move must wait for it.</summary>
     public bool HasPendingMove(Shard shard) => plannedShardIds.Contains(shard.Id) || shard.IsMoving;
 
-    /// <summary>
-    /// Whether a new replica of a shard would be complete. The first call checks all shards and caches the results.
-    /// The cache helps when no shard can be moved, because planners then ask about each shard many times.
-    /// </summary>
-    public bool CanCopySafely(ulong shardId)
-    {
-        safeShardIds ??= [.. Snapshot.Shards.Values.Where(shard => !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard)).Select(shard => shard.Id)];
-        return Array.BinarySearch(safeShardIds, shardId) >= 0;
-    }
+    /// <summary>Whether a new replica of a shard would be complete.</summary>
+    public bool CanCopySafely(ulong shardId) => canCopySafely.IsTrueFor(shardId);
 
     /// <summary>Whether this plan has a move for a shard.</summary>
     public bool IsPlanned(Shard shard) => plannedShardIds.Contains(shard.Id);
@@ -112,10 +114,17 @@ internal sealed class MovePlanning
             return new Wait(WaitReason.Busy, shard);
         }
 
-        var nonLiveReplicaId = shard.Replicas.FirstOrDefault(id => !Snapshot.IsLive(shard, id));
-        return nonLiveReplicaId == 0 ? null
-            : Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
-            : new Wait(Snapshot.IsDead(shard, nonLiveReplicaId) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, nonLiveReplicaId);
+        foreach (var replica in Snapshot.GetReplicas(shard))
+        {
+            if (!replica.IsLive)
+            {
+                return Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2
+                    ? new Wait(WaitReason.NoMajority, shard)
+                    : new Wait(replica.IsDead ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, replica.WorkerId);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>
@@ -130,16 +139,7 @@ internal sealed class MovePlanning
             : null);
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
-    public bool IsCutOff(ulong workerId)
-    {
-        if (!isCutOffByWorkerId.TryGetValue(workerId, out var isCutOff))
-        {
-            isCutOff = MoveObstacle.FindLivenessWitness(Snapshot, workerId) != 0;
-            isCutOffByWorkerId.Add(workerId, isCutOff);
-        }
-
-        return isCutOff;
-    }
+    public bool IsCutOff(ulong workerId) => isCutOff.IsTrueFor(workerId);
 
     /// <summary>Plans a replica for a shard on the best worker that every decider allows.</summary>
     /// <param name="shard">A shard for which <see cref="CanPlanMove"/> is true.</param>
@@ -263,7 +263,7 @@ internal sealed class MovePlanning
         plannedShardIds.Add(shard.Id);
         Context.InFlight.Add(shard, sourceId, targetId);
         Budget.CountMove();
-        if (Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
+        if (SpreadsCollections)
         {
             Health.GetSpread(shard.Collection).AddMove(sourceId, targetId);
         }

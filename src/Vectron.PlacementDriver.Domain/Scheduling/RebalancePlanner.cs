@@ -72,7 +72,7 @@ internal static class RebalancePlanner
     // criterion, prefers a shard whose leader is not the donor, because moving a follower avoids an election.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
     {
-        if (!donor.Worker.Shards.Any(planning.CanCopySafely))
+        if (!planning.ShouldTry(donor.Id) || !donor.Worker.Shards.Any(planning.CanCopySafely))
         {
             return null;
         }
@@ -80,7 +80,7 @@ internal static class RebalancePlanner
         if (planning.Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
         {
             var search = new BalancingSearch(planning, donor, evensTotals: true);
-            var best = planning.ShouldTry(donor) ? search.Find(donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id])) : null;
+            var best = search.Find(donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id]));
             isThrottled = search.IsThrottled;
             return best;
         }

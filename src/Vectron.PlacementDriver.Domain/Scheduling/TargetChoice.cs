@@ -51,6 +51,11 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
                 : null;
         }
 
+        if (!planning.SpreadsCollections)
+        {
+            return free;
+        }
+
         var spread = planning.Health.GetSpread(shard.Collection);
         return !isAvoided && spread.GetCount(free.Id) == 0 && planning.GetPool(shard).HasUniformCapacity ? free : planning.Targets.Improve(
             shard, sourceId, free, candidate => (spread.GetExcess(candidate.Id), candidate.RelativeLoad), IsFreeAndAsGood);

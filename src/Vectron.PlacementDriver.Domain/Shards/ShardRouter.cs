@@ -47,17 +47,10 @@ public static class ShardRouter
     public static ShardStatus GetRoute(PlacementSnapshot snapshot, Shard shard)
     {
         var replicas = FindBestReplicas(snapshot, shard);
-        var leader = shard.LeaderId == 0 ? null : replicas.FirstOrDefault(worker => worker.Id == shard.LeaderId) ?? replicas.FirstOrDefault();
+        var leader = shard.LeaderId == 0 ? null : ChooseLeader(replicas, shard.LeaderId);
         var routedShard = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
-
-        // A suspect search-only worker stays only if no replica serves, so that suspicion never causes a refusal.
-        var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id)
-            .Where(worker => SearchCopies.IsRoutable(snapshot, shard, worker) && !(worker.IsSuspect && replicas.Any(replica => replica.IsServing)));
-
-        // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
-        // epoch.
-        var targets = replicas.Concat(searchOnlyWorkers).Where(worker => leader is null || FindOlderMembership(shard, worker) == FindOlderMembership(shard, leader));
-        return new ShardStatus(routedShard, leader, [.. targets], snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
+        var targets = snapshot.SearchOnlyWorkerIds.IsEmpty && shard.Move is null ? replicas : FindTargets(snapshot, shard, replicas, leader);
+        return new ShardStatus(routedShard, leader, targets, snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
     }
 
     /// <summary>The serving workers in the routes of a collection's shards, in order of id.</summary>
@@ -69,6 +62,30 @@ public static class ShardRouter
             .DistinctBy(worker => worker.Id)
             .OrderBy(worker => worker.Id),
     ];
+
+    private static Worker? ChooseLeader(ImmutableArray<Worker> replicas, ulong leaderId)
+    {
+        foreach (var worker in replicas)
+        {
+            if (worker.Id == leaderId)
+            {
+                return worker;
+            }
+        }
+
+        return replicas.FirstOrDefault();
+    }
+
+    private static ImmutableArray<Worker> FindTargets(PlacementSnapshot snapshot, Shard shard, ImmutableArray<Worker> replicas, Worker? leader)
+    {
+        // A suspect search-only worker stays only if no replica serves, so that suspicion never causes a refusal.
+        var searchOnlyWorkers = WorkerCopies.FindSearchOnlyWorkers(snapshot, shard.Id)
+            .Where(worker => SearchCopies.IsRoutable(snapshot, shard, worker) && !(worker.IsSuspect && replicas.Any(replica => replica.IsServing)));
+
+        // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
+        // epoch.
+        return [.. replicas.Concat(searchOnlyWorkers).Where(worker => leader is null || FindOlderMembership(shard, worker) == FindOlderMembership(shard, leader))];
+    }
 
     private static Worker? FindLeaderIfBestRanked(PlacementSnapshot snapshot, Shard shard) =>
         shard.Replicas.Contains(shard.LeaderId) && snapshot.FindWorker(shard.LeaderId) is { } leader && GetRank(snapshot, shard, leader) == BestRank

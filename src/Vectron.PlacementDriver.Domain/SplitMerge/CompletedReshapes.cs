@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
@@ -39,5 +38,5 @@ internal static class CompletedReshapes
     private static bool HasDropped(in Replica replica, ClusterFreeze freeze) =>
         replica is { IsStopped: true, Worker: { IsServing: true } worker }
         && worker.LastHeartbeatUnixMs > freeze.SinceUnixMs
-        && RunningReplicas.GetStoppedShardIds(worker).Count() < worker.Shards.Count;
+        && worker.StoppedShards.Length < worker.Shards.Count;
 }

@@ -29,7 +29,7 @@ public sealed record Worker
     public WorkerResources Resources { get; init; } = new(0, 0, 0);
 
     /// <summary>The worker's failure domains.</summary>
-    public WorkerLocation Location { get; init; } = new("", "", "");
+    public WorkerLocation Location { get; init => field = value?.Deduplicate()!; } = new("", "", "");
 
     /// <summary>The random id of the worker's data disk; empty if the worker did not report one.</summary>
     public string DataIncarnation { get; init; } = "";

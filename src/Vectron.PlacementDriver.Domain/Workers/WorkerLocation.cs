@@ -1,4 +1,21 @@
+using Vectron.PlacementDriver.Routing;
+
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>A worker's failure domains, from the narrowest to the widest; empty means unknown.</summary>
-public sealed record WorkerLocation(string Rack, string Zone, string Region);
+public sealed record WorkerLocation(string Rack, string Zone, string Region)
+{
+    // A collision or a race only replaces an entry, so the table needs no lock and never changes a result.
+    private static readonly WorkerLocation?[] SharedInstances = new WorkerLocation?[4_096];
+
+    /// <summary>
+    /// Returns an equal instance that other workers probably use too. Plans and reports read the location of every
+    /// replica, and separate instances would cost two cache misses each time.
+    /// </summary>
+    internal WorkerLocation Deduplicate()
+    {
+        var hash = (KeyHash.Of(Rack) * 31) + (KeyHash.Of(Zone) * 7) + KeyHash.Of(Region);
+        ref var slot = ref SharedInstances[hash % (ulong)SharedInstances.Length];
+        return slot is { } shared && shared == this ? shared : slot = this;
+    }
+}

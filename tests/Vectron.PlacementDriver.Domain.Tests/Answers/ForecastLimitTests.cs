@@ -1,7 +1,9 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
@@ -39,6 +41,49 @@ public sealed class ForecastLimitTests
         progress.Describe(cluster.Current).Should().Contain(MoveFindings.PartialForecastNote);
         ShardExplainer.Explain(cluster.Current, cluster.Shard(8_192)).Sentences.Should().ContainMatch("A * of shard 8192 * is due*");
         ChangeWarnings.Of(rule, before, cluster.Current).Should().Equal("Only 1024 of the 4096 affected shards were checked.");
+    }
+
+    [Fact]
+    public void Plan_WhenMoreShardsMustWaitThanItsBudgetCovers_LeavesTheReasonsToDoctor()
+    {
+        var cluster = TestCluster.WithOneShard();
+        cluster.ReportLeaders();
+        cluster.MarkDown(2, 3);
+        var ids = Enumerable.Range(1, 80_000).Select(id => (ulong)id).ToImmutableSortedSet();
+        var large = cluster.Current with
+        {
+            Shards = cluster.Current.Shards.SetItems(ids.Select(id => KeyValuePair.Create(id, cluster.Shard(1) with { Id = id }))),
+            Workers = cluster.Current.Workers.SetItems(cluster.Current.Workers.Values.Select(worker => KeyValuePair.Create(worker.Id, worker with { Shards = ids }))),
+        };
+
+        MovePlan.CreateForNextMoves(cluster.Current).Describe(cluster.Current).Should().ContainMatch("*Shard 1 is waiting*");
+        MovePlan.CreateForNextMoves(large).Describe(large).Should().Equal("No move can start now.", MoveFindings.OmittedFindingsNote);
+    }
+
+    [Fact]
+    public void Plans_ThatHaveUsedUpTheirBudget_TryEveryShardWithin64Seconds()
+    {
+        var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 128, ReplicationFactor = 1 });
+        cluster.Register(1, zone: "old");
+        cluster.SendHeartbeat(1);
+        cluster.CreateCollection("docs");
+        cluster.ReportLeaders();
+        cluster.Register(2, zone: "new");
+        cluster.SendHeartbeat(2);
+        cluster.Apply(new SetCollectionPlacement("docs", 1, new CollectionPlacement([], [], ["old"]), Forced: false));
+
+        var plans = Enumerable.Range(0, 64).Select(second =>
+        {
+            var planning = new MovePlanning(cluster.Current with { ClockUnixMs = cluster.UnixMs + (second * 1_000) }, enforcesMoveLimits: true);
+            while (!planning.Budget.IsExhausted)
+            {
+                planning.Budget.CountMove();
+            }
+
+            return MovePlanner.Plan(planning);
+        });
+
+        plans.SelectMany(moves => moves).Select(move => move.ShardId).Should().BeEquivalentTo(cluster.Current.Shards.Keys);
     }
 
     [Fact]

@@ -20,12 +20,12 @@ public sealed class StopForecasterTests
         forecast.CanStop.Should().BeTrue();
         forecast.ShardsLosingRedundancy.Should().HaveCount(replicaCount);
         forecast.UnrepairableShards.Should().BeEmpty();
-        // In these sentences, "these workers" means worker 1, and "(3)" is the number of other eligible workers.
+        // In these sentences, "(3)" is the number of other eligible workers.
         forecast.Sentences.Should().Equal(
             $"If worker 1 stopped now, {replicaCount} of 4 shards would lose at least one replica.",
             "No shard would lose its quorum.",
             $"{replicaCount} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
-            $"Gateways send requests to these workers for {replicaCount} shards. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.",
+            $"Gateways send requests to this worker for {replicaCount} shards. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.",
             "If the stopped workers did not return, the other eligible workers (3) could take over every lost replica.",
             "The selected workers may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
     }

@@ -37,7 +37,7 @@ internal sealed class DiskChecker : WorkerChecker
         IsAboveHighWaterMark(planning.Snapshot, worker) && worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false }
             ? WorkerCopies.GetShards(planning.Snapshot, worker)
                 .OrderBy(shard => SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2)
-                .ThenByDescending(shard => ReplicaSize.Of(planning.Snapshot, shard).ReportedBytes)
+                .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
                 .ThenBy(shard => shard.LeaderId == worker.Id)
                 .TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker))
             : [];

@@ -49,7 +49,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
         .Where(collection => !collection.Placement.IsUnrestricted)
-        .SelectMany(collection => collection.Routes.ShardIds.Select(id => planning.Snapshot.Shards[id])
+        .SelectMany(collection => collection.Routes.ShardIds.Where(planning.ShouldTry).Select(id => planning.Snapshot.Shards[id])
             .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement)));
 
     private static bool BreaksRules(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -20,6 +21,9 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </remarks>
 internal sealed class RedundancyChecker : ShardChecker
 {
+    // A repair needs a live majority, and the smallest majority beside a dead replica is two of three.
+    private const int FewestLiveReplicasForRepair = 2;
+
     public override string Name => "shards-under-replicated";
 
     public override bool DegradesCluster => true;
@@ -59,18 +63,48 @@ internal sealed class RedundancyChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
-
-        // After a zone has failed, these are most shards. Visiting them in the order of their ids is much faster.
-        var shardIds = snapshot.Workers.Values.SelectMany(worker => worker.IsDown ? worker.Shards : RunningReplicas.GetStoppedShardIds(worker)).ToArray();
-        Array.Sort(shardIds);
-        var withDeadReplicas = shardIds.Where((id, position) => position == 0 || id != shardIds[position - 1]).Select(snapshot.FindShard).OfType<Shard>()
-            .Where(shard => snapshot.GetReplicas(shard).Any(replica => replica.IsDead));
         var missingReplicas = snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
             .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLiveReplicas(shard) == shard.Replicas.Length);
+        return FindShardsToRepair(planning).Concat(missingReplicas.OrderBy(shard => shard.Replicas.Length));
+    }
 
-        return withDeadReplicas.GroupBy(shard => snapshot.CountLiveReplicas(shard)).OrderBy(group => group.Key)
-            .Concat(missingReplicas.GroupBy(shard => shard.Replicas.Length).OrderBy(group => group.Key))
-            .SelectMany(group => group);
+    // After a zone has failed, most shards need a repair. The most urgent ones are returned during the scan, so that
+    // the scan ends when the plan is full.
+    private static IEnumerable<Shard> FindShardsToRepair(MovePlanning planning)
+    {
+        var snapshot = planning.Snapshot;
+        var lessUrgent = new List<(Shard Shard, int LiveCount)>();
+        foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. snapshot.Workers.Values.Where(worker => worker.IsDown || !RunningReplicas.RunsAllShards(worker))]))
+        {
+            var (liveCount, isRepairable) = (0, false);
+            foreach (var replica in snapshot.GetReplicas(shard))
+            {
+                var health = replica.Health;
+                liveCount += health.Allows(Permission.Vote) ? 1 : 0;
+                isRepairable = isRepairable || (health.Allows(Permission.Remove) && CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null));
+            }
+
+            if (isRepairable && liveCount <= FewestLiveReplicasForRepair)
+            {
+                yield return shard;
+            }
+            else if (isRepairable)
+            {
+                lessUrgent.Add((shard, liveCount));
+            }
+            else if (liveCount < shard.Replicas.Length)
+            {
+                planning.Budget.CountStep();
+            }
+        }
+
+        foreach (var group in lessUrgent.GroupBy(item => item.LiveCount, item => item.Shard).OrderBy(group => group.Key))
+        {
+            foreach (var shard in group)
+            {
+                yield return shard;
+            }
+        }
     }
 
     private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)

@@ -45,8 +45,9 @@ internal abstract class SpreadChecker : ShardChecker
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
         planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes && HasEnoughLocations(planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible)
-            ? planning.Health.Shards.TakeWhile(_ => !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves)
-                .Where(shard => IsCrowded(planning.Health, shard) && planning.CanCopySafely(shard.Id))
+            ? planning.Snapshot.Shards.Where(pair => planning.ShouldTry(pair.Key)).Select(pair => pair.Value)
+                .TakeWhile(_ => !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves)
+                .Where(shard => HealthContext.ShouldCheck(shard) && IsCrowded(planning.Health, shard) && planning.CanCopySafely(shard.Id))
                 .Where(shard => FindCrowdedWorkers(planning.Health, shard).Any())
             : [];
 

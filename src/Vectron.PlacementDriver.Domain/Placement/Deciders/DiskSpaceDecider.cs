@@ -60,10 +60,11 @@ internal sealed class DiskSpaceDecider : IDecider
         }
 
         var limit = GetLimitMilliPercent(context.State, kind);
-        var size = worker.Resources.DiskBytes > 0 ? ReplicaSize.Of(context.State, request.Shard!) : default;
+        var reportedBytes = worker.Resources.DiskBytes > 0 ? ReplicaSize.GetReportedBytes(context.State, request.Shard!) : 0;
         var incoming = context.InFlight.GetIncomingSize(worker.Id);
-        return GetUsageAfterAdding(worker, size.ReportedBytes + (context.EnforcesMoveLimits ? 0 : incoming.ReportedBytes)) >= limit ? Verdict.No
-            : context.EnforcesMoveLimits && incoming.EstimatedBytes > 0 && GetUsageAfterAdding(worker, incoming.Add(size).EstimatedBytes) >= limit ? Verdict.Throttle
+        return GetUsageAfterAdding(worker, reportedBytes + (context.EnforcesMoveLimits ? 0 : incoming.ReportedBytes)) >= limit ? Verdict.No
+            : context.EnforcesMoveLimits && incoming.EstimatedBytes > 0
+                && GetUsageAfterAdding(worker, incoming.Add(ReplicaSize.Of(context.State, request.Shard!)).EstimatedBytes) >= limit ? Verdict.Throttle
             : Verdict.Yes;
     }
 

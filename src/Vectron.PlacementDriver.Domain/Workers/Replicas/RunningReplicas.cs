@@ -23,9 +23,6 @@ internal static class RunningReplicas
     public static ImmutableArray<StoppedShard> GetStoppedAfterRestart(PlacementDraft draft, Worker worker) =>
         draft.FeatureLevel >= FeatureLevels.FailingWorkers && !worker.IsDown ? ResetAfterSilence(draft, worker).StoppedShards : [];
 
-    /// <summary>The shards that the worker should host but did not run at its last heartbeat, ascending.</summary>
-    public static IEnumerable<ulong> GetStoppedShardIds(Worker worker) => worker.StoppedShards.Select(stopped => stopped.ShardId);
-
     /// <summary>Whether the worker ran all its shards at its last heartbeat.</summary>
     public static bool RunsAllShards(Worker worker) => worker.StoppedShards.IsEmpty;
 
