@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Benchmarks.Results;
@@ -5,7 +6,9 @@ using Vectron.PlacementDriver.Benchmarks.States;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Testing;
 
@@ -31,7 +34,7 @@ internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admi
     {
         var host = new InMemoryReplicationHost(TimeProvider.System);
         host.UpdateStatus(status => status with { Role = RaftRole.Follower });
-        var balanced = SyntheticState.GetOrCreate(Math.Min(WorkerCount, run.MaxWorkers), run.ReportProgress).StateMachine.Current;
+        var balanced = Scatter(SyntheticState.GetOrCreate(Math.Min(WorkerCount, run.MaxWorkers), run.ReportProgress).StateMachine.Current);
         await using var server = await RunningServer.StartAsync(host, TimeProvider.System);
         var (times, sizes) = (new List<Figure>(), new List<Figure>());
         var revision = balanced.Revision;
@@ -88,6 +91,28 @@ internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admi
         {
             return refusal.StatusCode;
         }
+    }
+
+    // In a real cluster, consecutive shards are on unrelated workers, and have been written to. Both cost cache misses.
+    private static PlacementSnapshot Scatter(PlacementSnapshot state)
+    {
+        var random = new Random(1);
+        var zones = state.Workers.Keys.GroupBy(id => id % 3).Select(zone => zone.ToArray()).ToArray();
+        var workersPerZone = zones.Min(zone => zone.Length);
+        Shard[] shards = [.. state.Shards.Values.Select((shard, position) =>
+        {
+            Array.ForEach(position % workersPerZone == 0 ? zones : [], random.Shuffle);
+            ImmutableArray<ulong> replicas = [.. zones.Select(zone => zone[position % workersPerZone])];
+            var leaderId = replicas[position % replicas.Length];
+            return shard with { Replicas = replicas, BootstrapMembers = replicas, LeaderId = leaderId, LeaderViews = [.. replicas.Select(_ => leaderId)] };
+        })];
+        var shardIds = shards.SelectMany(shard => shard.Replicas, (shard, workerId) => (workerId, shard.Id)).ToLookup(replica => replica.workerId, replica => replica.Id);
+        return state with
+        {
+            Shards = state.Shards.SetItems(shards.Select(shard => KeyValuePair.Create(shard.Id, shard))),
+            Workers = state.Workers.SetItems(state.Workers.Values.Select(worker => KeyValuePair.Create(
+                worker.Id, worker with { Shards = [.. shardIds[worker.Id]], Indexes = [.. shardIds[worker.Id].Select(id => new ReplicaIndex(id, 100))] }))),
+        };
     }
 
     private static PlacementSnapshot CreateState(PlacementSnapshot balanced, string avoidedZone, bool trustsReplicas)

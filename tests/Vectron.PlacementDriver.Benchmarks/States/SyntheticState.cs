@@ -147,7 +147,9 @@ internal sealed class SyntheticState
         return new Shard
         {
             Id = (ulong)shardIndex + 1,
-            Collection = string.Create(CultureInfo.InvariantCulture, $"collection-{shardIndex / shardsPerCollection}"),
+
+            // As in a real state, the shards of a collection share one instance of its name.
+            Collection = string.Intern(string.Create(CultureInfo.InvariantCulture, $"collection-{shardIndex / shardsPerCollection}")),
             Dimension = Dimension,
             Distance = Distance.Cosine,
             Range = GetRanges(shardsPerCollection)[shardIndex % shardsPerCollection],
