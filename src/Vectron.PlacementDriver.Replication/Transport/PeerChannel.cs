@@ -119,15 +119,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         try
         {
             using var call = bulkClient.InstallSnapshot(new CallOptions(GetCallerMetadata().Metadata, cancellationToken: linked.Token));
-            try
-            {
-                await WriteSnapshotAsync(call.RequestStream, header, content, () => timeout.CancelAfter(timings.SnapshotTimeout), linked.Token);
-            }
-            catch (Exception e) when (e is RpcException or InvalidOperationException && !linked.IsCancellationRequested)
-            {
-                // The peer refused the rest of the stream. Its response contains the reason.
-            }
-
+            await WriteSnapshotAsync(call, header, content, () => timeout.CancelAfter(timings.SnapshotTimeout), linked.Token);
             return await call.ResponseAsync;
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException && timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
@@ -136,19 +128,36 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         }
     }
 
-    private static async Task WriteSnapshotAsync(
-        IClientStreamWriter<InstallSnapshotRequest> stream, SnapshotHeader header, Stream content, Action onChunkWritten, CancellationToken cancellationToken)
+    /// <summary>Writes a snapshot until it is complete or the call ends. If the peer refuses it, the response says why.</summary>
+    internal static async Task WriteSnapshotAsync(
+        AsyncClientStreamingCall<InstallSnapshotRequest, InstallSnapshotResponse> call,
+        SnapshotHeader header,
+        Stream content,
+        Action onChunkWritten,
+        CancellationToken cancellationToken)
     {
-        await stream.WriteAsync(new InstallSnapshotRequest { Header = header }, cancellationToken);
         var buffer = new byte[ChunkSize];
-        for (int bytesRead; (bytesRead = await content.ReadAtLeastAsync(buffer, ChunkSize, throwOnEndOfStream: false, cancellationToken)) > 0;)
+        var part = new InstallSnapshotRequest { Header = header };
+        while (await TryWriteAsync(part))
         {
-            var part = new InstallSnapshotRequest { Chunk = Google.Protobuf.ByteString.CopyFrom(buffer, 0, bytesRead) };
-            await stream.WriteAsync(part, cancellationToken);
             onChunkWritten();
+            var bytesRead = await content.ReadAtLeastAsync(buffer, ChunkSize, throwOnEndOfStream: false, cancellationToken);
+            if (bytesRead == 0)
+            {
+                await call.RequestStream.CompleteAsync();
+                return;
+            }
+
+            part = new InstallSnapshotRequest { Chunk = Google.Protobuf.ByteString.CopyFrom(buffer, 0, bytesRead) };
         }
 
-        await stream.CompleteAsync();
+        // If the peer ends the call during a write, that write may never finish, even when it is cancelled.
+        async Task<bool> TryWriteAsync(InstallSnapshotRequest request)
+        {
+            var write = call.RequestStream.WriteAsync(request, cancellationToken);
+            _ = await Task.WhenAny(write, call.ResponseAsync);
+            return write.IsCompletedSuccessfully;
+        }
     }
 
     /// <inheritdoc />

@@ -171,6 +171,22 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public async Task WriteSnapshot_RefusedDuringAWriteThatNeverFinishes_Ends()
+    {
+        var response = new TaskCompletionSource<InstallSnapshotResponse>();
+        using var call = new AsyncClientStreamingCall<InstallSnapshotRequest, InstallSnapshotResponse>(
+            new HangingWriter(), response.Task, Task.FromResult(new Metadata()), () => Status.DefaultSuccess, () => [], () => { });
+        var writtenCount = 0;
+        var writing = PeerChannel.WriteSnapshotAsync(call, new SnapshotHeader(), Stream.Null, () => writtenCount++, CancellationToken.None);
+        writing.IsCompleted.Should().BeFalse();
+
+        response.SetException(new RpcException(new Status(StatusCode.ResourceExhausted, "no room")));
+
+        await TestWait.UntilAsync(() => writing.IsCompletedSuccessfully);
+        writtenCount.Should().Be(0);
+    }
+
+    [Fact]
     public async Task CatchUp_ThatNeedsSeveralRequests_DeliversAllEntries()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -185,6 +201,16 @@ public sealed class SnapshotTransferTests
         await cluster.WaitUntilInSyncAsync();
 
         laggingFollower.State.Values.Should().HaveCount(40);
+    }
+
+    /// <summary>The gRPC client behaves like this in about one of a hundred refused transfers.</summary>
+    private sealed class HangingWriter : IClientStreamWriter<InstallSnapshotRequest>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(InstallSnapshotRequest message) => new TaskCompletionSource().Task;
+
+        public Task CompleteAsync() => Task.CompletedTask;
     }
 
     /// <summary>Calls an action before each chunk, so that a test can advance the clock.</summary>
