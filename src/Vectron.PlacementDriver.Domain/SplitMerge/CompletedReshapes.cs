@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
@@ -38,5 +39,5 @@ internal static class CompletedReshapes
     private static bool HasDropped(in Replica replica, ClusterFreeze freeze) =>
         replica is { IsStopped: true, Worker: { IsServing: true } worker }
         && worker.LastHeartbeatUnixMs > freeze.SinceUnixMs
-        && worker.StoppedShards.Length < worker.Shards.Count;
+        && RunningReplicas.CountStoppedShards(worker) < worker.Shards.Count;
 }

@@ -41,6 +41,7 @@ public sealed class RestoreTests
         // "tape 7" is the reason that RestoreSteps gives when it begins a restore.
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
         restored.IncomingBackup.Should().BeNull();
+        restored.Shards.Values.Should().NotContain(shard => shard.SearchCopies != null, "search-only workers may have missed writes since the backup");
         DescribeContent(restored, CounterIncrease).Should().Equal(DescribeContent(backup, 0));
         SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(restored))).Should().BeEquivalentTo(restored, "the restored state must survive serialization like any other");
         return true;
@@ -265,7 +266,7 @@ public sealed class RestoreTests
         .. state.AbsentWorkers.Values.Select(ToJson),
         .. state.Rerankers.Values.Select(ToJson),
         .. state.Collections.Values.Select(collection => $"{collection.Name} {collection.ReplicationFactor} {string.Join(',', collection.Routes.ShardIds)}"),
-        .. state.Shards.Values.Select(shard => ToJson(shard with { Epoch = shard.Epoch - epochOffset, Published = null, Reported = null })),
+        .. state.Shards.Values.Select(shard => ToJson(shard with { Epoch = shard.Epoch - epochOffset, Published = null, Reported = null, SearchCopies = null })),
         .. state.SettingsHistory.Select(ToJson),
         ToJson(state.Settings),
         ToJson(state.Pauses),

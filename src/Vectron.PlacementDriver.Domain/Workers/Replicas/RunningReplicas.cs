@@ -23,6 +23,9 @@ internal static class RunningReplicas
     public static ImmutableArray<StoppedShard> GetStoppedAfterRestart(PlacementDraft draft, Worker worker) =>
         draft.FeatureLevel >= FeatureLevels.FailingWorkers && !worker.IsDown ? ResetAfterSilence(draft, worker).StoppedShards : [];
 
+    /// <summary>Counts the shards that the worker should host but did not run at its last heartbeat.</summary>
+    public static int CountStoppedShards(Worker worker) => worker.StoppedShards.Length;
+
     /// <summary>Whether the worker ran all its shards at its last heartbeat.</summary>
     public static bool RunsAllShards(Worker worker) => worker.StoppedShards.IsEmpty;
 
