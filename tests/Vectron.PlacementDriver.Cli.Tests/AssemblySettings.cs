@@ -1,2 +1,2 @@
-// The tests share one cluster of real processes and some of them stop its nodes, so they run one at a time.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// Most tests wait for real processes, so two classes run at a time. Those that share a cluster run one after another.
+[assembly: CollectionBehavior(MaxParallelThreads = 2)]

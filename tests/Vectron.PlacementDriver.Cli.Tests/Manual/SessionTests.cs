@@ -2,6 +2,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Manual;
 
 /// <summary>Runs the commands of the manual. Set VECTRON_SESSIONS to a list such as <c>api,scrub</c> to run only those sessions.</summary>
 [Trait("Category", "Long")]
+[Collection(SessionGroup.Name)]
 public sealed class SessionTests
 {
     private static readonly string[] Names = Environment.GetEnvironmentVariable("VECTRON_SESSIONS")?.Split(',') ?? [.. Session.Names];
