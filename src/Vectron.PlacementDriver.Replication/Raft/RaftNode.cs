@@ -169,9 +169,12 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             _ = await members.SaveInitialAsync(new MemberConfiguration([Local.Identity]), cancellationToken);
         }
 
-        Engine.LeadershipChanged += PublishMembersIfNeeded;
         StateMachine.SnapshotFailed += StartLeadershipTransfer;
         await Engine.StartAsync(cancellationToken);
+
+        // Subscribe only now: while a sole member starts, DotNext announces it as the leader before it accepts writes.
+        Engine.LeadershipChanged += PublishMembersIfNeeded;
+        PublishMembersIfNeeded();
         await History.StepDownOnConflictAsync();
         backgroundTasks = Task.WhenAll(
             watchdog.RunAsync(Lifetime),
