@@ -17,8 +17,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public static class ChangeWarnings
 {
-    // In a cluster with more shards, only the moves of the shards that the change affects are predicted, up to this number.
-    private const int MaxPredictedShards = 1_024;
+    // A small cluster is predicted as a whole. In a larger one, only a limited number of the affected shards are.
+    private const int MaxShardsOfSmallCluster = 1_024;
+    private const int MaxPredictedShards = 256;
 
     /// <summary>
     /// Returns the warnings for an accepted command. If the command drains a worker or sets placement rules, this
@@ -106,7 +107,7 @@ public static class ChangeWarnings
         Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations,
         CancellationToken cancellationToken)
     {
-        var scope = after.Shards.Count <= MaxPredictedShards ? null : affectedShardIds.Where(before.Shards.ContainsKey).Take(MaxPredictedShards).ToImmutableSortedSet();
+        var scope = after.Shards.Count <= MaxShardsOfSmallCluster ? null : affectedShardIds.Where(before.Shards.ContainsKey).Take(MaxPredictedShards).ToImmutableSortedSet();
         var oldContext = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
         var newContext = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
         (Shard Old, Shard New)[] shards =
@@ -121,7 +122,7 @@ public static class ChangeWarnings
                 && Topology.CountMaxColocated(newContext.Snapshot, pair.New).CompareTo(Topology.CountMaxColocated(oldContext.Snapshot, pair.Old)) > 0 ? SpreadChange.Crowded
             : SpreadChange.Unchanged,
             pair => pair.New);
-        var remainingViolations = affectedShardIds.Count > MaxPredictedShards
+        var remainingViolations = scope is not null && affectedShardIds.Count > MaxPredictedShards
             ? [InvariantText.Of($"Only {MaxPredictedShards} of the {affectedShardIds.Count} affected shards were checked.")]
             : findRemainingViolations(new MovePlanning(newContext.Snapshot, enforcesMoveLimits: false, cancellationToken))
                 .Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd());

@@ -24,7 +24,7 @@ internal abstract class WorkerChecker : Checker
     public sealed override void Plan(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
-        var workers = planning.Scope?.SelectMany(id => snapshot.Shards[id].Replicas).Distinct().Order().Select(id => snapshot.Workers[id]);
+        var workers = planning.Scope?.SelectMany(id => snapshot.Shards[id].Replicas).Distinct().Order().Select(snapshot.FindWorker).OfType<Worker>();
         foreach (var worker in workers ?? snapshot.Workers.Values)
         {
             foreach (var shard in FindShardsToMove(planning, worker))

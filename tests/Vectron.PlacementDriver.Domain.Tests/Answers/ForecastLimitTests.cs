@@ -40,7 +40,7 @@ public sealed class ForecastLimitTests
         progress.PlannedCount.Should().BeInRange(1_000, 8_000);
         progress.Describe(cluster.Current).Should().Contain(MoveFindings.PartialForecastNote);
         ShardExplainer.Explain(cluster.Current, cluster.Shard(8_192)).Sentences.Should().ContainMatch("A * of shard 8192 * is due*");
-        ChangeWarnings.Of(rule, before, cluster.Current).Should().Equal("Only 1024 of the 4096 affected shards were checked.");
+        ChangeWarnings.Of(rule, before, cluster.Current).Should().Equal("Only 256 of the 4096 affected shards were checked.");
     }
 
     [Fact]
@@ -84,6 +84,16 @@ public sealed class ForecastLimitTests
         });
 
         plans.SelectMany(moves => moves).Select(move => move.ShardId).Should().BeEquivalentTo(cluster.Current.Shards.Keys);
+    }
+
+    [Fact]
+    public void PlanForSomeShards_IgnoresAReplicaWhoseWorkerIsNoLongerListed()
+    {
+        var cluster = TestCluster.WithOneShard();
+        cluster.DeleteCollection("docs");
+        var state = cluster.Current with { Workers = cluster.Current.Workers.Remove(3) };
+
+        MovePlanner.PlanFixes(state, [1], CancellationToken.None).Should().BeEmpty();
     }
 
     [Fact]
