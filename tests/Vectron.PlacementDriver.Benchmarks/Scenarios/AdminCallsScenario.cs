@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Runtime;
 using Grpc.Core;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Benchmarks.States;
@@ -40,7 +41,7 @@ internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admi
         var revision = balanced.Revision;
         var states = Array.ConvertAll(Variants, variant => (variant.Name, State: CreateState(balanced, variant.AvoidedZone, variant.TrustsReplicas)));
 
-        // The JIT compiler optimizes in the background, which would count as the cost of the first calls.
+        // Without a warm-up, the first calls would run unoptimized code.
         foreach (var (_, state) in states)
         {
             foreach (var (_, call) in AdminCalls.List(server))
@@ -73,11 +74,14 @@ internal sealed class AdminCallsScenario() : Scenario("admin-calls", "every admi
             // A new revision keeps the server from sharing an earlier answer.
             host.Restore(state with { Revision = revision += 100, AppliedIndex = host.Status.LastIndex, ClockUnixMs = host.NowUnixMs });
             await Task.Delay(settlingTime, run.Cancellation);
-            var (processorTime, bytes) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes());
+            var (processorTime, bytes) = (GetProcessorTime(), GC.GetTotalAllocatedBytes());
             var result = await CallAsync(call);
-            return ((Environment.CpuUsage.TotalTime - processorTime).TotalMilliseconds, (GC.GetTotalAllocatedBytes() - bytes) / 1e6, result);
+            return ((GetProcessorTime() - processorTime).TotalMilliseconds, (GC.GetTotalAllocatedBytes() - bytes) / 1e6, result);
         }
     }
+
+    // The JIT compiler keeps optimizing long after the warm-up. That is no cost of a call, and a native node does not have it.
+    private static TimeSpan GetProcessorTime() => Environment.CpuUsage.TotalTime - JitInfo.GetCompilationTime();
 
     // A refusal has a cost too, so it is measured like an answer.
     private static async Task<StatusCode> CallAsync(Func<Task> call)
