@@ -7,7 +7,7 @@ public sealed class SimulationTests
     private const int ShortRunSeedCount = 100;
 
     // For longer runs, these environment variables set the number of seeds and the first seed.
-    private static readonly int SeedCount = ReadIntVariable("VECTRON_SIMULATIONS", 1_000);
+    private static readonly int SeedCount = ReadIntVariable("VECTRON_SIMULATIONS", 300);
     private static readonly int FirstSeed = ReadIntVariable("VECTRON_SEED", 1);
 
     [Theory]

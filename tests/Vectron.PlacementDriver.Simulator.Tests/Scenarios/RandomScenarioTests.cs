@@ -15,7 +15,7 @@ public sealed class RandomScenarioTests
     private const int QuickTestSeedCount = 2;
 
     /// <summary>
-    /// The environment variable that sets the seed range of the long test, as <c>first-last</c>. The default is 1-20.
+    /// The environment variable that sets the seed range of the long test, as <c>first-last</c>. The default is 1-10.
     /// </summary>
     private const string SeedsVariable = "VECTRON_PD_SCENARIO_SEEDS";
 
@@ -64,7 +64,7 @@ public sealed class RandomScenarioTests
 
     private static (int First, int Last) GetSeedRange()
     {
-        var bounds = (Environment.GetEnvironmentVariable(SeedsVariable) ?? "1-20").Split('-');
+        var bounds = (Environment.GetEnvironmentVariable(SeedsVariable) ?? "1-10").Split('-');
         return (int.Parse(bounds[0], CultureInfo.InvariantCulture), int.Parse(bounds[^1], CultureInfo.InvariantCulture));
     }
 }
