@@ -125,7 +125,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         }
     }
 
-    // Plans and reports scan all values many times, and going through the pairs would double the cost.
+    // Plans and reports scan all values many times, so this skips the pairs and a second iterator.
     private static IEnumerable<T> EnumerateValues(Node? root, int shift)
     {
         foreach (var (leaf, _) in EnumerateLeaves(root, shift))

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 public static class SpareWorkerWarnings
 {
     /// <summary>Describes a shard without a spare worker; null if it has one.</summary>
-    public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard) => new HealthContext(snapshot).GetMatchingWorkers(shard).HasSpareWorker(shard)
+    public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard) => new HealthContext(snapshot).HasSpareWorker(shard)
         ? null
         : InvariantText.Of($"shard {shard.Id} has no spare worker: {SpareChecker.ConsequenceMessage}");
 

@@ -77,7 +77,7 @@ public static class ChangeWarnings
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
             shards.Where(shard => hasMultipleZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZoneFailure(snapshot, shard)),
             moreColocated: [],
-            shards.Where(shard => shard.ReplicationFactor > 1 && !HasSpareWorker(context, shard))));
+            shards.Where(shard => shard.ReplicationFactor > 1 && !context.HasSpareWorker(shard))));
     }
 
     private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)
@@ -91,7 +91,7 @@ public static class ChangeWarnings
 
         yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
             + "To make the worker eligible for all shards again, give it a new id: drain it, and then follow the advice of 'vectron-pd doctor'.";
-        if (formerShards.Where(shard => !HasSpareWorker(context, shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
+        if (formerShards.Where(shard => !context.HasSpareWorker(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
             yield return Wording.ToSentence($"{Wording.FormatShards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.ConsequenceMessage}");
         }
@@ -131,12 +131,10 @@ public static class ChangeWarnings
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
                 shardsBySpread[SpreadChange.Exposed],
                 shardsBySpread[SpreadChange.Crowded],
-                newContext.Shards.Where(shard => shard.ReplicationFactor > 1 && !HasSpareWorker(newContext, shard) && HasSpareWorker(oldContext, oldContext.Snapshot.FindShard(shard.Id) ?? shard)))
+                newContext.Shards.Where(shard => shard.ReplicationFactor > 1 && !newContext.HasSpareWorker(shard) && oldContext.HasSpareWorker(oldContext.Snapshot.FindShard(shard.Id) ?? shard)))
             .Concat(remainingViolations)
             .Concat(freezeOrPause is null ? [] : [freezeOrPause]);
     }
-
-    private static bool HasSpareWorker(HealthContext context, Shard shard) => context.GetMatchingWorkers(shard).HasSpareWorker(shard);
 
     private static IEnumerable<Finding> FindRemainingViolations(MovePlanning planning, Collection collection)
     {

@@ -39,6 +39,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <summary>The workers that satisfy the given rules.</summary>
     public MatchingWorkers GetMatchingWorkers(CollectionPlacement rules) => placement.GetMatchingWorkers(rules);
 
+    /// <inheritdoc cref="MatchingWorkers.HasSpareWorker"/>
+    public bool HasSpareWorker(Shard shard) => GetMatchingWorkers(shard).HasSpareWorker(shard);
+
     /// <summary>A context for the same state whose spreads count no planned moves.</summary>
     public HealthContext WithoutPlannedMoves() => new(snapshot, placement);
 

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -32,7 +31,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
     public static ShardTally Of(IPlacementState state, Shard shard)
     {
         var (live, usable, complete, unverified, unproven) = (0, 0, 0, 0, 0);
-        var (pendingMemberId, needsProof) = (FindPendingMember(shard), CopyProof.IsRequired(state));
+        var pendingMemberId = FindPendingMember(shard);
         foreach (var replica in state.GetReplicas(shard))
         {
             if (replica.WorkerId == pendingMemberId)
@@ -50,7 +49,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
             usable += replicaHealth.Allows(Permission.Redundancy) && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             complete += replicaHealth.Allows(Permission.Vote) && replicaHealth != ReplicaHealth.CatchingUp && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             unverified += copyHealth == CopyHealth.Unverified ? 1 : 0;
-            unproven += needsProof && copyHealth == CopyHealth.Complete && !replica.HasProof ? 1 : 0;
+            unproven += copyHealth == CopyHealth.Complete && !replica.IsProven ? 1 : 0;
         }
 
         return new ShardTally(shard, live, usable, complete, unverified, unproven, state.FindWorker(shard.LeaderId) is { IsServing: true });

@@ -98,12 +98,9 @@ internal sealed class RedundancyChecker : ShardChecker
             }
         }
 
-        foreach (var group in lessUrgent.GroupBy(item => item.LiveCount, item => item.Shard).OrderBy(group => group.Key))
+        foreach (var (shard, _) in lessUrgent.OrderBy(item => item.LiveCount))
         {
-            foreach (var shard in group)
-            {
-                yield return shard;
-            }
+            yield return shard;
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class SpareChecker : ShardChecker
     // ReplicationFactorChecker reports a single finding for all shards.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.ReplicationFactor > 1
-        && !context.GetMatchingWorkers(tally.Shard).HasSpareWorker(tally.Shard)
+        && !context.HasSpareWorker(tally.Shard)
         && (context.HealthyStorageWorkerCount > tally.Shard.ReplicationFactor || tally.Shard.FormerHosts.Any(formerHost => formerHost.WasMember));
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no spare worker";
