@@ -5,10 +5,12 @@ using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Tests.Diagnostics;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
+[Collection(NonParallelCollection.Name)]
 public sealed class StaleRoutesTests : IAsyncLifetime
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(20);
