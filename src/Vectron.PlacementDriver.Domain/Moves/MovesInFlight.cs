@@ -24,7 +24,7 @@ public sealed class MovesInFlight
 
     /// <summary>Counts the moves in progress in a state.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="reservesRepairSlots">Whether balancing must leave room for repairs at every limit.</param>
+    /// <param name="reservesRepairSlots">Whether moves for balance and rules must leave room for repairs and drains at every limit.</param>
     public static MovesInFlight Of(IPlacementState state, bool reservesRepairSlots = false)
     {
         var moves = new MovesInFlight(state, reservesRepairSlots);
@@ -89,10 +89,10 @@ public sealed class MovesInFlight
                 ? MessageCode.TooManyMovesIntoZone.With(target.Location.Zone, limit)
             : null;
 
-        // Balancing leaves a quarter of the slots free. If stalled moves hold all slots, a repair gets an extra one.
+        // Optional moves leave a quarter of the slots free. If stalled moves hold all slots, a repair gets an extra one.
         bool IsReached(int count, int? stalledCount, int setting, out int limit)
         {
-            limit = kind == MoveKind.Rebalance && reservesRepairSlots
+            limit = kind is MoveKind.Rebalance or MoveKind.Rule && reservesRepairSlots
                 ? Math.Max(setting * 3 / 4, 1)
                 : Math.Clamp((stalledCount ?? 0) + 1, setting, 2 * setting);
             return count >= limit;

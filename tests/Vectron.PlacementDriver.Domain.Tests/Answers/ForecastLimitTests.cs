@@ -63,7 +63,7 @@ public sealed class ForecastLimitTests
     [Fact]
     public void Plans_ThatHaveUsedUpTheirBudget_TryEveryShardWithin64Seconds()
     {
-        var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 128, ReplicationFactor = 1 });
+        var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 128, ReplicationFactor = 1, MaxMovesPerLeader = 4 });
         cluster.Register(1, zone: "old");
         cluster.SendHeartbeat(1);
         cluster.CreateCollection("docs");

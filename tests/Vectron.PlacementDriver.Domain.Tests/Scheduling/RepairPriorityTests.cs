@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
@@ -41,6 +42,22 @@ public sealed class RepairPriorityTests
 
         moves.Should().HaveCount(6, "a worker takes part in at most 8 moves");
         moves.Select(move => cluster.Shard(move.ShardId).LeaderId).Should().OnlyHaveUniqueItems("a leader has at most 2 moves");
+    }
+
+    [Fact]
+    public void RuleMoves_ThatStall_LeaveRoomForADrain()
+    {
+        var fleet = new Fleet("a a a a a").CreateCollection().CreateCollection("news").CreateCollection("other").AddWorkers("b b b");
+        fleet.Workers.FallingBehind.UnionWith([6, 7, 8]);
+        foreach (var (name, avoidedZone) in new[] { ("docs", "a"), ("news", "a"), ("other", "b") })
+        {
+            fleet.Cluster.Apply(new SetCollectionPlacement(name, 3, new CollectionPlacement([], [], [avoidedZone]), Forced: false)).IsAccepted.Should().BeTrue();
+        }
+
+        fleet.RunMinutes(3);
+        fleet.Shards.Select(shard => shard.Move?.Kind).Should().Contain(MoveKind.Rule);
+
+        MovePlanner.Plan(MovePlan.CreateHypotheticalState(fleet.State, [1], [])).Select(move => move.Kind).Should().Contain(MoveKind.Drain);
     }
 
     [Theory]

@@ -50,7 +50,8 @@ internal sealed class PlacementRuleChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
         .Where(collection => !collection.Placement.IsUnrestricted)
         .SelectMany(collection => collection.Routes.ShardIds.Where(planning.ShouldTry).Select(id => planning.Snapshot.Shards[id])
-            .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement)));
+            .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement)))
+        .TakeWhile(_ => !planning.Context.EnforcesMoveLimits || planning.Context.InFlight.FindReachedLimit(MoveKind.Rule) is null);
 
     private static bool BreaksRules(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
     {
