@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
@@ -36,12 +35,15 @@ internal static class ObsoleteMoves
                 MessageCode.DeciderDraining => MessageCode.DrainEnded.With(source.Id),
                 MessageCode.PlanLack => MessageCode.RulesChanged.With(shard.Collection),
                 MessageCode.PlanFullDisk when source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent => MessageCode.DiskHasRoomAgain.With(source.Id),
-                _ => move.Kind == MoveKind.Rebalance ? FindChange(move, source) ?? FindChange(move, target) : null,
+                _ => move.Kind == MoveKind.Rebalance ? FindChange(state, shard, move) : null,
             },
             _ => null,
         };
     }
 
-    private static CodedMessage? FindChange(ShardMove move, Worker worker) =>
-        worker.LastChange?.UnixMs > move.StartedUnixMs ? MessageCode.WorkerChangedSincePlan.With(worker.Id) : null;
+    // The spread of a shard depends on all its replicas, not only on the one that moves.
+    private static CodedMessage? FindChange(IPlacementState state, Shard shard, ShardMove move) =>
+        shard.Replicas.Append(move.TargetId).FirstOrDefault(id => state.FindWorker(id)?.LastChange?.UnixMs > move.StartedUnixMs) is var changedId and not 0
+            ? MessageCode.WorkerChangedSincePlan.With(changedId)
+            : null;
 }

@@ -38,13 +38,17 @@ internal sealed class Topology
 
     /// <summary>
     /// Counts a shard's replicas in the location's zone, and in its rack. Replicas on the excluded workers are ignored.
+    /// For settled locations, see <see cref="WorkerChange.GetSettledLocation"/>.
     /// </summary>
-    public static (int InZone, int InRack) CountNeighbours(IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId, ulong secondExcludedId = 0)
+    public static (int InZone, int InRack) CountNeighbours(
+        IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId, ulong secondExcludedId = 0, bool usesSettledLocations = false)
     {
         var (inZone, inRack) = (0, 0);
         foreach (var id in shard.Replicas)
         {
-            if (id != excludedId && id != secondExcludedId && state.FindWorker(id)?.Location is { } other && other.Zone == location.Zone && other.Region == location.Region)
+            if (id != excludedId && id != secondExcludedId && state.FindWorker(id) is { } worker
+                && (usesSettledLocations ? WorkerChange.GetSettledLocation(state, worker) : worker.Location) is var other
+                && other.Zone == location.Zone && other.Region == location.Region)
             {
                 inZone++;
                 inRack += other.Rack == location.Rack ? 1 : 0;

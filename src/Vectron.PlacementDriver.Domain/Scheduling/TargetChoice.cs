@@ -16,6 +16,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind kind, ulong sourceId, (int InZone, int InRack)? neighbourLimit)
 {
     private readonly PlacementSnapshot snapshot = planning.Snapshot;
+    private readonly bool hasChangedReplica =
+        shard.Replicas.Any(id => id != sourceId && planning.Snapshot.FindWorker(id) is { } worker && WorkerChange.HoldsMoves(planning.Snapshot, worker));
 
     /// <summary>Whether a limit on concurrent moves is the reason why no target was chosen.</summary>
     public bool IsThrottled { get; private set; }
@@ -29,7 +31,7 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
     // The criteria, in order: spread over zones and racks, not being avoided, not being busy, share of the collection, load.
     private Candidate? ChooseBySpread()
     {
-        if (Find(candidate => Evaluate(candidate) != Verdict.No) is not { } target)
+        if (FindBestSpread() is not { } target)
         {
             return null;
         }
@@ -66,6 +68,21 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
             !planning.IsMoveThrottled(shard, kind, sourceId, other.Worker) && (isAvoided || !ShouldAvoid(other)) && IsSpreadAsWell(other) && Evaluate(other) == Verdict.Yes;
     }
 
+    private Candidate? FindBestSpread()
+    {
+        var target = Find(candidate => Evaluate(candidate) != Verdict.No);
+
+        // The pool is sorted by reported locations, so a held change of location can hide a better target.
+        while (target is not null && (hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker))
+            && CountNeighbours(target) is var neighbours and not (0, 0)
+            && Find(other => CountNeighbours(other).CompareTo(neighbours) < 0 && Evaluate(other) != Verdict.No) is { } better)
+        {
+            target = better;
+        }
+
+        return target;
+    }
+
     // The choice below FeatureLevels.RepairsFirst.
     private Candidate? ChooseFirstFree()
     {
@@ -92,16 +109,9 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         || planning.Context.InFlight.IsSlowTarget(candidate.Id)
         || WorkerChange.HoldsMoves(snapshot, candidate.Worker);
 
-    // A location that has only just changed may be wrong, so it does not count as an improvement yet.
-    private (int InZone, int InRack) CountNeighbours(Candidate candidate)
-    {
-        var neighbours = Topology.CountNeighbours(snapshot, shard, candidate.Worker.Location, sourceId);
-        return WorkerChange.AtSettledLocation(snapshot, candidate.Worker) is var settled && !ReferenceEquals(settled, candidate.Worker)
-            && Topology.CountNeighbours(snapshot, shard, settled.Location, sourceId) is var formerNeighbours
-            && formerNeighbours.CompareTo(neighbours) > 0
-            ? formerNeighbours
-            : neighbours;
-    }
+    // A location that has only just changed may be wrong, so the former one counts.
+    private (int InZone, int InRack) CountNeighbours(Candidate candidate) =>
+        Topology.CountNeighbours(snapshot, shard, WorkerChange.GetSettledLocation(snapshot, candidate.Worker), sourceId, usesSettledLocations: hasChangedReplica);
 
     private Verdict Evaluate(Candidate candidate)
     {
@@ -119,7 +129,7 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
 
     private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? maxNeighbours = null)
     {
-        var minSeparation = neighbourLimit == (1, 0) || maxNeighbours == (0, 0) ? Separation.Zone : Separation.Worker;
+        var minSeparation = neighbourLimit == (1, 0) || (maxNeighbours == (0, 0) && !hasChangedReplica) ? Separation.Zone : Separation.Worker;
         return planning.Targets.Find(
             shard,
             kind,

@@ -21,9 +21,13 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>Whether the moves that a worker's last change causes must still wait.</summary>
     internal static bool HoldsMoves(IPlacementState state, Worker worker) => worker.LastChange?.GetHoldEndUnixMs(state) > state.ClockUnixMs;
 
-    /// <summary>Returns the worker at its former location for as long as the change is held; otherwise as it is.</summary>
+    /// <summary>A worker's former location for as long as the change is held; otherwise its reported location.</summary>
+    internal static WorkerLocation GetSettledLocation(IPlacementState state, Worker worker) =>
+        HoldsMoves(state, worker) && worker.LastChange!.FormerLocation is { } formerLocation ? formerLocation : worker.Location;
+
+    /// <summary>Returns the worker at its settled location.</summary>
     internal static Worker AtSettledLocation(IPlacementState state, Worker worker) =>
-        HoldsMoves(state, worker) && worker.LastChange!.FormerLocation is { } formerLocation ? worker with { Location = formerLocation } : worker;
+        HoldsMoves(state, worker) ? worker with { Location = GetSettledLocation(state, worker) } : worker;
 
     /// <summary>Records in the history what a registration changes, and returns the worker with that change.</summary>
     internal static Worker Record(PlacementDraft draft, Worker before, Worker after)

@@ -60,6 +60,40 @@ public sealed class PatientPlanningTests
     }
 
     [Theory]
+    [InlineData("a", "default-region", MoveKind.Repair)]
+    [InlineData("a", "default-region", MoveKind.Drain)]
+    [InlineData("b", "", MoveKind.Repair)]
+    [InlineData("x", "", MoveKind.Drain)]
+    public void ChangedLocation_DoesNotMisleadRepairsAndDrainsDuringTheHold(string zone, string region, MoveKind kind)
+    {
+        var fleet = new Fleet("a b c a b c a b c").CreateCollection().CreateCollection("news").CreateCollection("mail");
+        RestartFirstWorker(fleet, region, zone: zone);
+        fleet.Workers.RunFor(10_000);
+        var state = MovePlan.CreateHypotheticalState(fleet.State, kind == MoveKind.Drain ? [2] : [], kind == MoveKind.Repair ? [2] : []);
+
+        var moves = MovePlanner.PlanAll(state);
+
+        moves.Should().HaveCount(8).And.OnlyContain(move => move.Kind == kind && (move.TargetId == 5 || move.TargetId == 8));
+    }
+
+    [Fact]
+    public void ChangedZone_CorrectedAfterTheHold_CancelsTheMovesOfItsNeighboursToo()
+    {
+        var fleet = new Fleet("a b c a b c").CreateCollection();
+        RestartFirstWorker(fleet, region: "", zone: "b");
+        while (!fleet.Shards.Any(shard => shard.Move is { SourceId: not 1 }))
+        {
+            fleet.Workers.RunFor(5_000);
+        }
+
+        fleet.Cluster.UnixMs++;
+        RestartFirstWorker(fleet, region: "");
+        fleet.RunMinutes(3);
+
+        fleet.Workers.AddedReplicaCount.Should().Be(0);
+    }
+
+    [Theory]
     [InlineData(16_300, false)]
     [InlineData(65_536, true)]
     public void ChangedSize_HoldsBalancingUnlessItIsOnlyNoise(long mebibytes, bool isChange)
@@ -169,6 +203,7 @@ public sealed class PatientPlanningTests
         cluster.Worker(4).Shards.Should().BeEmpty();
         MovePlan.CreateForNextMoves(cluster.Current).Describe(cluster.Current).Should()
             .ContainMatch($"*worker 4*Balancing waits until {Wording.FormatTime(endUnixMs)}; 'vectron-pd rebalance' starts it at once.");
+        cluster.Current.GetFindingsText("collection-spread").Should().BeEmpty("its advice would use up the newcomer");
 
         if (rebalances)
         {
@@ -185,9 +220,9 @@ public sealed class PatientPlanningTests
     private static SetCollectionPlacement SetPlacement(int replicationFactor, params string[] avoidedZones) =>
         new("docs", replicationFactor, new CollectionPlacement([], [], [.. avoidedZones]), Forced: false);
 
-    private static void RestartFirstWorker(Fleet fleet, string region, long mebibytes = 16_384) => fleet.Cluster.Apply(TestCluster.Registration(1) with
+    private static void RestartFirstWorker(Fleet fleet, string region, long mebibytes = 16_384, string zone = "a") => fleet.Cluster.Apply(TestCluster.Registration(1) with
     {
-        Location = new WorkerLocation("", "a", region),
+        Location = new WorkerLocation("", zone, region),
         Resources = new WorkerResources(4, mebibytes << 20, Fleet.DiskBytes),
     });
 }

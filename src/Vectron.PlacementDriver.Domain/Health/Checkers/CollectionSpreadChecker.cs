@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -47,6 +48,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
     }
 
     // Zones and racks come before shares, so a worker counts only if a move to it would keep the shard's spread.
+    // An awaited newcomer does not count, because the advice to rebalance would use it up.
     private static Worker? FindEmptierWorker(HealthContext context, Collection collection, Worker fullest)
     {
         var (snapshot, spread) = (context.Snapshot, context.GetSpread(collection.Name));
@@ -57,6 +59,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             .SelectMany(_ => shards, (worker, shard) => (Worker: worker, Shard: shard))
             .Take(MaxPairsToTry)
             .FirstOrDefault(pair => !pair.Shard.IsHost(pair.Worker.Id)
+                && !NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(pair.Shard), pair.Shard, pair.Worker)
                 && Topology.CountNeighbours(snapshot, pair.Shard, pair.Worker.Location, fullest.Id).CompareTo(Topology.CountNeighbours(snapshot, pair.Shard, fullest.Location, fullest.Id)) <= 0)
             .Worker;
     }
