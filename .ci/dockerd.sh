@@ -1,4 +1,4 @@
-# Sourced by .ci/image and .ci/compose. Starts a private dockerd, and removes it with all its data when the script ends.
+# Sourced by .ci/image and .ci/compose. Runs a private dockerd, and removes it with all its data when the script ends.
 # dockerd needs root and Debian. If it cannot run, the calling script prints "skipped" and exits with 0.
 say() { printf '\n-- %s\n' "$*"; }
 fail() { echo "!! $*"; exit 1; }
@@ -17,8 +17,6 @@ finish() {
   [ -z "$daemon" ] || {
     $compose --profile demo --profile monitoring down --volumes --remove-orphans >/dev/null 2>&1 || true
     kill "$daemon" && wait "$daemon" 2>/dev/null || true
-    ip link delete docker0 2>/dev/null || true
-    iptables-restore <"$work/iptables" || true
   }
   umount "$work"/exec/netns/* 2>/dev/null || true
   rm -rf "$work"
@@ -35,15 +33,16 @@ copy_dotnet() { # CONTEXT FOLDERS_OF_DOTNET...
 }
 
 missing=()
-for tool in dockerd:docker.io docker-compose:docker-compose debootstrap:debootstrap prometheus:prometheus iptables:iptables curl:curl; do
+for tool in dockerd:docker.io docker-compose:docker-compose debootstrap:debootstrap prometheus:prometheus iptables:iptables ip:iproute2 curl:curl; do
   command -v "${tool%:*}" >/dev/null || missing+=("${tool#*:}")
 done
 [ ${#missing[@]} = 0 ] || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null; } \
   || skip "${missing[*]} cannot be installed here"
 
-iptables-save >"$work/iptables"
-dockerd --data-root "$work/root" --exec-root "$work/exec" --pidfile "$work/pid" --host "$DOCKER_HOST" \
-  --default-ulimit nofile=20000:20000 >"$work/dockerd.log" 2>&1 &
-daemon=$!
-for _ in $(seq 240); do $docker info >/dev/null 2>&1 && break; kill -0 "$daemon" 2>/dev/null || break; sleep 0.5; done
-$docker info >/dev/null 2>&1 || skip "dockerd does not start on this machine: $(tail -1 "$work/dockerd.log")"
+start_dockerd() { # COMMAND...
+  "$@" --data-root "$work/root" --exec-root "$work/exec" --pidfile "$work/pid" --host "$DOCKER_HOST" \
+    --default-ulimit nofile=20000:20000 >"$work/dockerd.log" 2>&1 &
+  daemon=$!
+  for _ in $(seq 240); do $docker info >/dev/null 2>&1 && break; kill -0 "$daemon" 2>/dev/null || break; sleep 0.5; done
+  $docker info >/dev/null 2>&1 || skip "dockerd does not start on this machine: $(tail -1 "$work/dockerd.log")"
+}
