@@ -1,4 +1,5 @@
 using CsCheck;
+using Vectron.PlacementDriver.Domain.Tests;
 
 namespace Vectron.PlacementDriver.Routing.Tests;
 
@@ -6,7 +7,7 @@ public sealed class RouteTableTests
 {
     [Fact]
     public void Find_AnyHash_ReturnsTheShardWhoseRangeContainsTheHash() =>
-        Gen.Select(Gen.Int[1, 300], Gen.ULong).Sample((count, hash) =>
+        Gen.Select(Gen.Int[1, 300], Gen.ULong).Seeded().Sample((count, hash) =>
         {
             var ranges = KeyRange.SplitWhole(count);
             var routes = ranges.Select((range, i) => (ShardId: (ulong)(i + 7), Range: range)).ToArray();

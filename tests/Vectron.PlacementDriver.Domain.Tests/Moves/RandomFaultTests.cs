@@ -30,7 +30,7 @@ public sealed class RandomFaultTests
     [Trait("Category", "Long")]
     public void RandomFaults_InManyRuns_CauseNoViolationAndEndInFullRedundancy() => RunRandomScenarios(LongRunCount);
 
-    private static void RunRandomScenarios(int runCount) => FaultEventGenerator.Array[1, 12].Sample(
+    private static void RunRandomScenarios(int runCount) => FaultEventGenerator.Array[1, 12].Seeded().Sample(
         events =>
         {
             var (cluster, workers) = MoveTestCluster.Create(WorkerCount);

@@ -13,7 +13,7 @@ public sealed class ReplicaPlacerTests
         Gen.Select(Gen.Int[1, 40], Gen.Int[1, 64], Pick.OneOf(1, 3, 5, 7));
 
     [Fact]
-    public void Place_EqualWorkers_ReplicaCountsDifferByAtMostOne() => SizeGenerator.Sample((workers, shards, replicationFactor) =>
+    public void Place_EqualWorkers_ReplicaCountsDifferByAtMostOne() => SizeGenerator.Seeded().Sample((workers, shards, replicationFactor) =>
     {
         var replicaSets = Place(CreateEqualWorkers(workers), shards, replicationFactor);
 
@@ -25,7 +25,7 @@ public sealed class ReplicaPlacerTests
 
     [Fact]
     public void Place_WorkersInAnyOrder_GivesTheSamePlacement() =>
-        Gen.Select(SizeGenerator, Gen.Int).Sample((sizes, seed) =>
+        Gen.Select(SizeGenerator, Gen.Int).Seeded().Sample((sizes, seed) =>
         {
             var workers = Enumerable.Range(1, sizes.Workers)
                 .Select(id => CreateWorker(id, zone: $"z{id % 4}", rack: $"r{id % 3}", memoryBytes: 1_000 + (id % 5 * 700))).ToArray();
@@ -37,7 +37,7 @@ public sealed class ReplicaPlacerTests
 
     [Fact]
     public void Place_EnoughZones_PutsEachReplicaInADifferentZone() =>
-        Gen.Select(Gen.Int[3, 8], Gen.Int[1, 5].Array[3, 8], Gen.Int[1, 40]).Sample((_, workersPerZone, shards) =>
+        Gen.Select(Gen.Int[3, 8], Gen.Int[1, 5].Array[3, 8], Gen.Int[1, 40]).Seeded().Sample((_, workersPerZone, shards) =>
         {
             var id = 0;
             var workers = workersPerZone.SelectMany((count, zone) =>

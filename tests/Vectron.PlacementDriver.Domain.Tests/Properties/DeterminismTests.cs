@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 public sealed class DeterminismTests
 {
     [Fact]
-    public void Apply_SameLogUnderAnotherCultureAndTimeZone_GivesTheSameHash() => History.Any.Sample(history =>
+    public void Apply_SameLogUnderAnotherCultureAndTimeZone_GivesTheSameHash() => History.Any.Seeded().Sample(history =>
     {
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
@@ -20,7 +20,7 @@ public sealed class DeterminismTests
     });
 
     [Fact]
-    public void Apply_SerializedAndDeserializedLog_GivesTheSameHash() => History.Any.Sample(history =>
+    public void Apply_SerializedAndDeserializedLog_GivesTheSameHash() => History.Any.Seeded().Sample(history =>
     {
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
@@ -37,7 +37,7 @@ public sealed class DeterminismTests
 
     [Fact]
     public void Restore_SnapshotFromTheMiddleOfTheLog_GivesTheSameHashAsAFullReplay() =>
-        Gen.Select(History.Any, Gen.Int[0, 60]).Sample((history, snapshotIndex) =>
+        Gen.Select(History.Any, Gen.Int[0, 60]).Seeded().Sample((history, snapshotIndex) =>
         {
             var machine = new PlacementStateMachine();
             var log = History.Run(history, machine);
@@ -52,7 +52,7 @@ public sealed class DeterminismTests
         });
 
     [Fact]
-    public void Apply_OneCommandPerEntry_GivesTheSameStateExceptForTheIndex() => History.Any.Sample(history =>
+    public void Apply_OneCommandPerEntry_GivesTheSameStateExceptForTheIndex() => History.Any.Seeded().Sample(history =>
     {
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);

@@ -19,7 +19,7 @@ public sealed class IdDictionaryTests
     private static readonly Gen<(int Operation, ulong Id)[]> AnyChanges = Gen.Select(Gen.Int[0, 9], Id).Array[0, 300];
 
     [Fact]
-    public void RandomChanges_MatchASortedDictionary() => AnyChanges.Sample(changes =>
+    public void RandomChanges_MatchASortedDictionary() => AnyChanges.Seeded().Sample(changes =>
     {
         var (model, map) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>());
         foreach (var (operation, id) in changes)
@@ -31,7 +31,7 @@ public sealed class IdDictionaryTests
     });
 
     [Fact]
-    public void Builder_LaterChanges_DoNotAffectMapsBuiltEarlier() => AnyChanges.Sample(changes =>
+    public void Builder_LaterChanges_DoNotAffectMapsBuiltEarlier() => AnyChanges.Seeded().Sample(changes =>
     {
         var (model, builder) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>().ToBuilder());
         var snapshots = new List<(IdDictionary<string> Map, ImmutableSortedDictionary<ulong, string> Model)>();
@@ -66,7 +66,7 @@ public sealed class IdDictionaryTests
     });
 
     [Fact]
-    public void FindChangesSince_MapsOfAnyHeight_ListsTheDifferencesInOrderOfId() => Gen.Select(AnyChanges, AnyChanges).Sample((first, second) =>
+    public void FindChangesSince_MapsOfAnyHeight_ListsTheDifferencesInOrderOfId() => Gen.Select(AnyChanges, AnyChanges).Seeded().Sample((first, second) =>
     {
         var earlier = Apply(new IdDictionary<string>(), first);
         var later = Apply(earlier, second);

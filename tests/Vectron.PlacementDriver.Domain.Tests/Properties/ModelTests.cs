@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 public sealed class ModelTests
 {
     [Fact]
-    public void Apply_AnyHistory_AgreesWithTheModel() => Steps.Any.Array[1, 120].Sample(steps =>
+    public void Apply_AnyHistory_AgreesWithTheModel() => Steps.Any.Array[1, 120].Seeded().Sample(steps =>
     {
         var machine = new PlacementStateMachine();
         var model = new Model();

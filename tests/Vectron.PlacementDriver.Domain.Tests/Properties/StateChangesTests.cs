@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 public sealed class StateChangesTests
 {
     [Fact]
-    public void LastChanges_AppliedToThePreviousState_ProduceTheCurrentState() => Steps.Any.Array[1, 80].Array[1, 6].Sample(entries =>
+    public void LastChanges_AppliedToThePreviousState_ProduceTheCurrentState() => Steps.Any.Array[1, 80].Array[1, 6].Seeded().Sample(entries =>
     {
         var machine = new PlacementStateMachine();
         var copy = PlacementSnapshot.Empty;
@@ -33,7 +33,7 @@ public sealed class StateChangesTests
     });
 
     [Fact]
-    public void Between_AnyTwoStates_TurnsOneIntoTheOther() => Gen.Select(Steps.Any.Array[1, 40], Steps.Any.Array[1, 40]).Sample((first, second) =>
+    public void Between_AnyTwoStates_TurnsOneIntoTheOther() => Gen.Select(Steps.Any.Array[1, 40], Steps.Any.Array[1, 40]).Seeded().Sample((first, second) =>
     {
         var cluster = new TestCluster();
         Array.ForEach(first, step => cluster.Apply(step(cluster.Current)));

@@ -133,7 +133,7 @@ public sealed class StateInvariantTests
     });
 
     private static void CheckAfterEachEntry(Action<PlacementSnapshot, PlacementSnapshot> check) =>
-        History.Any.Sample(history =>
+        History.Any.Seeded().Sample(history =>
         {
             History.Run(history, new PlacementStateMachine(), (before, _, _, after) => check(before, after));
         });

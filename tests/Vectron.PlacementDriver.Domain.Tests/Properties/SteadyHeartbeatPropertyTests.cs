@@ -22,7 +22,7 @@ public sealed class SteadyHeartbeatPropertyTests
     {
         var steadyCount = 0;
         var nonSteadyCount = 0;
-        Gen.Select(History.Any, Gen.Int[0, VariantCount - 1].Array[8], Gen.Long[0, 40_000]).Sample((history, variants, elapsedMs) =>
+        Gen.Select(History.Any, Gen.Int[0, VariantCount - 1].Array[8], Gen.Long[0, 40_000]).Seeded().Sample((history, variants, elapsedMs) =>
         {
             var machine = new PlacementStateMachine();
             machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });

@@ -19,7 +19,7 @@ public sealed class RestoreTests
     private readonly TestCluster cluster = RestoreSteps.CreateCluster();
 
     [Fact]
-    public void Restore_AnyBackup_KeepsTheContentAndRaisesEveryCounter() => Properties.History.Any.Sample(history =>
+    public void Restore_AnyBackup_KeepsTheContentAndRaisesEveryCounter() => Properties.History.Any.Seeded().Sample(history =>
     {
         var machine = new PlacementStateMachine();
         machine.Restore(PlacementSnapshot.Empty with { Identity = new ClusterIdentity(7, new string('7', 32)) });

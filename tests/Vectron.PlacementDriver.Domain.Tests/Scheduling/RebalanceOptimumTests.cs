@@ -13,7 +13,7 @@ public sealed class RebalanceOptimumTests
     private static readonly Gen<(int Workers, int Shards)[]> AnyGrowthSteps = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 2]).Array[2, 3];
 
     [Fact]
-    public void PlanAll_SmallCluster_NeedsNoMoreMovesThanTheOptimum() => AnyGrowthSteps.Sample(
+    public void PlanAll_SmallCluster_NeedsNoMoreMovesThanTheOptimum() => AnyGrowthSteps.Seeded().Sample(
         growthSteps =>
         {
             var cluster = BuildClusterInSteps(growthSteps, replicationFactor: 1, maxWorkers: 5);
@@ -32,7 +32,7 @@ public sealed class RebalanceOptimumTests
 
     [Fact]
     public void PlanAll_AfterTheClusterGrows_ImprovesTheBalanceWithEveryMoveAndEndsBalanced() =>
-        Gen.Select(Gen.Int[1, 9], Gen.Int[1, 40]).Array[2, 5].Sample(
+        Gen.Select(Gen.Int[1, 9], Gen.Int[1, 40]).Array[2, 5].Seeded().Sample(
             growthSteps =>
             {
                 var cluster = BuildClusterInSteps(growthSteps, replicationFactor: 3, maxWorkers: 40);
@@ -58,7 +58,7 @@ public sealed class RebalanceOptimumTests
 
     [Fact]
     public void PlanAll_WithZones_NeverReducesTheZoneCountOfAShard() =>
-        Gen.Select(Gen.Int[1, 4], Gen.Int[1, 20]).Array[2, 5].Sample(
+        Gen.Select(Gen.Int[1, 4], Gen.Int[1, 20]).Array[2, 5].Seeded().Sample(
             growthSteps =>
             {
                 var cluster = BuildClusterInSteps(growthSteps, replicationFactor: 3, maxWorkers: 20, zones: 3);

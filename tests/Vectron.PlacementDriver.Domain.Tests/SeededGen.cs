@@ -1,0 +1,21 @@
+using CsCheck;
+
+namespace Vectron.PlacementDriver.Domain.Tests;
+
+/// <summary>Makes a property test play the same cases in every run. CsCheck's own seed fixes only the first case.</summary>
+internal static class SeededGen
+{
+    /// <summary>Returns a generator whose n-th value comes from seed n.</summary>
+    public static Gen<T> Seeded<T>(this Gen<T> source) => new Sequence<T>(source);
+
+    private sealed class Sequence<T>(Gen<T> source) : Gen<T>
+    {
+        private ulong lastSeed;
+
+        public override T Generate(PCG pcg, Size? min, out Size size)
+        {
+            var seed = Interlocked.Increment(ref lastSeed);
+            return source.Generate(new PCG((uint)seed, seed), min, out size);
+        }
+    }
+}
