@@ -23,6 +23,9 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
 
     private readonly Random random = new(seed);
 
+    /// <summary>How many inputs a run tries even if its time is up, as on a busy machine.</summary>
+    public int MinInputCount { get; init; } = 1;
+
     /// <summary>
     /// Fuzzes a parser until the time is up. The parser must accept each input or throw
     /// <typeparamref name="TExpectedException"/>.
@@ -34,7 +37,7 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
         var seconds = double.TryParse(
             Environment.GetEnvironmentVariable("VECTRON_FUZZ_SECONDS"), CultureInfo.InvariantCulture, out var configured) ? configured : 0.2;
         var (tried, accepted, startTimestamp) = (0L, 0L, Stopwatch.GetTimestamp());
-        for (; Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds < seconds; tried++)
+        for (; tried < MinInputCount || Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds < seconds; tried++)
         {
             var input = CreateMutatedInput();
             try
