@@ -66,7 +66,7 @@ internal sealed class MovePlanning
 
     /// <summary>Whether no further move may start.</summary>
     public bool IsMoveLimitReached =>
-        IsPartial || (Context.EnforcesMoveLimits && (busyTargetCount >= MaxBusyTargets || Context.InFlight.FindReachedLimit(MoveKind.Repair) is not null));
+        IsPartial || (Context.EnforcesMoveLimits && busyTargetCount >= MaxBusyTargets) || IsLimitReachedFor(MoveKind.Repair);
 
     /// <summary>
     /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
@@ -79,6 +79,9 @@ internal sealed class MovePlanning
 
     /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
     public bool IsBalancingLimitReached => IsPartial || (Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2);
+
+    /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
+    public bool IsLimitReachedFor(MoveKind kind) => Context.EnforcesMoveLimits && Context.InFlight.FindReachedLimit(kind) is not null;
 
     /// <summary>The workers among which the target for a shard is searched.</summary>
     public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread ? GetPool(Context.GetMatchingWorkers(shard)) : Pool;

@@ -51,7 +51,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
         .Where(collection => !collection.Placement.IsUnrestricted)
         .SelectMany(collection => collection.Routes.ShardIds.Where(planning.ShouldTry).Select(id => planning.Snapshot.Shards[id])
             .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement)))
-        .TakeWhile(_ => !planning.Context.EnforcesMoveLimits || planning.Context.InFlight.FindReachedLimit(MoveKind.Rule) is null);
+        .TakeWhile(_ => !planning.IsLimitReachedFor(MoveKind.Rule));
 
     private static bool BreaksRules(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
     {
