@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
@@ -11,6 +12,7 @@ internal sealed class SimulatorProcess : IDisposable
     private static readonly string SimulatorPath = Path.Combine(AppContext.BaseDirectory, "vectron-simulator.dll");
 
     private readonly string scenarioFile = Path.GetTempFileName();
+    private readonly string addressList;
     private readonly Process process;
     private readonly Task<string> output;
     private readonly Task<string> errorOutput;
@@ -20,21 +22,18 @@ internal sealed class SimulatorProcess : IDisposable
     public SimulatorProcess(string scenario, IEnumerable<string> addresses)
     {
         File.WriteAllText(scenarioFile, scenario);
-        process = Process.Start(new ProcessStartInfo(
-            "dotnet", [SimulatorPath, "simulate", "--scenario", scenarioFile, "--address", string.Join(',', addresses)])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
+        addressList = string.Join(',', addresses);
+        process = Start(SimulatorPath, ["simulate", "--scenario", scenarioFile]);
         output = process.StandardOutput.ReadToEndAsync();
         errorOutput = process.StandardError.ReadToEndAsync();
     }
 
-    /// <summary>Waits for the scenario to end and checks that it succeeded.</summary>
+    /// <summary>Waits for the scenario to end and checks that it succeeded. A failure includes the driver's view.</summary>
     public async Task AssertSucceedsAsync()
     {
         await process.WaitForExitAsync();
-        process.ExitCode.Should().Be(0, "{0}\n{1}", await output, await errorOutput);
+        var diagnosis = process.ExitCode == 0 ? "" : await RunCliAsync("doctor") + await RunCliAsync("history", "--limit", "1000");
+        process.ExitCode.Should().Be(0, "{0}\n{1}\n{2}", await output, await errorOutput, diagnosis);
     }
 
     public void Dispose()
@@ -48,4 +47,17 @@ internal sealed class SimulatorProcess : IDisposable
         process.Dispose();
         File.Delete(scenarioFile);
     }
+
+    private async Task<string> RunCliAsync(params string[] arguments)
+    {
+        using var cli = Start(TestedPrograms.Cli, arguments);
+        return string.Concat(await Task.WhenAll(cli.StandardOutput.ReadToEndAsync(), cli.StandardError.ReadToEndAsync()));
+    }
+
+    private Process Start(string program, string[] arguments) =>
+        Process.Start(new ProcessStartInfo(TestedPrograms.GetLauncher(program), [program, .. arguments, "--address", addressList])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
 }
