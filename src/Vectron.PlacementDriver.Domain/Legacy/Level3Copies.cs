@@ -12,8 +12,29 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </summary>
 internal static class Level3Copies
 {
-    /// <summary>Keeps the proofs of shards whose present and former members always had <c>full_snapshots</c>.</summary>
-    public static void KeepProofsByFullSnapshots(PlacementDraft draft)
+    /// <summary>Keeps the proofs that cannot rest on a guess. The draft must already be at level 4.</summary>
+    public static void HandleUpgrade(PlacementDraft draft)
+    {
+        KeepProofsByFullSnapshots(draft);
+        foreach (var shard in draft.AllShards.Where(shard => shard.Move is { SentVectors: true }).ToArray())
+        {
+            draft.Put(ReviewMove(draft, shard));
+        }
+    }
+
+    // Any other member may have filled the move's target, so the target is proven only if all of them are.
+    private static Shard ReviewMove(PlacementDraft draft, Shard shard)
+    {
+        var target = draft.GetReplica(shard, shard.Move!.TargetId);
+        var areSendersProven = !draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: target.WorkerId)
+            && (shard.LeavingWorkerId == 0 || draft.GetReplica(shard, shard.LeavingWorkerId).IsInitialMember);
+        return !areSendersProven ? shard with { Move = shard.Move with { SentVectors = false } }
+            : target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? CopyProof.Evaluate(target)
+            : shard;
+    }
+
+    // Keeps the proofs of shards whose present and former members always had full_snapshots.
+    private static void KeepProofsByFullSnapshots(PlacementDraft draft)
     {
         var firstRegistrations = new SortedSet<(ulong WorkerId, long UnixMs)>(
             draft.History.Entries.Where(entry => entry.Text.HasCode(MessageCode.WorkerRegistered)).Select(entry => (entry.WorkerId, entry.UnixMs)));

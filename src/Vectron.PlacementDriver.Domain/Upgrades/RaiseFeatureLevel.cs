@@ -35,7 +35,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
             draft.RaiseFeatureLevel(Level);
             if (previousLevel < FeatureLevels.ProvenRemovals && Level >= FeatureLevels.ProvenRemovals)
             {
-                Level3Copies.KeepProofsByFullSnapshots(draft);
+                Level3Copies.HandleUpgrade(draft);
             }
 
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));

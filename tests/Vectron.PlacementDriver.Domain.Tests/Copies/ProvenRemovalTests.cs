@@ -173,6 +173,21 @@ public sealed class ProvenRemovalTests
         FindingNames().Contains("copies-unproven").Should().Be(!isProven);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Upgrade_DuringAMoveWithFullSnapshots_ProvesTheTargetOnlyIfItsSenderIsProven(bool isLeaderInitialMember)
+    {
+        cluster = CreateCluster(FeatureLevels.MarkedCopies, WorkerCapability.FullSnapshots);
+        Restart(3, index: 70, WorkerCapability.FullSnapshots);
+        AddReplica(sourceId: 1, targetId: 4, index: 70);
+        cluster.SetShard(Shard with { BootstrapMembers = isLeaderInitialMember ? [1, 2, 3] : [1, 3, 5] });
+
+        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.ProvenRemovals));
+
+        (Replica(4).IsProven, Shard.Move!.SentVectors).Should().Be((isLeaderInitialMember, isLeaderInitialMember));
+    }
+
     [Fact]
     public void DrainedWorker_WhoseFormerShardHasNoProvenReplica_IsToldToKeepItsDisk()
     {
