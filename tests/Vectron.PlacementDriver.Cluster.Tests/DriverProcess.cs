@@ -49,6 +49,7 @@ internal sealed class DriverProcess : IAsyncDisposable
         Client = new PlacementService.PlacementServiceClient(channel);
         ClusterClient = new ClusterService.ClusterServiceClient(channel);
         OperationsClient = new OperationsService.OperationsServiceClient(channel);
+        WorkerClient = new WorkerService.WorkerServiceClient(channel);
     }
 
     public ulong NodeId { get; }
@@ -58,6 +59,8 @@ internal sealed class DriverProcess : IAsyncDisposable
     public PlacementService.PlacementServiceClient Client { get; }
 
     public ClusterService.ClusterServiceClient ClusterClient { get; }
+
+    public WorkerService.WorkerServiceClient WorkerClient { get; }
 
     /// <summary>A client for the operations service, which pauses scheduling and handles freezes.</summary>
     public OperationsService.OperationsServiceClient OperationsClient { get; }

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -20,6 +21,8 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     // install that snapshot, which the other build wrote.
     private const int SnapshotInterval = 100;
     private const int WritesWhileDown = 60;
+
+    private const int WorkerCount = 7;
 
     // This scenario makes replicas move: worker 1 is drained, worker 2 dies, and worker 3 restarts repeatedly.
     private const string Scenario = """
@@ -89,6 +92,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await ReplaceNodesOneByOneAsync(DriverProcess.CurrentProgram, "reupgrade");
         await Eventually.ResultAsync(GetFeatureLevelAsync, level => level == FeatureLevels.Newest);
 
+        await ConfirmCopiesUntilEndAsync(simulator);
         await simulator.AssertSucceedsAsync();
         await watcher.AssertCatchesUpAsync();
         await AssertNothingLostAsync();
@@ -130,6 +134,33 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     private async Task<long> GetFeatureLevelAsync() =>
         (await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel;
+
+    // The manual's last upgrade step. Without it, a drain waits while a copy from before the upgrade leads its shard.
+    // These workers send full snapshots, so they need no scrub. The simulator would notice lost vectors.
+    private async Task ConfirmCopiesUntilEndAsync(SimulatorProcess simulator)
+    {
+        var node = cluster.Nodes[0];
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(5));
+        while (!simulator.HasExited && await timer.WaitForNextTickAsync())
+        {
+            foreach (var workerId in Enumerable.Range(1, WorkerCount).Select(id => $"{id}"))
+            {
+                try
+                {
+                    var copies = await node.WorkerClient.DescribeCopiesAsync(new DescribeCopiesRequest { WorkerId = workerId });
+                    if (copies.Shards.SelectMany(shard => shard.Copies).Any(copy => $"{copy.WorkerId}" == workerId && !copy.Proven))
+                    {
+                        var shards = copies.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch });
+                        await node.WorkerClient.ConfirmCopiesAsync(new ConfirmCopiesRequest { WorkerId = workerId, Revision = copies.Revision, Shards = { shards } });
+                    }
+                }
+                catch (RpcException exception) when (exception.StatusCode is StatusCode.Aborted or StatusCode.NotFound or StatusCode.Unavailable)
+                {
+                    // The worker is away or one of its shards is moving. The next round tries again.
+                }
+            }
+        }
+    }
 
     // Replace the leader last, so that it sends its snapshots to nodes that already run the other build.
     private async Task ReplaceNodesOneByOneAsync(string program, string phaseName)

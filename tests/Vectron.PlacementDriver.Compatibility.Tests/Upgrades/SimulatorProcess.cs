@@ -28,6 +28,8 @@ internal sealed class SimulatorProcess : IDisposable
         errorOutput = process.StandardError.ReadToEndAsync();
     }
 
+    public bool HasExited => process.HasExited;
+
     /// <summary>Waits for the scenario to end and checks that it succeeded. A failure includes the driver's view.</summary>
     public async Task AssertSucceedsAsync()
     {

@@ -1,7 +1,9 @@
 using Google.Protobuf;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -19,6 +21,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ScrubTime = TimeSpan.FromMinutes(1);
     private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
     private readonly Timeline timeline = new(StartTime);
@@ -40,11 +43,17 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <param name="scenario">The scenario.</param>
     /// <param name="onStateChanged">Called with the time and the state after each command.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
+    /// <param name="upgradeAt">When to upgrade to the newest feature level, and to start confirming copies; null for never.</param>
     public static ScenarioReport Play(
-        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest)
+        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest, TimeSpan? upgradeAt = null)
     {
         using var instance = new VirtualScenario(scenario, featureLevel);
         instance.StateChanged += onStateChanged;
+        if (upgradeAt is { } delay)
+        {
+            instance.timeline.Schedule(delay, instance.Upgrade);
+        }
+
         while (instance.run.Report is null && instance.timeline.RunNext())
         {
         }
@@ -103,6 +112,23 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         {
             timeline.Schedule(RetryDelay, LeaveFreeze);
         }
+    }
+
+    private void Upgrade()
+    {
+        driver.Apply(new RaiseFeatureLevel(FeatureLevels.Newest));
+        timeline.Schedule(ScrubTime, ConfirmCopies);
+    }
+
+    private void ConfirmCopies()
+    {
+        var state = driver.Current;
+        foreach (var workerId in state.Shards.Values.SelectMany(shard => shard.Replicas.Where(id => !state.GetReplica(shard, id).IsProven)).Distinct())
+        {
+            driver.Apply(new ConfirmCopies(workerId, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))]));
+        }
+
+        timeline.Schedule(RetryDelay, ConfirmCopies);
     }
 
     private void Tick()
