@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="CompletedLately">The number of moves completed in the last 10 minutes.</param>
 /// <param name="BytesLeft">The estimated number of bytes left to copy; 0 if unknown.</param>
 /// <param name="MsLeft">The estimated time remaining, in milliseconds; -1 if unknown.</param>
+/// <param name="Partial">Whether planning stopped early, so that more moves may be needed.</param>
 /// <param name="Sentences">The human-readable summary.</param>
 /// <param name="Moves">Up to 1,000 moves in progress, ordered by shard id.</param>
 internal sealed record MovesReport(
@@ -21,6 +22,7 @@ internal sealed record MovesReport(
     int CompletedLately,
     long BytesLeft,
     long MsLeft,
+    bool Partial,
     ImmutableArray<string> Sentences,
     ImmutableArray<MovesReport.MoveRow> Moves) : Report
 {
@@ -32,6 +34,7 @@ internal sealed record MovesReport(
         response.CompletedLately,
         response.BytesLeft,
         response.MsLeft,
+        response.Partial,
         [.. response.Sentences],
         [.. response.Moves.Select(move => new MoveRow(
             move.ShardId,

@@ -9,10 +9,11 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="Revision">The revision of the cluster state that the plan is based on.</param>
 /// <param name="Hash">Identifies the plan for <c>plan apply</c>; empty if the plan cannot be applied.</param>
 /// <param name="Total">The total number of planned moves.</param>
+/// <param name="Partial">Whether planning stopped early, so that more moves may be needed.</param>
 /// <param name="Sentences">The human-readable summary.</param>
 /// <param name="Moves">Up to 1,000 planned moves, most urgent first.</param>
 internal sealed record PlanReport(
-    long Revision, string Hash, int Total, ImmutableArray<string> Sentences, ImmutableArray<PlanReport.PlannedMove> Moves) : Report
+    long Revision, string Hash, int Total, bool Partial, ImmutableArray<string> Sentences, ImmutableArray<PlanReport.PlannedMove> Moves) : Report
 {
     private const int MaxListedWorkers = 5;
 
@@ -24,6 +25,7 @@ internal sealed record PlanReport(
         response.Revision,
         response.Hash,
         response.Total,
+        response.Partial,
         [.. response.Sentences],
         [.. response.Moves.Select(move => new PlannedMove(
             move.ShardId, move.Kind, move.SourceWorkerId, move.TargetWorkerId, move.ShardEpoch, move.Reason))])

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Scheduling;
@@ -231,6 +232,26 @@ public sealed class OperationsCallsTests : ServiceFixture
         await CreateOperationsClient().DeclareRestoreAsync(new DeclareRestoreRequest { Reason = "tape 7" });
 
         (await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest())).Freeze.Reason.Should().Be("it was restored from a backup: tape 7");
+    }
+
+    [Theory]
+    [InlineData(16, false)]
+    [InlineData(4_096, true)]
+    public async Task Forecasts_SayWhetherTheyStoppedEarly(int shardCount, bool isPartial)
+    {
+        Replication.Apply(new UpdateSettings([new("shards_per_collection", shardCount), new("replication_factor", 1), new("trust_replicas", 1)]));
+        await SetUpClusterAsync(1);
+        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "e:1", RaftAddress = "e:2" });
+        await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
+        await ReportMembersAsync();
+        await ReportLeadershipAsync(1);
+        await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
+
+        var progress = await CreateOperationsClient().GetProgressAsync(new GetProgressRequest());
+        var plan = await CreateOperationsClient().PlanMovesAsync(new PlanMovesRequest { DrainingWorkerIds = { "1" } });
+
+        (progress.Partial, plan.Partial).Should().Be((isPartial, isPartial));
+        (progress.Wanted < shardCount).Should().Be(isPartial, "{0}", progress.Sentences);
     }
 
     private HeartbeatRequest CreateHeartbeatWithNewerEpoch(ulong workerId) => new()

@@ -40,6 +40,7 @@ internal static class OperationsResponses
             Revision = plan.Revision,
             Hash = canApply ? plan.Hash : "",
             Total = plan.Moves.Length,
+            Partial = plan.IsPartial,
         };
         response.Moves.AddRange(plan.Moves.Take(MaxListedItems).Select(move => new PlannedMove
         {
@@ -95,6 +96,7 @@ internal static class OperationsResponses
             CompletedLately = progress.RecentlyCompletedCount,
             BytesLeft = progress.RemainingBytes,
             MsLeft = progress.RemainingMs,
+            Partial = progress.IsPartial,
         };
         response.Sentences.AddRange(progress.Describe(snapshot));
         response.Moves.AddRange(progress.MovingShards.Take(MaxListedItems).Select(shard => DescribeMove(snapshot, shard)));
