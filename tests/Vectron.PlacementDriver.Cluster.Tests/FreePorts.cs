@@ -8,7 +8,9 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 internal static class FreePorts
 {
     private const int FirstPort = 20_000;
-    private const int LastPort = 29_999;
+
+    // Recorded clusters have addresses from port 26,201 on. Golden output must not confuse them with a node's address.
+    private const int LastPort = 25_999;
 
     // Each TCP port is reserved by binding the UDP port with the same number, so that other test processes do not take
     // the port while its node is stopped.
