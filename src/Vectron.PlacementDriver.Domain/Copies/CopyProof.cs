@@ -157,7 +157,7 @@ internal static class CopyProof
 
     private static bool IsProvenSender(Replica replica) => replica.HasProof || WasSentAllVectors(replica);
 
-    // A move that began before the upgrade may rest on a guess, so a proven replica must exist too.
+    // The senders were proven when they sent. If the shard has lost all its proofs since, the move proves nothing.
     private static bool WasSentAllVectors(in Replica replica) =>
         replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
 
