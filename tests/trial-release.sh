@@ -25,9 +25,9 @@ check() { # PROJECT FILTER
   dotnet test "tests/Vectron.PlacementDriver.$1" -m:2 -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -v quiet --filter "$2"
 }
 
-replace $domain/Upgrades/FeatureLevels.cs 'int Newest = .*;' \
+replace $domain/StateMachine/Upgrades/FeatureLevels.cs 'int Newest = .*;' \
   "int Newest = $next, TrialCommand = $(level command), TrialDecision = $(level decision), TrialMember = $(level member);"
-cat >$domain/Trial.cs <<'CS'
+cat >$domain/StateMachine/Trial.cs <<'CS'
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -45,19 +45,19 @@ public sealed record Trial : Command
     }
 }
 CS
-replace $domain/Command.cs '^public abstract record Command$' '[JsonDerivedType(typeof(Trial), "trial")]\n&'
+replace $domain/StateMachine/Commands/Command.cs '^public abstract record Command$' '[JsonDerivedType(typeof(Trial), "trial")]\n&'
 replace src/Vectron.PlacementDriver.Server/Scheduling/MoveScheduler.cs '^        lastCheckTimestamp = time.GetTimestamp();$' \
   '&\n        if (snapshot.FeatureLevel >= Domain.Upgrades.FeatureLevels.TrialCommand \&\& snapshot.Revision % 20 == 0) { return new Trial(); }'
 replace tests/Vectron.PlacementDriver.Domain.Tests/Serialization/SampleCommands.cs '^        \["ReviewMoves"\]' '        ["Trial"] = new Trial(),\n&'
-replace $domain/PlacementDraft.cs 'AllocateShardId() => .*;' \
+replace $domain/StateMachine/State/PlacementDraft.cs 'AllocateShardId() => .*;' \
   'AllocateShardId() => (NextShardId += FeatureLevel >= Upgrades.FeatureLevels.TrialDecision ? 2UL : 1UL) - 1;'
-replace $domain/Workers/Worker.cs '^    public required ulong Id ' \
+replace $domain/StateMachine/Workers/Worker.cs '^    public required ulong Id ' \
   '    [Upgrades.SinceLevel(Upgrades.FeatureLevels.TrialMember)]\n    public int Trial { get; init; } = 7;\n\n&'
 # The trial changes the unreleased level, so that level's golden files are skipped.
 check Domain.Tests "GoldenFileTests.Commands_AddedAfterTheFirstRelease|(GoldenFileTests.Write_Snapshot&FullyQualifiedName!~AtLevel$next)"
 
 # Reword every message that the state can hold.
-sed -i 's/\(MessageCode\.[A-Za-z]*, "\)/\1so: /' $domain/Messages/EnglishMessages.*.cs
+sed -i 's/\(MessageCode\.[A-Za-z]*, "\)/\1so: /' $domain/StateMachine/Messages/EnglishMessages.*.cs
 check Compatibility.Tests Histories
 
 # Also reword the messages that refuse a command before it is proposed. The replaced words are not C# keywords.

@@ -51,9 +51,29 @@ public static class MovePlanner
     {
         var moves = PlanRebalance(snapshot, cancellationToken);
         var endsWait = moves.IsEmpty
-            ? NewcomerWait.FindAwaited(new HealthContext(snapshot)).Length > 0
+            ? FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0
             : snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
         return moves.IsEmpty && !endsWait ? null : new StartMoves(moves) { EndsNewcomerWait = endsWait ? true : null };
+    }
+
+    /// <summary>The newcomers that balancing would use now if it did not wait for them, in order of their ids.</summary>
+    internal static ulong[] FindAwaitedNewcomers(HealthContext context)
+    {
+        var snapshot = context.Snapshot;
+        if (snapshot.Workers.Values.All(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) == 0)
+            || context.Shards.All(shard => context.GetMatchingWorkers(shard).KeepsSpareWorker(shard)))
+        {
+            return [];
+        }
+
+        var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: false);
+        Balance(planning, loads: null);
+        return
+        [
+            .. planning.Moves.Select(move => (Shard: snapshot.Shards[move.ShardId], Target: snapshot.Workers[move.TargetId]))
+                .Where(move => NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(move.Shard), move.Shard, move.Target))
+                .Select(move => move.Target.Id).Distinct().Order(),
+        ];
     }
 
     /// <summary>Plans the moves that fix violations, regardless of pauses and limits.</summary>

@@ -12,7 +12,7 @@ internal sealed class NewcomerChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        if (NewcomerWait.FindAwaited(context) is [_, ..] workerIds)
+        if (MovePlanner.FindAwaitedNewcomers(context) is [_, ..] workerIds)
         {
             var endUnixMs = workerIds.Max(id => NewcomerWait.GetEndUnixMs(context.Snapshot, context.Snapshot.Workers[id]));
             yield return new Violation(

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -21,25 +20,6 @@ internal static class NewcomerWait
     /// <summary>Whether automatic balancing must wait before it moves a shard to a worker.</summary>
     public static bool Holds(IPlacementState state, MatchingWorkers workers, Shard shard, Worker target) =>
         GetEndUnixMs(state, target) != 0 && !workers.KeepsSpareWorker(shard);
-
-    /// <summary>The newcomers that balancing would use now if it did not wait for them, in order of their ids.</summary>
-    public static ulong[] FindAwaited(HealthContext context)
-    {
-        var snapshot = context.Snapshot;
-        if (snapshot.Workers.Values.All(worker => GetEndUnixMs(snapshot, worker) == 0) || context.Shards.All(shard => context.GetMatchingWorkers(shard).KeepsSpareWorker(shard)))
-        {
-            return [];
-        }
-
-        var planning = new MovePlanning(Ignore(snapshot), enforcesMoveLimits: false);
-        MovePlanner.Balance(planning, loads: null);
-        return
-        [
-            .. planning.Moves.Select(move => (Shard: snapshot.Shards[move.ShardId], Target: snapshot.Workers[move.TargetId]))
-                .Where(move => Holds(snapshot, context.GetMatchingWorkers(move.Shard), move.Shard, move.Target))
-                .Select(move => move.Target.Id).Distinct().Order(),
-        ];
-    }
 
     /// <summary>Returns a state in which balancing waits for no newcomer.</summary>
     public static PlacementSnapshot Ignore(PlacementSnapshot snapshot) => snapshot with { Settings = snapshot.Settings with { NewcomerWaitMs = 0 } };
