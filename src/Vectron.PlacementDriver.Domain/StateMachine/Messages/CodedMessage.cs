@@ -79,6 +79,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         : featureLevel < FeatureLevels.CodedMessages ? FromText(Level1Messages.Table.Render(this))
         : featureLevel < FeatureLevels.MarkedCopies && UsesCodeAtOrAbove(MessageCode.CopiesMarked) ? FromText(ToString())
         : featureLevel < FeatureLevels.ProvenRemovals && UsesCodeAtOrAbove(MessageCode.MembersNotHeardSinceMove) ? FromText(ToString())
+        : featureLevel < FeatureLevels.FirstPlacement && UsesCodeAtOrAbove(MessageCode.SecondVoterAlone) ? FromText(ToString())
         : this;
 
     private bool UsesCodeAtOrAbove(MessageCode firstCode) => Code >= firstCode || Arguments.Any(argument => UsesCodeAtOrAbove(argument, firstCode));

@@ -135,9 +135,12 @@ internal enum MessageCode
     PlanFullDisk, PlanCrowdedZone, PlanCrowdedRack, WorkersUnsteady, DeciderSteady, DeciderUnsteady, WorkersWithoutSpace,
     DeciderHasSpace, DeciderSpacePromised, DeciderNoSpace, DeciderAvoidedAfterFailedStart,
 
-    // The remaining codes were added at feature level 4. Add new codes at the end.
+    // These codes were added at feature level 4.
     MembersNotHeardSinceMove, TooFewProvenCopies,
     PoorIndexFound, IndexGoodAgain, ConfirmedIndexPoor,
     WorkerRelocated, WorkerResized, LocationOfWorker, SizeOfWorker, PlanLopsidedCollection, DrainEnded, RulesChanged, DiskHasRoomAgain,
     WorkerChangedSincePlan,
+
+    // The remaining codes were added at feature level 5. Add new codes at the end.
+    SecondVoterAlone,
 }

@@ -153,6 +153,12 @@ public static class FeatureLevels
     /// </summary>
     public const int PatientPlanning = 4;
 
+    /// <summary>
+    /// A new collection avoids suspect workers, uses workers in maintenance rather than start with too few replicas, and
+    /// never grows from one voter to two by itself.
+    /// </summary>
+    public const int FirstPlacement = 5;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = ProvenRemovals;
+    public const int Newest = FirstPlacement;
 }
