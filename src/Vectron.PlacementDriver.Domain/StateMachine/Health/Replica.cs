@@ -29,7 +29,7 @@ public readonly struct Replica
     /// <summary>The worker; null if it is no longer listed.</summary>
     public Worker? Worker { get; }
 
-    /// <summary>Whether the replica takes part in its Raft group, according to its worker's heartbeats.</summary>
+    /// <summary>Whether the replica runs, according to its worker's heartbeats.</summary>
     public ReplicaHealth Health => Worker switch
     {
         null or { IsDown: true } => ReplicaHealth.Dead,
@@ -47,6 +47,12 @@ public readonly struct Replica
 
     /// <summary>Whether the replica counts towards the majority of its group.</summary>
     public bool IsLive => Health.Allows(Permission.Vote);
+
+    /// <summary>
+    /// Whether the replica is known to work with its group: it is live, its worker is not suspect, and its last report named
+    /// a leader. A replica that still opens its data, or is cut off from its group, is live but takes no part.
+    /// </summary>
+    public bool TakesPart => IsLive && !Worker!.IsSuspect && LeaderView != 0;
 
     /// <summary>Whether the replica must be replaced.</summary>
     public bool IsDead => Health.Allows(Permission.Remove);
