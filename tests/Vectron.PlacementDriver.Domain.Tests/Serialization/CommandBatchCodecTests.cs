@@ -19,7 +19,7 @@ public sealed class CommandBatchCodecTests
     {
         var commandTypes = typeof(Command).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Command)));
 
-        SampleCommands.ByName.Values.Select(command => command.GetType()).Should().BeEquivalentTo(commandTypes);
+        SampleCommands.ByName.Values.Select(command => command.GetType()).Distinct().Should().BeEquivalentTo(commandTypes);
     }
 
     [Theory]

@@ -87,6 +87,8 @@ internal static class SampleCommands
         ["MarkCopies"] = new MarkCopies(3, [8, 9], ["a", ""]),
         ["ConfirmCopies"] = new ConfirmCopies(3, 1_000, [new CheckedShard(8, 2), new CheckedShard(9, 18_446_744_073_709_551_615)]),
         ["RecordScrub"] = new RecordScrub([new ScrubbedShard(8, 2, [1, 3], [3])]),
+        ["RecordScrubResult"] = new RecordScrub(
+            [new ScrubbedShard(8, 2, [1, 3], [], new ScrubResult(40, 900, [new CopyFinding(3, CopyVerdict.Stale, 95, "a")], [new CopyDifference(3, 1, "b"), new CopyDifference(1, 3)]))]),
         ["MoveReplica"] = new MoveReplica(9, 1, 2),
         ["CancelMove"] = new CancelMove(9),
         ["SetDeleteProtection"] = new SetDeleteProtection("docs", IsProtected: true),

@@ -49,7 +49,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
                 && (worker.IsSearchOnly || shard.Replicas.Contains(WorkerId))
                 && !draft.GetReplica(shard, worker).IsMarked)
             {
-                draft.Put(Mark(shard, VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null));
+                draft.Put(Mark(shard, WorkerId, VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null));
                 markedShardIds.Add(id);
             }
         }
@@ -64,8 +64,8 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
 
     // Marking a replica also resets SentVectors, the proof that the target of a move was sent all vectors. The target's
     // snapshot may have come from the marked replica, even if a different replica is the leader now.
-    private Shard Mark(Shard shard, string? missingId) => shard.WithMark(WorkerId, isMarked: true, missingId) with
+    internal static Shard Mark(Shard shard, ulong workerId, string? missingId) => shard.WithMark(workerId, isMarked: true, missingId) with
     {
-        Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(WorkerId) ? move with { SentVectors = false } : shard.Move,
+        Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(workerId) ? move with { SentVectors = false } : shard.Move,
     };
 }

@@ -8,31 +8,31 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Records which copies a scrub has checked, and which replicas have a poor index. A replica that was checked and is
-/// not listed as poor has a good index again. Skips shards and workers that no longer exist.
+/// Records which copies a scrub has checked, and what it found. A replica that was checked and is not listed as poor has a
+/// good index again. Skips shards and workers that no longer exist. Only new marks and changed indexes enter the history.
 /// </summary>
 /// <param name="Shards">The shards.</param>
 public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 {
     /// <inheritdoc/>
     public override string? Validate() => Shards.IsDefaultOrEmpty ? "shards is required"
-        : Shards.Any(shard => shard is not { CheckedWorkerIds.IsDefault: false, PoorIndexWorkerIds.IsDefault: false }) ? "a list of workers is missing"
-        : Shards.Any(shard => shard.PoorIndexWorkerIds.Except(shard.CheckedWorkerIds).Any()) ? "poor_index_worker_ids must be among checked_worker_ids"
-        : null;
+        : Shards.Select(shard => shard is null ? "a list of workers is missing" : shard.Validate()).FirstOrDefault(error => error is not null);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.ScrubRecords;
+    public override int GetRequiredFeatureLevel() =>
+        !Shards.IsDefault && Shards.Any(shard => shard?.Result is not null) ? FeatureLevels.ContinuousScrubs : FeatureLevels.ScrubRecords;
 
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
         const int BytesPerShard = 128, BytesPerWorkerId = 21;
-        return base.EstimateBytes() + Shards.Sum(shard => BytesPerShard + (BytesPerWorkerId * (shard.CheckedWorkerIds.Length + shard.PoorIndexWorkerIds.Length)));
+        return base.EstimateBytes() + Shards.Sum(shard =>
+            BytesPerShard + (BytesPerWorkerId * (shard.CheckedWorkerIds.Length + shard.PoorIndexWorkerIds.Length)) + (shard.Result?.EstimateBytes() ?? 0));
     }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var changes = new List<(ulong WorkerId, bool IsPoor, ulong ShardId)>();
+        var events = new List<CopyEvent>();
         foreach (var scrubbed in Shards)
         {
             if (draft.FindShard(scrubbed.ShardId) is not { Retiring: false } shard)
@@ -40,15 +40,14 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
                 continue;
             }
 
-            var updated = RecordEpoch(draft, shard, scrubbed);
-            foreach (var id in shard.Replicas.Where(scrubbed.CheckedWorkerIds.Contains))
+            var isComparison = scrubbed.Epoch == shard.Epoch
+                && shard.Replicas.All(id => scrubbed.CheckedWorkerIds.Contains(id) || draft.GetReplica(shard, id).IsDiskLost);
+            var updated = ApplyIndexes(draft, isComparison && shard.NeedsScrub ? shard with { ScrubbedEpoch = shard.Epoch } : shard, scrubbed, events);
+
+            // A revision that this cluster has not reached was read from another one.
+            if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
             {
-                var isPoor = scrubbed.PoorIndexWorkerIds.Contains(id);
-                if (isPoor != draft.GetReplica(shard, id).HasPoorIndex)
-                {
-                    updated = updated.WithPoorIndex(id, isPoor);
-                    changes.Add((id, isPoor, shard.Id));
-                }
+                updated = ApplyResult(draft, ApplyFindings(draft, updated, result, events), scrubbed, result, isComparison);
             }
 
             if (!ReferenceEquals(updated, shard))
@@ -65,21 +64,88 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             }
         }
 
-        foreach (var group in changes.GroupBy(change => (change.WorkerId, change.IsPoor), change => change.ShardId).OrderBy(group => group.Key))
+        foreach (var group in events.GroupBy(each => (each.WorkerId, each.Code), each => each.ShardId).OrderBy(group => group.Key.WorkerId).ThenByDescending(group => group.Key.Code))
         {
-            var (workerId, isPoor) = group.Key;
-            var code = isPoor ? MessageCode.PoorIndexFound : MessageCode.IndexGoodAgain;
+            var (workerId, code) = group.Key;
             draft.AddHistoryEntry(HistorySubject.Worker, code.With(workerId, group.Count(), group.First()), workerId);
         }
 
         return CommandOutcome.Accepted();
     }
 
-    // A scrub counts only if it reached every replica that still has its disk.
-    private static Shard RecordEpoch(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed) =>
-        shard.NeedsScrub
-        && scrubbed.Epoch == shard.Epoch
-        && shard.Replicas.All(id => scrubbed.CheckedWorkerIds.Contains(id) || draft.GetReplica(shard, id).IsDiskLost)
-            ? shard with { ScrubbedEpoch = shard.Epoch }
-            : shard;
+    private static Shard ApplyIndexes(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, List<CopyEvent> events)
+    {
+        foreach (var id in shard.Replicas.Where(scrubbed.CheckedWorkerIds.Contains))
+        {
+            var isPoor = scrubbed.PoorIndexWorkerIds.Contains(id);
+            if (isPoor != draft.GetReplica(shard, id).HasPoorIndex)
+            {
+                shard = shard.WithPoorIndex(id, isPoor);
+                events.Add(new CopyEvent(id, isPoor ? MessageCode.PoorIndexFound : MessageCode.IndexGoodAgain, shard.Id));
+            }
+        }
+
+        return shard;
+    }
+
+    private static Shard ApplyFindings(PlacementDraft draft, Shard shard, ScrubResult result, List<CopyEvent> events)
+    {
+        foreach (var finding in result.Findings.Where(finding => shard.Replicas.Contains(finding.WorkerId) || draft.SearchOnlyWorkerIds.Contains(finding.WorkerId)))
+        {
+            if (finding.Verdict != CopyVerdict.None && !draft.GetReplica(shard, finding.WorkerId).IsMarked)
+            {
+                events.Add(new CopyEvent(finding.WorkerId, finding.Verdict == CopyVerdict.Stale ? MessageCode.CopiesStale : MessageCode.CopiesMarked, shard.Id));
+            }
+
+            shard = WithFinding(shard, finding);
+        }
+
+        return shard;
+    }
+
+    private static Shard WithFinding(Shard shard, CopyFinding finding) =>
+        finding.Verdict == CopyVerdict.None ? shard : MarkCopies.Mark(shard, finding.WorkerId, finding.VectorId);
+
+    private static Shard ApplyResult(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
+    {
+        var record = shard.Scrub ?? new ScrubRecord { ComparedIds = [] };
+        record = WithDifferences(draft, record, shard, scrubbed, result) with
+        {
+            VisitRevision = Math.Max(record.VisitRevision, result.Revision),
+            VisitUnixMs = draft.ClockUnixMs,
+        };
+
+        // Two scrubbers may finish in another order than they began.
+        if (isComparison && result.Revision >= record.ComparedRevision)
+        {
+            var comparedIds = shard.Replicas.RemoveAll(id => !scrubbed.CheckedWorkerIds.Contains(id));
+            record = record with { ComparedRevision = result.Revision, ComparedIds = comparedIds, AppliedIndex = result.AppliedIndex };
+        }
+
+        var isClean = isComparison && record.Differences is null
+            && !result.Findings.Any(finding => finding.Verdict != CopyVerdict.None && shard.Replicas.Contains(finding.WorkerId));
+        return shard with { Scrub = isClean ? record with { CleanUnixMs = draft.ClockUnixMs } : record };
+    }
+
+    // A sample can miss a difference. So one ends only with a scrub that knew of it, and therefore read its vector again.
+    private static ScrubRecord WithDifferences(PlacementDraft draft, ScrubRecord record, Shard shard, ScrubbedShard scrubbed, ScrubResult result)
+    {
+        var wereKnown = result.Revision >= record.DifferencesRevision;
+        var kept = (record.Differences ?? []).Where(old => !(wereKnown && scrubbed.CheckedWorkerIds.Contains(old.WorkerId) && scrubbed.CheckedWorkerIds.Contains(old.HolderId)));
+        ImmutableArray<CopyDifference> differences =
+        [
+            .. result.Differences.Concat(kept)
+                .Where(difference => HasDisk(difference.WorkerId) && HasDisk(difference.HolderId))
+                .DistinctBy(difference => (difference.WorkerId, difference.HolderId)),
+        ];
+        return record with
+        {
+            Differences = differences.IsEmpty ? null : differences,
+            DifferencesRevision = differences.IsEmpty ? null : result.Differences.IsEmpty ? record.DifferencesRevision : draft.CurrentRevision + 1,
+        };
+
+        bool HasDisk(ulong id) => shard.Replicas.Contains(id) && !draft.GetReplica(shard, id).IsDiskLost;
+    }
+
+    private readonly record struct CopyEvent(ulong WorkerId, MessageCode Code, ulong ShardId);
 }

@@ -7,4 +7,12 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <param name="Epoch">The shard's epoch during the scrub.</param>
 /// <param name="CheckedWorkerIds">The workers whose copies were checked to the end, whatever the result.</param>
 /// <param name="PoorIndexWorkerIds">Those of them whose searches miss too many of the vectors that they hold.</param>
-public sealed record ScrubbedShard(ulong ShardId, ulong Epoch, ImmutableArray<ulong> CheckedWorkerIds, ImmutableArray<ulong> PoorIndexWorkerIds);
+/// <param name="Result">What the scrub found; null from command lines before version 1.1, and below feature level 5.</param>
+public sealed record ScrubbedShard(
+    ulong ShardId, ulong Epoch, ImmutableArray<ulong> CheckedWorkerIds, ImmutableArray<ulong> PoorIndexWorkerIds, ScrubResult? Result = null)
+{
+    /// <summary>Returns an error message if the record is malformed; otherwise null.</summary>
+    internal string? Validate() => CheckedWorkerIds.IsDefault || PoorIndexWorkerIds.IsDefault ? "a list of workers is missing"
+        : PoorIndexWorkerIds.Except(CheckedWorkerIds).Any() ? "poor_index_worker_ids must be among checked_worker_ids"
+        : Result?.Validate();
+}

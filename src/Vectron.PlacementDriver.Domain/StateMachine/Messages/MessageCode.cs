@@ -143,4 +143,5 @@ internal enum MessageCode
 
     // The remaining codes were added at feature level 5. Add new codes at the end.
     SecondVoterAlone,
+    CopiesStale,
 }

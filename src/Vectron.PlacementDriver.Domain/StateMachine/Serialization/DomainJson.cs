@@ -35,6 +35,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
         typeof(PersistedEnumConverter<RejectionReason>),
         typeof(PersistedEnumConverter<SchedulingKind>),
         typeof(PersistedEnumConverter<HistorySubject>),
+        typeof(PersistedEnumConverter<Copies.CopyVerdict>),
         typeof(PersistedEnumConverter<MoveKind>),
         typeof(PersistedEnumConverter<MovePhase>),
         typeof(PersistedEnumConverter<ReshapeKind>),

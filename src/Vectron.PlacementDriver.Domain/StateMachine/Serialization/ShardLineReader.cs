@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Routing;
@@ -60,6 +62,7 @@ internal sealed class ShardLineReader
             LeaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds([]) : [],
             PlacementReason = scanner.TrySkip(",\"placementReason\":"u8) ? reasonCache.Read(ref scanner)! : CodedMessage.Empty,
             ScrubbedEpoch = scanner.TrySkip(",\"scrubbedEpoch\":"u8) ? scanner.ReadUInt64() : null,
+            Scrub = scanner.TrySkip(",\"scrub\":"u8) ? ReadScrub(ref scanner, replicas) : null,
         };
         scanner.ExpectEnd("}}\n"u8);
         return scanner.HasFailed ? null : shard;
@@ -74,4 +77,20 @@ internal sealed class ShardLineReader
         Collection = collectionNameCache.Deduplicate(shard.Collection),
         PlacementReason = reasonCache.Deduplicate(shard.PlacementReason),
     };
+
+    private static ScrubRecord ReadScrub(ref CanonicalJsonScanner scanner, ImmutableArray<ulong> replicas)
+    {
+        scanner.Expect("{\"comparedIds\":"u8);
+        var record = new ScrubRecord
+        {
+            ComparedIds = scanner.ReadIds(reusableIds: replicas),
+            ComparedRevision = scanner.ReadInt64(",\"comparedRevision\":"u8),
+            AppliedIndex = scanner.ReadUInt64(",\"appliedIndex\":"u8),
+            VisitRevision = scanner.ReadInt64(",\"visitRevision\":"u8),
+            VisitUnixMs = scanner.ReadInt64(",\"visitUnixMs\":"u8),
+            CleanUnixMs = scanner.ReadInt64(",\"cleanUnixMs\":"u8),
+        };
+        scanner.Expect("}"u8);
+        return record;
+    }
 }

@@ -157,6 +157,10 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.ScrubRecords)]
     public ulong? ScrubbedEpoch { get; init; }
 
+    /// <summary>What the shard remembers of its scrubs; null before the first one.</summary>
+    [SinceLevel(FeatureLevels.ContinuousScrubs)]
+    public Copies.ScrubRecord? Scrub { get; init; }
+
     /// <summary>The search-only workers whose copy can be complete, ascending. Null means those that have run since the shard's creation.</summary>
     [SinceLevel(FeatureLevels.SearchCopies)]
     public ImmutableArray<ulong>? SearchCopies { get; init; }

@@ -159,6 +159,9 @@ public static class FeatureLevels
     /// </summary>
     public const int FirstPlacement = 5;
 
+    /// <summary>A scrub records when it began, which copies it compared, and how they differed. It can mark a copy as stale.</summary>
+    public const int ContinuousScrubs = 5;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = FirstPlacement;
 }

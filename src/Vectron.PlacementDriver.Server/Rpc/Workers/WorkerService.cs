@@ -75,10 +75,7 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
     /// <inheritdoc/>
     public override async Task<RecordScrubResponse> RecordScrub(RecordScrubRequest request, ServerCallContext context)
     {
-        var command = new RequestValidator().EnsureValid(new Domain.Copies.RecordScrub(
-        [
-            .. request.Shards.Select(shard => new Domain.Copies.ScrubbedShard(shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds])),
-        ]));
+        var command = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request));
         await calls.ExecuteCommandAsync(command, request, context);
         return new RecordScrubResponse();
     }

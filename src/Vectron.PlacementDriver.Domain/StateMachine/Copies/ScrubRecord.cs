@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>
+/// What a shard remembers of its scrubs. Every scrub is a <em>visit</em>. It is also a <em>comparison</em> if it read every
+/// replica that has its disk, and the members did not change meanwhile. A comparison without differences is <em>clean</em>.
+/// </summary>
+public sealed record ScrubRecord
+{
+    /// <summary>The replicas that the newest comparison read.</summary>
+    public required ImmutableArray<ulong> ComparedIds { get; init; }
+
+    /// <summary>The revision at which that comparison began; 0 for none.</summary>
+    public long ComparedRevision { get; init; }
+
+    /// <summary>The shard's highest applied index at that revision.</summary>
+    public ulong AppliedIndex { get; init; }
+
+    /// <summary>The revision at which the newest visit began.</summary>
+    public long VisitRevision { get; init; }
+
+    /// <summary>When the last visit was recorded, by the cluster clock.</summary>
+    public long VisitUnixMs { get; init; }
+
+    /// <summary>When the last clean scrub was recorded, by the cluster clock; 0 for never.</summary>
+    public long CleanUnixMs { get; init; }
+
+    /// <summary>The differences that no later scrub has found gone, at most one for each ordered pair of replicas; null for none.</summary>
+    public ImmutableArray<CopyDifference>? Differences { get; init; }
+
+    /// <summary>The revision from which scrubs know of all <see cref="Differences"/>; null if there are none.</summary>
+    public long? DifferencesRevision { get; init; }
+
+    /// <summary>Whether a comparison that began at or after a revision has read all these replicas.</summary>
+    public bool Covers(long sinceRevision, IEnumerable<ulong> workerIds) =>
+        ComparedRevision >= Math.Max(1, sinceRevision) && workerIds.All(ComparedIds.Contains);
+
+    /// <summary>Whether one replica lacks something that another one holds.</summary>
+    public bool Lacks(ulong workerId, ulong holderId) =>
+        Differences?.Any(difference => difference.WorkerId == workerId && difference.HolderId == holderId) == true;
+}

@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>What a scrub found in one shard, and when it began.</summary>
+/// <param name="Revision">The revision that the scrub read before its first call to a worker.</param>
+/// <param name="AppliedIndex">The shard's highest applied index at that revision.</param>
+/// <param name="Findings">The copies to mark, and the marked copies that were measured again.</param>
+/// <param name="Differences">Which replica lacks something that another one holds, whether or not it is to blame.</param>
+public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArray<CopyFinding> Findings, ImmutableArray<CopyDifference> Differences)
+{
+    /// <summary>Returns an error message if the result is malformed; otherwise null.</summary>
+    internal string? Validate() => Revision < 1 ? "revision is required"
+        : Findings.IsDefault || Differences.IsDefault ? "a list of results is missing"
+        : Findings.Any(finding => finding.HeldPercent is < 0 or > 100) ? "held_percent must be from 0 to 100"
+        : Findings.Any(finding => !Enum.IsDefined(finding.Verdict)) ? "verdict is unknown"
+        : Differences.Any(difference => difference.WorkerId == difference.HolderId) ? "a difference must name two workers"
+        : GetVectorIds().Any(id => id.Length is 0 or > MissingVector.MaxIdLength) ? "a vector id is empty or too long"
+        : null;
+
+    /// <summary>Estimates the result's size in a log entry. Assumes that JSON escapes every character.</summary>
+    internal int EstimateBytes()
+    {
+        const int BytesPerItem = 128, BytesPerCharacter = 6;
+        return (BytesPerItem * (1 + Findings.Length + Differences.Length)) + (BytesPerCharacter * GetVectorIds().Sum(id => id.Length));
+    }
+
+    private IEnumerable<string> GetVectorIds() =>
+        Findings.Select(finding => finding.VectorId).Concat(Differences.Select(difference => difference.VectorId)).OfType<string>();
+}

@@ -1,0 +1,23 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Workers;
+
+/// <summary>Converts the results of a scrub to a command.</summary>
+internal static class ScrubRequests
+{
+    /// <summary>Converts a request. The command is not validated yet.</summary>
+    public static RecordScrub ToCommand(Wire.RecordScrubRequest request) => new(
+    [
+        .. request.Shards.Select(shard => new ScrubbedShard(
+            shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds], shard.Result is null ? null : Convert(shard.Result))),
+    ]);
+
+    private static ScrubResult Convert(Wire.ScrubResult result) => new(
+        result.Start?.Revision ?? 0,
+        result.Start?.AppliedIndex ?? 0,
+        [.. result.Findings.Select(finding => new CopyFinding(finding.WorkerId, (CopyVerdict)finding.Verdict, finding.HeldPercent, KeepIfStorable(finding.VectorId)))],
+        [.. result.Differences.Select(difference => new CopyDifference(difference.WorkerId, difference.HolderId, KeepIfStorable(difference.VectorId)))]);
+
+    private static string? KeepIfStorable(string vectorId) => vectorId.Length is > 0 and <= MissingVector.MaxIdLength ? vectorId : null;
+}
