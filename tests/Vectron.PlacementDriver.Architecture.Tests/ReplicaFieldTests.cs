@@ -21,7 +21,15 @@ public sealed class ReplicaFieldTests
             .Where(file => file.Root.DescendantNodes().OfType<IdentifierNameSyntax>().Any(IsReadOfRawField))
             .Select(file => Path.GetFileName(file.Path))
             .Should().BeEquivalentTo(
-                "Replica.cs", "Worker.cs", "CopyRecords.cs", "CopyEvidence.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs");
+                "Replica.cs", "Worker.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
+                "RegisterWorker.cs", "Level4Evidence.cs", "Level4Records.cs", "Level4Upgrade.cs");
+
+    [Fact]
+    public void NotionsOfEarlierLevels_AreUsedOnlyInLegacy() =>
+        SourceFile.ProductFiles
+            .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal))
+            .Where(file => file.Root.DescendantNodes().OfType<IdentifierNameSyntax>().Any(name => name.Identifier.Text is "WasComplete" or "IsRecordedAsComplete" or "HasProof"))
+            .Should().NotBeEmpty().And.OnlyContain(file => file.Path.Contains("/Legacy/", StringComparison.Ordinal));
 
     private static bool IsReadOfRawField(IdentifierNameSyntax name) => RawFields.Contains(name.Identifier.Text) && name.Parent switch
     {

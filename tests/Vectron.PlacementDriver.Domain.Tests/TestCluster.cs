@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -108,6 +109,10 @@ internal sealed class TestCluster
 
     /// <summary>Writes a shard directly into the state, instead of replaying the history that would produce it.</summary>
     public void SetShard(Shard shard) => Machine.Restore(Current with { Shards = Current.Shards.SetItem(shard.Id, shard) });
+
+    /// <summary>Gives these replicas of a shard a reason, and the others none.</summary>
+    public void SetReasons(ulong shardId, CopyReason reason, params ulong[] workers) =>
+        SetShard(Shard(shardId) with { CopyRecords = workers.Length == 0 ? null : [.. workers.Order().Select(id => new CopyRecord(id, reason, 0))] });
 
     public CommandOutcome DeleteCollection(string name) => Apply(new DeleteCollection(name));
 

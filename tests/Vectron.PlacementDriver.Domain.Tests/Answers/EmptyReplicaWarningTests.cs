@@ -60,14 +60,14 @@ public sealed class EmptyReplicaWarningTests
     public void Replica_ThatMissedTooManyWrites_IsReportedAsUnverified()
     {
         cluster.Current.GetFindingsText("copies").Should().NotContain("might lack vectors");
-        cluster.Register(3);
         SendHeartbeats(appliedIndex: 300, 1, 2);
+        cluster.Register(3);
         cluster.UnixMs += 10_000;
         SendHeartbeats(appliedIndex: 300, 1, 2, 3);
 
         cluster.Current.GetFindingsText("copies").Should().StartWith(
             "shard 1 has an unverified replica that might lack vectors (on worker 3): check collection 'docs' with 'vectron-pd scrub', then run 'vectron-pd worker confirm 3'");
-        Explain().Should().Contain("Worker 3 (follower) is live. Its copy is unverified and might lack vectors.");
+        Explain().Should().Contain("Worker 3 (follower) is live. Its copy is unverified and might lack vectors: it has a gap.");
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class ConfirmCopiesTests
         fixture.Cluster.Apply(fixture.CreateConfirmation(3)).Should().Be(CommandOutcome.Accepted(1));
 
         fixture.RouteTargets.Should().Equal(1, 2, 3);
-        fixture.Shard.MarkedCopies.Should().BeNull();
+        fixture.Shard.CopyRecords.Should().BeNull();
         fixture.Shard.MissingVectors.Should().BeNull();
 
         // The drain is refused because it needs a new replica, which the confirmation does not cover.
@@ -127,6 +127,6 @@ public sealed class ConfirmCopiesTests
         fixture.Cluster.Apply(fixture.CreateConfirmation(6)).Should().Be(CommandOutcome.Accepted(1));
 
         fixture.RouteTargets.Should().Equal(1, 2, 6);
-        fixture.Shard.CompleteCopies!.Value.Should().Equal(1UL, 2UL);
+        fixture.Shard.GetMarkedWorkerIds().Should().Equal(3UL);
     }
 }

@@ -27,7 +27,7 @@ public sealed class MarkCopiesTests
 
         fixture.MarkIncomplete(1, 3);
         fixture.RouteTargets.Should().Equal(1, 2, 3);
-        fixture.State.GetFinding("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways use all replicas");
+        fixture.State.GetFinding("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways use marked ones");
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class MarkCopiesTests
         fixture.Cluster.Apply(new MarkCopies(3, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
         fixture.Cluster.Apply(new MarkCopies(3, [1], [])).Reason.Should().Be(RejectionReason.InvalidArgument);
 
-        fixture.Shard.MarkedCopies!.Value.Should().Equal(3UL);
+        fixture.Shard.GetMarkedWorkerIds().Should().Equal(3UL);
         fixture.Shard.MissingVectors!.Value.Should().Equal(new MissingVector(3, "a"));
     }
 
@@ -86,7 +86,10 @@ public sealed class MarkCopiesTests
 
             foreach (var markedWorkerIds in (ulong[][])[[1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
             {
-                var markedShard = fixture.Shard with { MarkedCopies = [.. markedWorkerIds] };
+                var markedShard = fixture.Shard with
+                {
+                    CopyRecords = [.. markedWorkerIds.Select(id => new CopyRecord(id, CopyReason.Lacking, 0)).UnionBy(fixture.Shard.CopyRecords ?? [], record => record.WorkerId)],
+                };
                 foreach (var (kind, source) in from kind in Enum.GetValues<MoveKind>() from source in MoveScenario.InitialMembers select (kind, source))
                 {
                     if (CopyRule.MayReplace(fixture.State, markedShard, kind, source, target: null))

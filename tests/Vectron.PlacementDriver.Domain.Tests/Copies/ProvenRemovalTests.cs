@@ -30,6 +30,7 @@ public sealed class ProvenRemovalTests
     [InlineData(127, false)]
     public void NewReplica_OfAShortLog_IsNeverProven(ulong configChangeId, bool isProbablyComplete)
     {
+        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
 
         AddReplica(sourceId: 0, targetId: 4, index: 70, configChangeId);
@@ -67,6 +68,7 @@ public sealed class ProvenRemovalTests
     [InlineData(71, false)]
     public void RestartedReplica_KeepsItsProofOnlyIfItMissedNoWrite(ulong index, bool isProven)
     {
+        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
 
         Restart(3, index);
@@ -78,6 +80,7 @@ public sealed class ProvenRemovalTests
     [Fact]
     public void Trim_RemovesUnprovenReplicasFirst()
     {
+        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
         Restart(2, index: 71);
 
@@ -89,6 +92,7 @@ public sealed class ProvenRemovalTests
     [Fact]
     public void Trim_WithoutEnoughProvenReplicas_WaitsForAConfirmation()
     {
+        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
         Restart(1, index: 71);
         Restart(2, index: 72);
@@ -145,7 +149,7 @@ public sealed class ProvenRemovalTests
     {
         cluster = CreateCluster(FeatureLevels.Newest, WorkerCapability.FullSnapshots);
         AddReplica(sourceId: 1, targetId: 4, index: 150);
-        cluster.SetShard(Shard with { CompleteCopies = [1, 2, 3], ProvenCopies = [1, 2, 3] });
+        cluster.SetReasons(1, CopyReason.Late, 4);
         cluster.SetShard(Shard with { Move = Shard.Move! with { SentVectors = false } });
 
         cluster.MarkUnhealthy(1);
@@ -194,7 +198,8 @@ public sealed class ProvenRemovalTests
         cluster.Apply(new DrainWorker(6));
         DrainedWorkerAdvice().Should().Contain("empty its data directory");
 
-        cluster.SetShard(Shard with { ProvenCopies = [], FormerHosts = [new FormerHost(6, "", WasMember: true, 0)] });
+        cluster.SetReasons(1, CopyReason.Doubt, 1, 2, 3);
+        cluster.SetShard(Shard with { FormerHosts = [new FormerHost(6, "", WasMember: true, 0)] });
 
         DrainedWorkerAdvice().Should().Contain("may be the last copy").And.NotContain("empty");
 

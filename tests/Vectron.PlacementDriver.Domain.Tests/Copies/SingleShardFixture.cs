@@ -1,7 +1,9 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
@@ -13,8 +15,9 @@ namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 /// </summary>
 internal sealed class SingleShardFixture
 {
-    public SingleShardFixture(bool trustsReplicas = false, bool hasFullSnapshots = false)
+    public SingleShardFixture(bool trustsReplicas = false, bool hasFullSnapshots = false, int featureLevel = FeatureLevels.Newest)
     {
+        Cluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, featureLevel);
         Cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", trustsReplicas ? 1 : 0)]));
         for (var number = 1; number <= 5 && hasFullSnapshots; number++)
         {
@@ -26,7 +29,7 @@ internal sealed class SingleShardFixture
         ReportAppliedIndex(index: 150, 1, 2, 3);
     }
 
-    public TestCluster Cluster { get; } = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
+    public TestCluster Cluster { get; }
 
     public PlacementSnapshot State => Cluster.Current;
 
@@ -49,6 +52,14 @@ internal sealed class SingleShardFixture
         }
     }
 
+    /// <summary>The reasons of the replicas, in the order of their workers.</summary>
+    public CopyReason[] Reasons => [.. Shard.Replicas.Order().Select(id => State.GetReplica(Shard, id).Reason)];
+
+    /// <summary>Records a scrub of all replicas. By default, it began just now.</summary>
+    public void Scrub(CopyFinding[]? findings = null, CopyDifference[]? differences = null, long? revision = null) => Cluster.Apply(new RecordScrub(
+        [new ScrubbedShard(1, Shard.Epoch, Shard.Replicas, [], new ScrubResult(revision ?? State.Revision, 0, [.. findings ?? []], [.. differences ?? []]))]))
+        .IsAccepted.Should().BeTrue();
+
     public void ReportAppliedIndex(ulong index, params ulong[] workers)
     {
         foreach (var id in workers)
@@ -63,8 +74,8 @@ internal sealed class SingleShardFixture
     /// </summary>
     public void LetWorker3MissWrites(ulong index = 300)
     {
-        Cluster.Register(3);
         ReportAppliedIndex(index, 1, 2);
+        Cluster.Register(3);
         Cluster.UnixMs += 10_000;
         ReportAppliedIndex(index, 1, 2, 3);
     }

@@ -57,7 +57,7 @@ public sealed class HealthReportTests
         var fleet = new Fleet("a a a").CreateCollection();
         fleet.StopWorkers(3);
         fleet.RunMinutes(2);
-        fleet.Cluster.SetShard(fleet.Cluster.Shard(1).WithMark(2, isMarked: true));
+        fleet.Cluster.SetReasons(1, CopyReason.Lacking, 2);
 
         var report = HealthReport.Of(fleet.State);
 

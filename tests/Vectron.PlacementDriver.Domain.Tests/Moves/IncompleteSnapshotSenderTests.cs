@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -41,7 +42,7 @@ public sealed class IncompleteSnapshotSenderTests
     public void NewReplica_WhenAnIncompleteReplicaBecomesLeaderDuringCatchUp_IsNotComplete()
     {
         var cluster = CreateClusterAddingAReplica(WorkerCapability.FullSnapshots);
-        cluster.SetShard(cluster.Shard(1) with { CompleteCopies = [1, 2] });
+        cluster.SetReasons(1, CopyReason.Late, 3, 4);
         ReportLeaderAndVectorCount(cluster, 4, leader: 2, vectorCount: 0);
 
         foreach (var id in (ulong[])[1, 2, 3])

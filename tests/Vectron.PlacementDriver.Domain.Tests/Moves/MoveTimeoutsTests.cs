@@ -92,7 +92,7 @@ public sealed class MoveTimeoutsTests
     {
         var cluster = CreateInRemovalDuePhase();
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.SetShard(cluster.Shard(1) with { CompleteCopies = [1, 2, 3, 4], ProvenCopies = [1, 2, 3, 4] });
+        cluster.SetShard(cluster.Shard(1) with { CopyRecords = null });
         cluster.UnixMs += TimeoutMs;
         cluster.Register(4);
 

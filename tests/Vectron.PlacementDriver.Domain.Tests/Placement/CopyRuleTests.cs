@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
@@ -19,14 +19,7 @@ public sealed class CopyRuleTests
 {
     private const string Advice = "See docs/vectron-workers.md";
 
-    private readonly TestCluster cluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
-
-    public CopyRuleTests()
-    {
-        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        cluster.CreateCollection("docs");
-        ReportAppliedIndex(index: 150);
-    }
+    private readonly TestCluster cluster = CreateCluster(FeatureLevels.Newest);
 
     private Shard Shard => cluster.Shard(1);
 
@@ -141,102 +134,10 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Member_ThatMissedMoreEntriesThanTheLogRetains_CountsAsIncomplete()
-    {
-        cluster.Register(3);
-        ReportAppliedIndex(index: 300, 1, 2);
-        cluster.UnixMs += 10_000;
-        ReportAppliedIndex(index: 300, 1, 2, 3);
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
-        cluster.Current.IsComplete(Shard, 1).Should().BeTrue();
-    }
-
-    [Fact]
-    public void Member_ThatRestartsTwiceAndMissesManyWritesTheSecondTime_CountsAsIncomplete()
-    {
-        cluster.Register(3);
-        cluster.UnixMs += 10_000;
-        ReportAppliedIndex(index: 0, 3);
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("the member missed no writes");
-
-        cluster.Register(3);
-        ReportAppliedIndex(index: 300, 1, 2);
-        cluster.UnixMs += 10_000;
-        ReportAppliedIndex(index: 300, 3);
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
-    }
-
-    [Fact]
-    public void Member_ThatMissesManyWritesDuringASlowStart_CountsAsIncomplete()
-    {
-        cluster.Register(3);
-        cluster.UnixMs += 10_000;
-        cluster.SendHeartbeat(3);
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("nothing was written yet");
-
-        ReportAppliedIndex(index: 300, 1, 2);
-        ReportAppliedIndex(index: 300, 3);
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
-    }
-
-    [Fact]
-    public void Member_ThatHangsDuringManyWrites_CountsAsIncompleteWhenItResumes()
-    {
-        ReportAppliedIndex(index: 300, 1, 2);
-        cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [1])]));
-        ReportAppliedIndex(index: 300, 3);
-        cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [])]));
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
-    }
-
-    [Fact]
-    public void Member_ThatHangsButHasTheOnlyCompleteCopy_StaysComplete()
-    {
-        cluster.SetShard(Shard with { CompleteCopies = [3] });
-        ReportAppliedIndex(index: 300, 1, 2);
-        cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [1])]));
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("an error is better than a response from an empty replica");
-    }
-
-    [Fact]
-    public void Member_ThatGotItsSnapshotFromAnEmptyLeader_CountsAsIncompleteDespiteFullSnapshots()
-    {
-        RegisterWorkersWithFullSnapshotSupport();
-        cluster.UnixMs += 10_000;
-        ReportAppliedIndex(index: 150);
-        cluster.SetShard(Shard with { CompleteCopies = [1, 3] });
-        Shard.LeaderId.Should().Be(2);
-
-        cluster.Register(3, "", WorkerCapability.FullSnapshots);
-        ReportAppliedIndex(index: 300, 1, 2);
-        cluster.UnixMs += 10_000;
-        ReportAppliedIndex(index: 300, 1, 2, 3);
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
-    }
-
-    [Fact]
-    public void Member_ThatMissedFewWrites_CountsAsCompleteAgain()
-    {
-        cluster.Register(3);
-        ReportAppliedIndex(index: 200, 1, 2);
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse("the driver does not know yet how many writes the member missed");
-        cluster.UnixMs += 10_000;
-        ReportAppliedIndex(index: 200, 1, 2, 3);
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
-    }
-
-    [Fact]
     public void Route_WhileTheLeaderMayBeEmpty_UsesACompleteReplica()
     {
-        cluster.Register(2);
         ReportAppliedIndex(index: 300, 1, 3);
+        cluster.Register(2);
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 300, 1, 2, 3);
         Shard.LeaderId.Should().Be(2);
@@ -247,8 +148,8 @@ public sealed class CopyRuleTests
     [Fact]
     public void Route_WhenTheOnlyLiveReplicaMayBeEmpty_UsesACompleteReplicaOnASilentWorker()
     {
-        cluster.Register(2);
         ReportAppliedIndex(index: 300, 1, 3);
+        cluster.Register(2);
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 300, 1, 2, 3);
         cluster.MarkUnhealthy(1, 3);
@@ -258,19 +159,17 @@ public sealed class CopyRuleTests
         ShardRouter.Find(cluster.Current, cluster.Current.Collections.Values.Single(), "").Worker.Should().BeNull();
     }
 
-    [Fact]
-    public void Member_ThatHoldsAsManyVectorsAsTheOthers_CountsAsComplete()
+    internal static TestCluster CreateCluster(int featureLevel)
     {
-        cluster.Register(3);
-        ReportAppliedIndex(index: 300, 1, 2);
-        cluster.UnixMs += 10_000;
-        ReportVectorCount(1, 290);
-        ReportVectorCount(3, 150);
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
+        var created = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, featureLevel);
+        created.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        created.CreateCollection("docs");
+        foreach (var id in MoveScenario.InitialMembers)
+        {
+            MoveScenario.SendHeartbeat(created, id, epoch: 1, index: 150);
+        }
 
-        ReportVectorCount(3, 290);
-
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
+        return created;
     }
 
     private void ReportAppliedIndex(ulong index, params ulong[] workers)
@@ -280,11 +179,6 @@ public sealed class CopyRuleTests
             MoveScenario.SendHeartbeat(cluster, id, epoch: 1, index);
         }
     }
-
-    private void ReportVectorCount(ulong worker, long vectorCount) => cluster.Apply(MoveScenario.CreateHeartbeat(worker, epoch: 1, index: 300, leader: 2) with
-    {
-        ShardLoads = [new ShardLoad(1, vectorCount, 0)],
-    });
 
     private void RegisterWorkersWithFullSnapshotSupport()
     {

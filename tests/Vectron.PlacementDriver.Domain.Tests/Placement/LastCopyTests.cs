@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Settings;
@@ -34,7 +35,7 @@ public sealed class LastCopyTests
     [Fact]
     public void Removal_OfTheOnlyCompleteReplica_IsRefused()
     {
-        cluster.SetShard(cluster.Shard(1) with { CompleteCopies = [2] });
+        cluster.SetReasons(1, CopyReason.Gap, 1, 3);
 
         StartRemovalOfWorker2().Reason.Should().Be(RejectionReason.Outdated);
     }
@@ -43,7 +44,7 @@ public sealed class LastCopyTests
     public void Removal_OfAReplicaThatLaterBecomesTheOnlyCompleteCopy_KeepsTheReplica()
     {
         StartRemovalOfWorker2().Should().Be(CommandOutcome.Accepted(1));
-        cluster.SetShard(cluster.Shard(1) with { CompleteCopies = [2] });
+        cluster.SetReasons(1, CopyReason.Gap, 1, 3);
 
         SendHeartbeats(1, 3, 2);
 

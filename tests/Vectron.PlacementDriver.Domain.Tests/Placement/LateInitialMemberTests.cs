@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
 /// Tests initial members of a shard that start their replica after the other members have begun to serve.
-/// A member counts as complete if its replica is proven to hold all vectors.
+/// These are the rules of feature level 4.
 /// </summary>
 public sealed class LateInitialMemberTests
 {
@@ -93,7 +94,7 @@ public sealed class LateInitialMemberTests
 
     private static TestCluster CreateShardAfterWorkersStarted(int workers = 3)
     {
-        var cluster = TestCluster.WithWorkers(workers, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
+        var cluster = TestCluster.WithWorkers(workers, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, FeatureLevels.ProvenRemovals);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.UnixMs += 1_000;
         cluster.CreateCollection("docs");

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -8,13 +9,13 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
-/// Tests when a replica counts as complete, that is, as holding all vectors. If a replica has missed entries that are
+/// Tests when a replica counts as complete at feature level 4. If a replica has missed entries that are
 /// no longer in the log, it receives a snapshot instead. That snapshot may lack the vectors. The cluster has one shard
 /// on workers 1, 2 and 3, and worker 2 leads it.
 /// </summary>
 public sealed class MissedEntriesTests
 {
-    private TestCluster cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
+    private TestCluster cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.ProvenRemovals);
 
     public MissedEntriesTests() => CreateShard(index: 150);
 
@@ -35,7 +36,7 @@ public sealed class MissedEntriesTests
     [InlineData(false)]
     public void Member_ThatMissesAllWrites_CountsAsIncomplete(bool isSilent)
     {
-        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
+        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.ProvenRemovals);
         cluster.UnixMs += 1_000;
         CreateShard(index: 0);
         if (isSilent)

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -76,7 +77,8 @@ public sealed class LeaderPlannerTests
     {
         foreach (var shard in cluster.Current.Shards.Values.ToArray())
         {
-            cluster.SetShard(shard with { CompleteCopies = [.. workerIds], PreferredLeaderId = 0 });
+            cluster.SetShard(shard with { PreferredLeaderId = 0 });
+            cluster.SetReasons(shard.Id, CopyReason.Gap, [.. shard.Replicas.Except(workerIds)]);
         }
     }
 

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
@@ -13,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 /// </summary>
 public sealed class ShardRouterTests
 {
-    private readonly SingleShardFixture fixture = new();
+    private SingleShardFixture fixture = new();
 
     [Fact]
     public void Route_AllReplicasServe_IncludesAll() => fixture.RouteTargets.Should().Equal(1, 2, 3);
@@ -35,6 +36,7 @@ public sealed class ShardRouterTests
     [Fact]
     public void Route_LeavesOutARestartedReplicaUntilItIsKnownToBeComplete()
     {
+        fixture = new(featureLevel: FeatureLevels.ProvenRemovals);
         fixture.Cluster.Register(3);
         fixture.ReportAppliedIndex(index: 160, 1, 2, 3);
         fixture.RouteTargets.Should().Equal(1, 2);

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
@@ -116,7 +117,7 @@ public sealed class SplitTests
         scenario.SendAllHeartbeats();
         scenario.SendAllHeartbeats();
         scenario.PlanReshapes().Should().ContainSingle();
-        scenario.Cluster.SetShard(scenario.Cluster.Shard(1) with { CompleteCopies = [1, 3] });
+        scenario.Cluster.SetReasons(1, CopyReason.Gap, 2);
 
         var outcome = scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.FromText("because"))]));
         scenario.PlanReshapes().Should().BeEmpty();

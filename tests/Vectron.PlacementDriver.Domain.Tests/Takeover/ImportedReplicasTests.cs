@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -14,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 /// </summary>
 public sealed class ImportedReplicasTests
 {
-    private readonly TestCluster cluster = new();
+    private TestCluster cluster = new();
 
     // The shard's replicas are on workers 1, 2 and 7, from oldest to newest. Each epoch after the first stands for one
     // membership change, and each change may have added an empty replica.
@@ -46,6 +47,7 @@ public sealed class ImportedReplicasTests
     [Fact]
     public void Import_EveryReplicaMayBeEmpty_KeepsAllReplicasUntilOneIsProvenComplete()
     {
+        cluster = new(FeatureLevels.ProvenRemovals);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 9, 1, 2, 7)) with { Workers = [Worker(1), Worker(2), Worker(7), Worker(8)] });
         cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -45,7 +46,7 @@ public sealed class CopiesAfterUpgradeTests
         var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1 });
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.CreateCollection("docs");
-        cluster.SetShard(cluster.Shard(1) with { BootstrapMembers = [4, 5] });
+        cluster.SetReasons(1, CopyReason.Late, 1, 2, 3);
         ReportVectorCount(1);
         ReportVectorCount(2);
         cluster.Current.IsComplete(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more vectors");

@@ -21,8 +21,9 @@ public sealed class SteadyHeartbeatTests
     {
         ["the cluster is frozen"] = cluster => cluster.Apply(new DeclareRestore("backup 7")),
         ["the worker registered again"] = cluster => cluster.Register((int)SenderId),
-        ["another worker of the shard registered again and may have missed writes"] = cluster =>
+        ["another worker of the shard registered again at level 4"] = cluster =>
         {
+            cluster.Machine.Restore(cluster.Current with { FeatureLevel = FeatureLevels.ProvenRemovals });
             cluster.Apply(CreateHeartbeat() with { WorkerId = 1, Progress = [new ShardProgressReport(1, 7, 1)] });
             cluster.Register(1);
         },

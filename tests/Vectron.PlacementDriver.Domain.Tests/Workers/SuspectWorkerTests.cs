@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
 public sealed class SuspectWorkerTests
 {
-    private readonly SingleShardFixture fixture = new();
+    private SingleShardFixture fixture = new();
 
     private TestCluster Cluster => fixture.Cluster;
 
@@ -70,6 +70,7 @@ public sealed class SuspectWorkerTests
     [Fact]
     public void Route_PrefersRestartedReplicasAndThoseInMaintenance()
     {
+        fixture = new(featureLevel: FeatureLevels.ProvenRemovals);
         Cluster.Register(3);
         fixture.ReportAppliedIndex(index: 160, 1, 2, 3);
         fixture.SetMaintenance(2);

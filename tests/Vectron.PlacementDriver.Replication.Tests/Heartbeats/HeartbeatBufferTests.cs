@@ -74,7 +74,7 @@ public sealed class HeartbeatBufferTests
         Apply(buffer.PrepareForLog(machine.Current, [new Proposal(Guid.Empty, Registration)], unixMs)[0].Command.Should().BeOfType<RecordSteadyBeats>().Subject);
         Apply(Registration);
 
-        machine.Current.Workers[WorkerId].EarlierIndexes!.Value.Should().Equal(new ReplicaIndex(1, 7));
+        machine.Current.Workers[WorkerId].Indexes!.Value.Should().Equal(new ReplicaIndex(1, 7));
     }
 
     [Fact]

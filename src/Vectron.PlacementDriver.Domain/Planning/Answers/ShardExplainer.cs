@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Assignments;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -60,18 +62,25 @@ public static class ShardExplainer
         + $"{ShardTally.Of(snapshot, shard).Describe()}; "
         + (shard.LeaderId == 0 ? "no leader was reported yet." : InvariantText.Of($"worker {shard.LeaderId} leads it."));
 
+    // Below feature level 5, the state does not record why a copy is unverified.
+    private static string DescribeCopy(in Replica replica) => replica switch
+    {
+        { Reason: CopyReason.Lacking } => " Its copy is incomplete: a scrub found missing vectors.",
+        { Reason: CopyReason.Stale } => " Its copy is stale: a scrub found old values or deleted vectors.",
+        { State.FeatureLevel: < FeatureLevels.CopyReasons } => replica.HasEvidence ? " Its copy is unverified and might lack vectors." : "",
+        { HasEvidence: true, Reason: CopyReason.Late } => " Its copy is unverified and might lack vectors: it started late.",
+        { HasEvidence: true } => " Its copy is unverified and might lack vectors: it has a gap.",
+        { IsProven: false } => " Its copy is in doubt until the next clean scrub.",
+        _ => "",
+    };
+
     private static string DescribeHost(PlacementSnapshot snapshot, Shard shard, ulong id)
     {
         var worker = snapshot.Workers[id];
         var role = id == shard.JoiningWorkerId ? "joining" : id == shard.LeavingWorkerId ? "leaving" : id == shard.LeaderId ? "leader" : "follower";
         var zone = worker.Location.Zone.Length == 0 ? "" : $", zone {worker.Location.Zone}";
         var status = worker.IsDraining ? ", draining" : worker.IsInMaintenance ? ", in maintenance" : "";
-        var copyNote = !shard.Bootstrapped || !shard.Replicas.Contains(id) || worker.IsRetired ? "" : snapshot.GetReplica(shard, worker).Copy switch
-        {
-            CopyHealth.Unverified => " Its copy is unverified and might lack vectors.",
-            CopyHealth.Incomplete => " Its copy is incomplete: a scrub found missing vectors.",
-            _ => "",
-        };
+        var copyNote = !shard.Bootstrapped || !shard.Replicas.Contains(id) || worker.IsRetired ? "" : DescribeCopy(snapshot.GetReplica(shard, worker));
         return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {DescribeReplica(snapshot, shard, worker)}.{copyNote}")
             + (FindReasonForNoAssignments(snapshot, worker) is { } reason ? $" It gets no assignment list, {reason}." : "");
     }

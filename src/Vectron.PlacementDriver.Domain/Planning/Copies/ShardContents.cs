@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -15,5 +16,5 @@ public static class ShardContents
     public static bool AreKnownComplete(IPlacementState state, Shard shard) =>
         WasNeverWritten(state, shard)
         || (!shard.NeedsScrub && shard.Replicas.All(id =>
-            state.FindWorker(id) is not { IsRetired: false } worker || (worker.HasFullSnapshots && WorkerCopies.IsProvenComplete(state, shard, worker))));
+            state.GetReplica(shard, id) is { IsDiskLost: true } or { Worker: { HasFullSnapshots: true, HasJustRestarted: false }, Reason: CopyReason.None }));
 }

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Domain.Copies;
+
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
@@ -31,9 +33,19 @@ public static class HealthNames
     public static string Of(CopyHealth health) => health switch
     {
         CopyHealth.Complete => "complete",
-        CopyHealth.Restarted => "restarted",
         CopyHealth.Unverified => "unverified",
         _ => "incomplete",
+    };
+
+    /// <summary>The display name of a copy's reason; empty for none.</summary>
+    public static string Of(CopyReason reason) => reason switch
+    {
+        CopyReason.Doubt => "doubt",
+        CopyReason.Late => "late",
+        CopyReason.Gap => "gap",
+        CopyReason.Stale => "stale",
+        CopyReason.Lacking => "lacking",
+        _ => "",
     };
 
     /// <summary>The display name of a shard's health.</summary>

@@ -33,6 +33,7 @@ internal static class PlacementForecast
             snapshot,
             snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving).Select(shard =>
                 ObsoleteMoves.FindReason(snapshot, shard) is null ? (shard.Id, shard.Move!.SourceId, shard.Move.TargetId) : (shard.Id, shard.Move!.TargetId, 0UL)));
+        snapshot = AssumeCleanScrubs(snapshot);
         for (var round = 0; round < MaxRounds && MovePlanner.PlanFixes(snapshot, scope, cancellationToken) is [_, ..] moves; round++)
         {
             snapshot = SimulateCompletion(snapshot, moves.Select(move => (move.ShardId, move.SourceId, move.TargetId)));
@@ -40,6 +41,17 @@ internal static class PlacementForecast
 
         return snapshot;
     }
+
+    // A lower factor is followed by a scrub, so the forecast shows where the replicas end up if it finds nothing new.
+    private static PlacementSnapshot AssumeCleanScrubs(PlacementSnapshot snapshot) => snapshot with
+    {
+        Shards = snapshot.Shards.SetItems(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
+            .Where(shard => SurplusRule.NeedsScrub(snapshot, shard))
+            .Select(shard => KeyValuePair.Create(shard.Id, shard with
+            {
+                Scrub = new ScrubRecord { ComparedIds = shard.Replicas, ComparedRevision = long.MaxValue, Differences = shard.Scrub?.Differences },
+            }))),
+    };
 
     private static PlacementSnapshot SimulateCompletion(PlacementSnapshot snapshot, IEnumerable<(ulong ShardId, ulong SourceId, ulong TargetId)> moves)
     {

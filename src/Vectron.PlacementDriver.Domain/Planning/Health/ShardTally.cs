@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="UnverifiedCount">
 /// Replicas that may have received an empty snapshot.
 /// </param>
-/// <param name="UnprovenCount">Replicas that are probably complete, but not proven.</param>
+/// <param name="UnprovenCount">Replicas with a doubt.</param>
 /// <param name="HasLeader">Whether the shard's leader is serving.</param>
 public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, int UnprovenCount, bool HasLeader)
 {
@@ -49,7 +49,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
             usable += replicaHealth.Allows(Permission.Redundancy) && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             complete += replicaHealth.Allows(Permission.Vote) && replicaHealth != ReplicaHealth.CatchingUp && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
             unverified += copyHealth == CopyHealth.Unverified ? 1 : 0;
-            unproven += copyHealth == CopyHealth.Complete && !replica.IsProven ? 1 : 0;
+            unproven += replica is { IsProven: false, IsComplete: true } ? 1 : 0;
         }
 
         return new ShardTally(shard, live, usable, complete, unverified, unproven, state.FindWorker(shard.LeaderId) is { IsServing: true });

@@ -6,17 +6,23 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// </summary>
 internal enum RouteTier
 {
-    /// <summary>The replica is serving and is complete, which means that it is proven to hold all vectors.</summary>
+    /// <summary>The replica is serving, and there is no evidence against its copy.</summary>
     Complete,
 
     /// <summary>
-    /// The replica is serving and was complete before its worker restarted. The driver does not know yet how many
-    /// writes the replica missed; usually only a few.
+    /// Below feature level 5: the replica is serving and was complete before its worker restarted. The driver does not
+    /// know yet how many writes it missed.
     /// </summary>
     Restarted,
 
     /// <summary>The replica is serving and may be complete, but a scrub found that its searches miss many vectors.</summary>
     PoorIndex,
+
+    /// <summary>
+    /// The replica takes part and is marked, but had at least 90 % of its sample right. One missing vector must not
+    /// leave a shard on a single machine.
+    /// </summary>
+    NearlyComplete,
 
     /// <summary>The replica may be complete and still counts as serving, but its worker has probably crashed.</summary>
     Suspect,
@@ -30,8 +36,7 @@ internal enum RouteTier
     Silent,
 
     /// <summary>
-    /// The replica is serving, but may lack vectors: either it is not proven complete, or a scrub found that vectors
-    /// are missing.
+    /// The replica is serving, but may lack vectors: it is late, has a gap, or is marked.
     /// </summary>
     Incomplete,
 

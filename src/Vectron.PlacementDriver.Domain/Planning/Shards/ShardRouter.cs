@@ -129,8 +129,8 @@ public static class ShardRouter
         {
             (ReplicaHealth.Live, true) when replica.Worker!.IsSuspect => RouteTier.Suspect,
             (ReplicaHealth.Live, true) when replica.HasPoorIndex => RouteTier.PoorIndex,
-            _ when replicaHealth.Allows(Permission.Route) && copyHealth.Allows(Permission.Route) => RouteTier.Complete,
-            (ReplicaHealth.Live, true) => RouteTier.Restarted,
+            (ReplicaHealth.Live, true) => replica.IsComplete ? RouteTier.Complete : RouteTier.Restarted,
+            (ReplicaHealth.Live, false) when replica is { IsNearlyComplete: true, TakesPart: true } => RouteTier.NearlyComplete,
             (ReplicaHealth.Hung, true) => RouteTier.Hung,
             (ReplicaHealth.Silent or ReplicaHealth.Stopped or ReplicaHealth.Dead, true) => RouteTier.Silent,
             (ReplicaHealth.Live, false) => RouteTier.Incomplete,

@@ -9,12 +9,12 @@ public static class ReplicaLag
 {
     /// <summary>
     /// Returns the applied index of the worker's replica if it lags far behind another replica. The threshold is the
-    /// number of entries after which workers start to compact a log (<see cref="CopyGuess.CompactionStartIndex"/>).
+    /// number of entries after which workers start to compact a log (<see cref="CopyEvidence.CompactionStartIndex"/>).
     /// </summary>
     /// <returns>Null when the replica is not that far behind, or when its index is unknown.</returns>
     public static ulong? FindLaggingIndex(PlacementSnapshot state, Shard shard, Worker worker)
     {
         var applied = state.GetReplica(shard, worker).AppliedIndex;
-        return applied != 0 && CopyProof.GetHighestAppliedIndex(state, shard, exceptId: worker.Id) >= applied + CopyGuess.CompactionStartIndex ? applied : null;
+        return applied != 0 && CopyProof.GetHighestAppliedIndex(state, shard, exceptId: worker.Id) >= applied + CopyEvidence.CompactionStartIndex ? applied : null;
     }
 }

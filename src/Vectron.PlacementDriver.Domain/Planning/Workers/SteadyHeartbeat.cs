@@ -1,4 +1,6 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -21,7 +23,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <item>The worker is starting, silent or in maintenance.</item>
 /// <item>The worker reports state that the driver does not know about.</item>
 /// <item>One of the worker's shards is moving, splitting, retiring or leaderless.</item>
-/// <item>A replica of one of those shards may lack vectors, or may be cut off from its Raft group.</item>
+/// <item>Vector counts may prove a late replica of one of those shards.</item>
+/// <item>The heartbeat is the first to show that a member that takes no part is far behind.</item>
 /// </list>
 /// </remarks>
 public static class SteadyHeartbeat
@@ -45,7 +48,9 @@ public static class SteadyHeartbeat
 
         var draft = new PlacementDraft(state, unixMs);
         draft.Put(worker.WithHeartbeatDataOf(bufferedWorker));
-        return heartbeat.Apply(draft).IsAccepted && draft.HasChangedOnlyHeartbeatData() ? draft.FindWorker(worker.Id) : null;
+        return heartbeat.Apply(draft).IsAccepted && draft.HasChangedOnlyHeartbeatData() && !LeavesMemberBehind(state, draft, worker)
+            ? draft.FindWorker(worker.Id)
+            : null;
     }
 
     /// <summary>The outcome of a steady heartbeat.</summary>
@@ -91,7 +96,7 @@ public static class SteadyHeartbeat
         foreach (var replica in state.GetReplicas(shard))
         {
             if (replica is { Worker: null } or { HasJustRestarted: true }
-                || !(state.Settings.TrustsReplicas || (!NeedsFreshReports(replica) && !CopyEvidence.MayBeCutOff(replica))))
+                || !(state.Settings.TrustsReplicas || !NeedsFreshReports(replica)))
             {
                 return false;
             }
@@ -101,5 +106,27 @@ public static class SteadyHeartbeat
     }
 
     // Vector counts can prove a replica, but only if the stored counts of the others are current.
-    private static bool NeedsFreshReports(in Replica replica) => !replica.HasProof && (!replica.IsRecordedAsComplete || replica.VectorCount is not null);
+    private static bool NeedsFreshReports(in Replica replica) => replica.State.FeatureLevel < FeatureLevels.CopyReasons
+        ? Level4CopyRule.NeedsFreshReports(replica)
+        : replica is { Reason: CopyReason.Late, VectorCount: not null };
+
+    // When that member returns, the state must already show how far the others have got.
+    private static bool LeavesMemberBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
+    {
+        foreach (var id in before.FeatureLevel < FeatureLevels.CopyReasons ? [] : sender.Shards)
+        {
+            foreach (var member in before.GetReplicas(before.Shards[id]))
+            {
+                if (!member.TakesPart && !MayNeedSnapshot(member) && MayNeedSnapshot(after.GetReplica(member.Shard, member.WorkerId)))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private static bool MayNeedSnapshot(in Replica replica) =>
+        CopyEvidence.IsFarBehind(replica, replica.AppliedIndex) && CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard) >= CopyEvidence.CompactionStartIndex;
 }

@@ -95,7 +95,7 @@ public static class AssignmentList
     private static void WriteSearchOnlyCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
         json.WriteStartObject();
-        WriteShardInfo(json, shard, CopyGuess.FindCopySource(snapshot, shard));
+        WriteShardInfo(json, shard, SearchCopies.FindCopySource(snapshot, shard));
         json.WriteStartObject("initial_members"u8);
         json.WriteEndObject();
         json.WriteBoolean("bootstrap"u8, false);

@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
 
@@ -18,6 +21,15 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record SetCollectionPlacement(
     string Name, int ReplicationFactor, CollectionPlacement Placement, bool Forced) : Command
 {
+    /// <summary>
+    /// True to remove surplus replicas without a scrub, even if vectors are lost; otherwise null. It holds until they
+    /// are removed or the factor changes again.
+    /// </summary>
+    public bool? AcceptsLoss { get; init; }
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CopyReasons;
+
     /// <inheritdoc/>
     public override string? Validate() =>
         CollectionRule.ValidateCollectionName(Name) ?? CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced) ?? Placement.Validate();
@@ -30,17 +42,27 @@ public sealed record SetCollectionPlacement(
         }
 
         var placement = Placement.Normalize();
-        if (collection.ReplicationFactor == ReplicationFactor && collection.Placement == placement)
+        if (collection.ReplicationFactor != ReplicationFactor || collection.Placement != placement)
         {
-            return CommandOutcome.Accepted();
+            Change(draft, collection, placement);
         }
 
+        if (AcceptsLoss == true)
+        {
+            AcceptLoss(draft, collection);
+        }
+
+        return CommandOutcome.Accepted();
+    }
+
+    private void Change(PlacementDraft draft, Collection collection, CollectionPlacement placement)
+    {
         draft.Put(collection with { ReplicationFactor = ReplicationFactor, Placement = placement });
         foreach (var id in collection.Routes.ShardIds)
         {
             if (draft.FindShard(id) is { } shard && shard.ReplicationFactor != ReplicationFactor)
             {
-                draft.Put(shard with { ReplicationFactor = ReplicationFactor });
+                draft.Put(SurplusRule.RequireNewScrub(draft, shard with { ReplicationFactor = ReplicationFactor }, acceptsLoss: false));
             }
         }
 
@@ -53,7 +75,20 @@ public sealed record SetCollectionPlacement(
                 Describe(MessageCode.PlacementInZones, placement.UseZones),
                 Describe(MessageCode.PlacementNotInZones, placement.AvoidZones)),
             collection: Name);
-        return CommandOutcome.Accepted();
+    }
+
+    private void AcceptLoss(PlacementDraft draft, Collection collection)
+    {
+        Shard[] waiting = [.. collection.Routes.ShardIds.Select(id => draft.FindShard(id)!).Where(shard => shard.Replicas.Length > ReplicationFactor && shard.Surplus is not { AcceptsLoss: true })];
+        foreach (var shard in waiting)
+        {
+            draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss: true));
+        }
+
+        if (waiting.Length > 0)
+        {
+            draft.AddHistoryEntry(HistorySubject.Collection, MessageCode.LossAccepted.With(Name, waiting.Length), collection: Name);
+        }
     }
 
     private static CodedMessage Describe(MessageCode code, ImmutableArray<string> values) =>

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
-/// missing. This clears the "incomplete" marks on those copies. Copies that the worker gets later are not covered.
+/// missing. This clears every <see cref="CopyReason"/> of them. Copies that the worker gets later are not covered.
 /// Returns the number of confirmed copies.
 /// </summary>
 /// <remarks>
@@ -61,10 +61,10 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
         foreach (var shard in heldShards)
         {
-            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { HasProof: false, Worker.IsSearchOnly: false }
+            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { Reason: not CopyReason.None, Worker.IsSearchOnly: false }
                 || (worker.IsSearchOnly && !SearchCopies.CanBeComplete(draft, shard, worker)))
             {
-                var cleared = shard.WithMark(WorkerId, isMarked: false);
+                var cleared = shard.WithoutMark(WorkerId);
                 draft.Put(worker.IsSearchOnly ? SearchCopies.WithCopy(draft, cleared, worker) : cleared.WithProof(draft, WorkerId));
             }
         }
@@ -110,6 +110,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
                 : epoch != shard.Epoch || shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing }
                     ? MessageCode.ConfirmedShardChanged
                 : draft.GetReplica(shard, worker) is { IsStopped: true } or { IsHung: true } ? MessageCode.ConfirmedShardStopped
+                : shard.FindRecord(WorkerId)?.Revision > Revision ? MessageCode.ConfirmedCopyOutdated
                 : null;
             if (change is { } code)
             {

@@ -1,15 +1,18 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>Maintains the lists in which a shard records what is known about its copies.</summary>
+/// <summary>Maintains what a shard records about its copies.</summary>
 public static class CopyRecords
 {
+    private const int MostOfSamplePercent = 90;
+
     /// <summary>The workers whose copies a scrub has marked, ascending. Includes search-only workers.</summary>
-    public static ImmutableArray<ulong> GetMarkedWorkerIds(this Shard shard) => shard.MarkedCopies ?? [];
+    public static ImmutableArray<ulong> GetMarkedWorkerIds(this Shard shard) =>
+        shard.CopyRecords is { } records ? [.. records.Where(record => record.Reason >= CopyReason.Stale).Select(record => record.WorkerId)] : shard.MarkedCopies ?? [];
 
     /// <summary>The worker of the first marked replica; 0 for none.</summary>
     internal static ulong FindMarkedReplica(this Shard shard)
@@ -31,42 +34,65 @@ public static class CopyRecords
     /// <summary>The ids of the vectors that marked copies lacked.</summary>
     public static IEnumerable<string> GetMissingVectorIds(this Shard shard) => (shard.MissingVectors ?? []).Select(vector => vector.Id);
 
-    /// <summary>The workers whose copies are recorded as proven. Below feature level 4, a guess counts as proof.</summary>
-    internal static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state) => shard switch
+    /// <summary>The stored reason of a copy; null for none.</summary>
+    internal static CopyRecord? FindRecord(this Shard shard, ulong workerId)
     {
-        { ProvenCopies: { } provenIds } => provenIds,
-        { CompleteCopies: null } => shard.BootstrapMembers,
-        { CompleteCopies: { } completeIds } when state.FeatureLevel < FeatureLevels.ProvenRemovals => completeIds,
-
-        // The list is from before the upgrade, so a short log may have proven any replica that joined later. After an
-        // import, even the initial members may have joined later. An import looks like a restore here.
-        { Epoch: >= EpochBump.Increment } => [],
-        { CompleteCopies: { } completeIds } => completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id)),
-    };
-
-    /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
-    internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) =>
-        shard.WithStatus(state, workerId, isComplete: true, isProven: true).WithoutNewcomer(workerId);
-
-    /// <summary>Returns the shard with a replica recorded as not proven, and as probably complete or not.</summary>
-    internal static Shard WithGuess(this Shard shard, IPlacementState state, ulong workerId, bool isComplete) =>
-        shard.WithStatus(state, workerId, isComplete, isProven: false);
-
-    /// <summary>Returns the shard with a replica that is about to be added recorded as a newcomer.</summary>
-    internal static Shard WithNewcomer(this Shard shard, IPlacementState state, ulong workerId) =>
-        state.FeatureLevel < FeatureLevels.ProvenRemovals ? shard : shard with { Newcomers = (shard.Newcomers ?? []).Add(workerId).Sort() };
-
-    /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
-    internal static Shard WithMark(this Shard shard, ulong workerId, bool isMarked, string? missingVectorId = null)
-    {
-        var otherMarkedIds = (shard.MarkedCopies ?? []).Remove(workerId);
-        var otherMissingVectors = (shard.MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
-        return shard with
+        foreach (var record in shard.CopyRecords ?? [])
         {
-            MarkedCopies = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds.IsEmpty ? null : otherMarkedIds,
-            MissingVectors = missingVectorId is not null ? otherMissingVectors.Add(new(workerId, missingVectorId)) : otherMissingVectors.IsEmpty ? null : otherMissingVectors,
-        };
+            if (record.WorkerId == workerId)
+            {
+                return record;
+            }
+        }
+
+        return null;
     }
+
+    /// <summary>Returns the shard with a reason against a copy, unless it has a stronger one. Earlier scrubs can no longer clear it.</summary>
+    internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
+    {
+        var record = shard.FindRecord(workerId) is { } earlier && earlier.Reason >= reason ? earlier : new CopyRecord(workerId, reason, 0);
+        var updated = shard.WithRecord(workerId, record with { Revision = draft.CurrentRevision + 1 });
+        return shard.LeaderId == workerId && shard.Move?.TargetId != workerId ? updated.WithoutSentVectors() : updated;
+    }
+
+    /// <summary>Returns the shard with what a scrub found about a copy. Without a verdict, an earlier mark only gets the new share.</summary>
+    internal static Shard WithFinding(this Shard shard, PlacementDraft draft, CopyFinding finding)
+    {
+        var (workerId, heldMost) = (finding.WorkerId, finding.HeldPercent >= MostOfSamplePercent);
+        if (finding.Verdict == CopyVerdict.None)
+        {
+            return shard.FindRecord(workerId) is { Reason: >= CopyReason.Stale } mark ? shard.WithRecord(workerId, mark with { HeldMost = heldMost }) : shard;
+        }
+
+        var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
+        var marked = draft.FeatureLevel < FeatureLevels.CopyReasons
+            ? shard.WithListedMark(workerId, isMarked: true)
+            : shard.WithRecord(workerId, new CopyRecord(workerId, reason, draft.CurrentRevision + 1, heldMost));
+
+        // A move's target may have got its snapshot from the marked replica, even if another one leads now.
+        return (shard.Replicas.Contains(workerId) ? marked.WithoutSentVectors() : marked).WithMissingVector(workerId, finding.VectorId);
+    }
+
+    /// <summary>Returns the shard without a copy's reason or mark. Below feature level 5, it also takes <see cref="WithProof"/>.</summary>
+    internal static Shard WithoutMark(this Shard shard, ulong workerId) =>
+        shard.WithRecord(workerId, null).WithListedMark(workerId, isMarked: false).WithMissingVector(workerId, null);
+
+    /// <summary>Returns the shard with a replica recorded as proven.</summary>
+    internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) => state.FeatureLevel < FeatureLevels.CopyReasons
+        ? shard.WithListedProof(state, workerId)
+        : shard.WithRecord(workerId, null).WithoutNewcomer(workerId);
+
+    /// <summary>Returns the shard with a replica that is about to be added recorded as late.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="draft">The state.</param>
+    /// <param name="workerId">The replica's worker.</param>
+    /// <param name="isNewcomer">Whether the replica is expendable, because nothing has ever relied on it.</param>
+    internal static Shard WithNewReplica(this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true) =>
+        (draft.FeatureLevel < FeatureLevels.CopyReasons ? shard : shard.WithReason(draft, workerId, CopyReason.Late)) with
+        {
+            Newcomers = isNewcomer && draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? (shard.Newcomers ?? []).Add(workerId).Sort() : shard.Newcomers,
+        };
 
     /// <summary>Returns the shard with the index of the given worker's replica recorded as poor or good.</summary>
     internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor) => shard with
@@ -76,21 +102,31 @@ public static class CopyRecords
 
     /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
     internal static Shard WithoutCopy(this Shard shard, ulong workerId) =>
-        shard.WithMark(workerId, isMarked: false).WithPoorIndex(workerId, isPoor: false).WithoutNewcomer(workerId) with
+        shard.WithoutMark(workerId).WithoutListing(workerId).WithPoorIndex(workerId, isPoor: false).WithoutNewcomer(workerId) with
         {
-            CompleteCopies = shard.CompleteCopies?.Remove(workerId),
-            ProvenCopies = shard.ProvenCopies?.Remove(workerId),
+            Surplus = shard.Replicas.Length - 1 > shard.ReplicationFactor ? shard.Surplus : null,
         };
 
-    private static Shard WithStatus(this Shard shard, IPlacementState state, ulong workerId, bool isComplete, bool isProven) => shard with
-    {
-        CompleteCopies = SetMember(shard, shard.CompleteCopies ?? shard.BootstrapMembers, workerId, isComplete),
-        ProvenCopies = state.FeatureLevel < FeatureLevels.ProvenRemovals ? null : SetMember(shard, shard.GetProvenIds(state), workerId, isProven),
-    };
-
-    private static Shard WithoutNewcomer(this Shard shard, ulong workerId) =>
+    /// <summary>Returns the shard with a replica no longer recorded as a newcomer.</summary>
+    internal static Shard WithoutNewcomer(this Shard shard, ulong workerId) =>
         shard with { Newcomers = shard.Newcomers?.Remove(workerId) is { IsEmpty: false } otherIds ? otherIds : null };
 
-    private static ImmutableArray<ulong> SetMember(Shard shard, ImmutableArray<ulong> ids, ulong workerId, bool isMember) =>
+    /// <summary>Adds a replica to a sorted list of replicas, or removes it.</summary>
+    internal static ImmutableArray<ulong> SetMember(Shard shard, ImmutableArray<ulong> ids, ulong workerId, bool isMember) =>
         [.. shard.Replicas.Where(id => id == workerId ? isMember : ids.Contains(id)).Order()];
+
+    private static Shard WithRecord(this Shard shard, ulong workerId, CopyRecord? record)
+    {
+        var others = (shard.CopyRecords ?? []).RemoveAll(other => other.WorkerId == workerId);
+        return shard with { CopyRecords = record is { } added ? [.. others.Append(added).OrderBy(each => each.WorkerId)] : others.IsEmpty ? null : others };
+    }
+
+    private static Shard WithMissingVector(this Shard shard, ulong workerId, string? vectorId)
+    {
+        var others = (shard.MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
+        return shard with { MissingVectors = vectorId is not null ? others.Add(new(workerId, vectorId)) : others.IsEmpty ? null : others };
+    }
+
+    private static Shard WithoutSentVectors(this Shard shard) =>
+        shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
 }

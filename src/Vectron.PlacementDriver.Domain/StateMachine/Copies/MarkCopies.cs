@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -49,7 +48,8 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
                 && (worker.IsSearchOnly || shard.Replicas.Contains(WorkerId))
                 && !draft.GetReplica(shard, worker).IsMarked)
             {
-                draft.Put(Mark(shard, WorkerId, VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null));
+                var vectorId = VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null;
+                draft.Put(shard.WithFinding(draft, new CopyFinding(WorkerId, CopyVerdict.Lacking, HeldPercent: 0, vectorId)));
                 markedShardIds.Add(id);
             }
         }
@@ -61,11 +61,4 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
 
         return CommandOutcome.Accepted((ulong)markedShardIds.Count);
     }
-
-    // Marking a replica also resets SentVectors, the proof that the target of a move was sent all vectors. The target's
-    // snapshot may have come from the marked replica, even if a different replica is the leader now.
-    internal static Shard Mark(Shard shard, ulong workerId, string? missingId) => shard.WithMark(workerId, isMarked: true, missingId) with
-    {
-        Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(workerId) ? move with { SentVectors = false } : shard.Move,
-    };
 }

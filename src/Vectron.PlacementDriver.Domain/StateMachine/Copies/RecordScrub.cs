@@ -97,14 +97,11 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
                 events.Add(new CopyEvent(finding.WorkerId, finding.Verdict == CopyVerdict.Stale ? MessageCode.CopiesStale : MessageCode.CopiesMarked, shard.Id));
             }
 
-            shard = WithFinding(shard, finding);
+            shard = shard.WithFinding(draft, finding);
         }
 
         return shard;
     }
-
-    private static Shard WithFinding(Shard shard, CopyFinding finding) =>
-        finding.Verdict == CopyVerdict.None ? shard : MarkCopies.Mark(shard, finding.WorkerId, finding.VectorId);
 
     private static Shard ApplyResult(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
     {
@@ -124,7 +121,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 
         var isClean = isComparison && record.Differences is null
             && !result.Findings.Any(finding => finding.Verdict != CopyVerdict.None && shard.Replicas.Contains(finding.WorkerId));
-        return shard with { Scrub = isClean ? record with { CleanUnixMs = draft.ClockUnixMs } : record };
+        shard = shard with { Scrub = isClean ? record with { CleanUnixMs = draft.ClockUnixMs } : record };
+        return isComparison ? CopyProof.ApplyScrub(draft, shard, result.Revision) : shard;
     }
 
     // A sample can miss a difference. So one ends only with a scrub that knew of it, and therefore read its vector again.

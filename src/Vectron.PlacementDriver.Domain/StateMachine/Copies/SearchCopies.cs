@@ -25,6 +25,31 @@ internal static class SearchCopies
         || worker.Capabilities.Contains(WorkerCapability.Backfill)
         || (shard.SearchCopies?.Contains(worker.Id) ?? state.GetReplica(shard, worker).HasRunSinceCreation);
 
+    /// <summary>
+    /// The replica that search-only workers copy from. This is the leader, unless the leader may be incomplete and
+    /// another replica is complete. The result must depend only on the shard and the feature level, because assignment
+    /// lists are cached.
+    /// </summary>
+    public static ulong FindCopySource(IPlacementState state, Shard shard)
+    {
+        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || CanBeSource(shard.LeaderId))
+        {
+            return shard.LeaderId;
+        }
+
+        foreach (var id in shard.Replicas)
+        {
+            if (CanBeSource(id))
+            {
+                return id;
+            }
+        }
+
+        return shard.LeaderId;
+
+        bool CanBeSource(ulong id) => state.GetReplica(shard, id).Reason <= CopyReason.Doubt;
+    }
+
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
     public static Shard WithCopy(PlacementDraft draft, Shard shard, Worker worker) =>
         CanBeComplete(draft, shard, worker) ? shard : shard with { SearchCopies = GetWorkerIds(draft, shard).Add(worker.Id).Sort() };

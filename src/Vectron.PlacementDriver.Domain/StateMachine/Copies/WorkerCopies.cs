@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -32,11 +34,12 @@ public static class WorkerCopies
         : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
 
     /// <summary>
-    /// Whether heartbeats or an operator have shown that a replica is complete. Ignores the <c>trust_replicas</c>
-    /// setting. The result is false for a few seconds after the worker restarts.
+    /// Whether a replica votes in a scrub: there is no evidence against it, whatever <c>trust_replicas</c> says. Below
+    /// feature level 5 it takes a proof, and the result is false for a few seconds after the worker restarts.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker) =>
-        state.GetReplica(shard, worker) is { HasProof: true, IsDiskLost: false, HasJustRestarted: false, IsMarked: false };
+        state.GetReplica(shard, worker) is { IsDiskLost: false, HasJustRestarted: false } replica
+        && replica.Reason <= (state.FeatureLevel < FeatureLevels.CopyReasons ? CopyReason.None : CopyReason.Doubt);
 
     /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>
     public static string? FindObstacleToComparison(in Replica replica) => replica switch

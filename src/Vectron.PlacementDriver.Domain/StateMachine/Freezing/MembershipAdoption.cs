@@ -84,8 +84,8 @@ internal static class MembershipAdoption
         // An adopted member is not proven. With full snapshots its copy can be made again, so it is as expendable as a
         // newcomer. Any other may have been proven in the lost state, and stays until the shard's copies are confirmed.
         return members
-            .Where(member => !shard.Replicas.Contains(member) && draft.FindWorker(member)!.HasFullSnapshots)
-            .Aggregate(shard, (adopting, member) => adopting.WithNewcomer(draft, member)) with
+            .Where(member => !shard.Replicas.Contains(member))
+            .Aggregate(shard, (adopting, member) => adopting.WithNewReplica(draft, member, isNewcomer: draft.FindWorker(member)!.HasFullSnapshots)) with
         {
             Replicas = members,
             Move = null,

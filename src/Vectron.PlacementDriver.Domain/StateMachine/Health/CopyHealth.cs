@@ -5,19 +5,14 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public enum CopyHealth
 {
-    /// <summary>The copy probably holds all vectors, or the cluster trusts its replicas.</summary>
+    /// <summary>There is no evidence against the copy, or the cluster trusts its replicas.</summary>
     Complete,
 
     /// <summary>
-    /// The copy was complete before its worker restarted. The next heartbeats will show whether it is still complete.
-    /// </summary>
-    Restarted,
-
-    /// <summary>
-    /// The copy may have been built from a Raft snapshot that contained no vectors.
+    /// The copy is late or has a gap, so it may have got a Raft snapshot that contained no vectors.
     /// </summary>
     Unverified,
 
-    /// <summary>A scrub found that the copy lacks vectors, or its disk is lost.</summary>
+    /// <summary>A scrub found that the copy lacks vectors or is stale, or its disk is lost.</summary>
     Incomplete,
 }

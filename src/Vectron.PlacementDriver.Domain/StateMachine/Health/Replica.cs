@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -90,19 +91,25 @@ public readonly struct Replica
     /// </summary>
     public long? VectorCount => Worker?.CountVectors(Shard.Id) is { } count && (count > 0 || State.FeatureLevel < FeatureLevels.ProvenRemovals) ? count : null;
 
+    /// <summary>Why the copy may not hold all vectors, regardless of a lost disk and <c>trust_replicas</c>.</summary>
+    public CopyReason Reason => State.FeatureLevel < FeatureLevels.CopyReasons
+        ? this.DerivedReason
+        : Shard.FindRecord(WorkerId)?.Reason ?? (Shard.IndexOfMember(WorkerId) >= 0 ? CopyReason.None : CopyReason.Late);
+
     /// <summary>Whether the replica holds all vectors of its shard, as far as the driver can tell.</summary>
     public CopyHealth Copy =>
         IsDiskLost || IsMarked ? CopyHealth.Incomplete
-        : !CopyProof.IsRequired(State) ? CopyHealth.Complete
-        : !IsRecordedAsComplete ? CopyHealth.Unverified
-        : HasJustRestarted ? CopyHealth.Restarted
+        : CopyProof.IsRequired(State) && Reason > CopyReason.Doubt ? CopyHealth.Unverified
         : CopyHealth.Complete;
 
-    /// <summary>Whether the replica probably holds all vectors. This is good enough for routes.</summary>
-    public bool IsComplete => Copy == CopyHealth.Complete;
+    /// <summary>Whether there is evidence against the copy: a reason other than a doubt, or a lost disk.</summary>
+    public bool HasEvidence => Copy != CopyHealth.Complete;
 
-    /// <summary>Whether a fact shows that the replica holds all vectors. Removals rely only on such replicas.</summary>
-    public bool IsProven => IsComplete && (HasProof || !CopyProof.IsRequired(State));
+    /// <summary>Whether routes may use the copy. From feature level 5 on, that is every copy without evidence.</summary>
+    public bool IsComplete => !HasEvidence && !(this.HasJustRestarted && CopyProof.IsRequired(State));
+
+    /// <summary>Whether there is not even a doubt about the copy. Removals rely only on such replicas.</summary>
+    public bool IsProven => IsComplete && (Reason == CopyReason.None || !CopyProof.IsRequired(State));
 
     /// <summary>Whether a move added the replica, and it was never proven.</summary>
     public bool IsNewcomer => Shard.Newcomers?.Contains(WorkerId) == true;
@@ -110,14 +117,14 @@ public readonly struct Replica
     /// <summary>Whether the worker's disk is lost or replaced.</summary>
     public bool IsDiskLost => Worker is not { IsRetired: false };
 
-    /// <summary>Whether a scrub found that the copy lacks vectors.</summary>
-    public bool IsMarked => Shard.MarkedCopies?.Contains(WorkerId) == true;
+    /// <summary>Whether a scrub found that the copy lacks vectors or is stale.</summary>
+    public bool IsMarked => Shard.FindRecord(WorkerId)?.Reason >= CopyReason.Stale || Shard.MarkedCopies?.Contains(WorkerId) == true;
+
+    /// <summary>Whether the copy is marked, but had at least 90 % of its last sample right.</summary>
+    public bool IsNearlyComplete => !IsDiskLost && Shard.FindRecord(WorkerId) is { HeldMost: true };
 
     /// <summary>Whether a scrub found that searches miss many of the vectors that the replica stores.</summary>
     public bool HasPoorIndex => Shard.PoorIndexes?.Contains(WorkerId) == true;
-
-    /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
-    public bool HasJustRestarted => Worker is { HasJustRestarted: true };
 
     /// <summary>
     /// Whether the replica of a new shard has probably started since its worker's last heartbeat. One replica may report
@@ -125,15 +132,6 @@ public readonly struct Replica
     /// </summary>
     internal bool IsStarting =>
         this is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 } && State.IsNew(Shard) && !RunsNeighbour(-1) && !RunsNeighbour(1);
-
-    /// <summary>Whether the copy is recorded as complete, regardless of marks, restarts and <c>trust_replicas</c>.</summary>
-    internal bool WasComplete => !IsDiskLost && IsRecordedAsComplete;
-
-    /// <summary>Like <see cref="WasComplete"/>, but also regardless of a lost disk.</summary>
-    internal bool IsRecordedAsComplete => (Shard.CompleteCopies ?? Shard.BootstrapMembers).AsSpan().Contains(WorkerId);
-
-    /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
-    internal bool HasProof => Shard.GetProvenIds(State).AsSpan().Contains(WorkerId);
 
     /// <summary>Whether the worker has not restarted since the shard was created. Unknown, so false, after a restore or import.</summary>
     internal bool HasRunSinceCreation => Shard.Epoch < EpochBump.Increment && Worker?.RegisteredUnixMs <= State.FindCollection(Shard.Collection)?.CreatedUnixMs;

@@ -23,8 +23,6 @@ public static class ReplicaPermissionTable
     public static bool Allows(this CopyHealth health, Permission permission) => (permission & health switch
     {
         CopyHealth.Complete => Vote | Redundancy | Lead | Route,
-        CopyHealth.Restarted => Vote | Redundancy | Lead | Remove,
-        CopyHealth.Unverified => Vote | Remove,
         _ => Vote | Remove,
     }) == permission;
 }

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Restoring;
@@ -29,7 +28,7 @@ internal static class Level3Copies
         var areSendersProven = !draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: target.WorkerId)
             && (shard.LeavingWorkerId == 0 || draft.GetReplica(shard, shard.LeavingWorkerId).IsInitialMember);
         return !areSendersProven ? shard with { Move = shard.Move with { SentVectors = false } }
-            : target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? CopyProof.Evaluate(target)
+            : target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.Evaluate(target)
             : shard;
     }
 
@@ -43,7 +42,7 @@ internal static class Level3Copies
             var memberIds = shard.Replicas.Concat(shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId)).Append(shard.LeavingWorkerId);
             if (memberIds.All(id => id == 0 || AlwaysHadFullSnapshots(shard, id)))
             {
-                draft.Put(draft.GetReplicas(shard).Where(replica => replica.IsRecordedAsComplete).Aggregate(shard, (proven, replica) => proven.WithProof(draft, replica.WorkerId)));
+                draft.Put(draft.GetReplicas(shard).Where(replica => replica.IsRecordedAsComplete).Aggregate(shard, (proven, replica) => proven.WithListedProof(draft, replica.WorkerId)));
             }
         }
 

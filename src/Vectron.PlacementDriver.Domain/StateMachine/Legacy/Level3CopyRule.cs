@@ -20,7 +20,7 @@ internal static class Level3CopyRule
 
     /// <summary>Whether a new replica might lack vectors, or might never be proven complete.</summary>
     public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
-        MayGetEmptySnapshot(state, shard, target, CopyGuess.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
+        MayGetEmptySnapshot(state, shard, target, CopyEvidence.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
 
     // Whether a new replica might get a snapshot without vectors. Reported vector counts are ignored, because they can
     // only be compared after the new replica exists.
@@ -100,7 +100,7 @@ internal static class Level3CopyRule
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
         && state.GetReplica(shard, workerId).WasComplete
         && !state.GetReplicas(shard).Any(other => other.WasComplete, exceptId: workerId)
-        && !(CopyProof.GetHighestAppliedIndex(state, shard) is > 0 and < CopyGuess.CompactionStartIndex)
+        && !(CopyProof.GetHighestAppliedIndex(state, shard) is > 0 and < CopyEvidence.CompactionStartIndex)
         && !CopyProof.WasNeverWrittenTo(state, shard);
 
     private static bool IsOfflineInitialMember(IPlacementState state, Shard shard, ulong workerId) =>

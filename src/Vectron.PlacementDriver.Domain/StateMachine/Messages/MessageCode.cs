@@ -144,4 +144,5 @@ internal enum MessageCode
     // The remaining codes were added at feature level 5. Add new codes at the end.
     SecondVoterAlone,
     CopiesStale,
+    RemovalAwaitsScrub, RemovalWouldLoseVectors, LossAccepted, ConfirmedCopyOutdated,
 }

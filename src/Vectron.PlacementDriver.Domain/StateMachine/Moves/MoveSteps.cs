@@ -46,7 +46,7 @@ internal static class MoveSteps
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
-    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, ShardLeadership.AddView(shard).WithNewcomer(draft, shard.Move!.TargetId) with
+    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, ShardLeadership.AddView(shard).WithNewReplica(draft, shard.Move!.TargetId) with
     {
         Move = draft.FeatureLevel < FeatureLevels.CompleteCopies
             ? shard.Move

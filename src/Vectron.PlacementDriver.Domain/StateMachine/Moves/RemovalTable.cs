@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Legacy;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
@@ -14,8 +16,10 @@ internal static class RemovalTable
     {
         { IsDiskLost: true } => RemovalVerdict.DiskLost,
         _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
+        _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.LossAccepted,
         _ when replica.Shard.FindMarkedReplica() != 0 && !(replica.IsMarked && HasProvenOthers(replica, 1)) => RemovalVerdict.KeptForMark,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
+        _ when replacement != Replacement.Proven && SurplusRule.FindObstacle(replica) is not null => RemovalVerdict.KeptForScrub,
         { IsNewcomer: true } when HasProvenOthers(replica, 1) => RemovalVerdict.NeverProven,
         _ when HasProvenOthers(replica, replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
         _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
@@ -24,7 +28,7 @@ internal static class RemovalTable
     };
 
     /// <summary>Whether the replica may be removed.</summary>
-    public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict is not (RemovalVerdict.KeptForMark or RemovalVerdict.KeptAsUnproven);
+    public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict is not (RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptAsUnproven);
 
     /// <summary>Counts the other proven replicas. One that is not live may be missing writes, so it does not count.</summary>
     public static int CountProvenOthers(in Replica replica) =>
@@ -36,7 +40,10 @@ internal static class RemovalTable
 
     // A rollback restores the members from before the move, unless the new replica seems to be the only complete one.
     private static bool IsUnprovenRollBack(in Replica replica) =>
-        replica is { Shard.Move: { IsRollBack: true } move, HasProof: false }
+        replica is { Shard.Move: { IsRollBack: true } move }
         && move.SourceId == replica.WorkerId
-        && (!replica.WasComplete || replica.State.GetReplicas(replica.Shard).Any(other => other.WasComplete, exceptId: replica.WorkerId));
+        && (replica.State.FeatureLevel < FeatureLevels.CopyReasons
+            ? Level4CopyRule.MayRollBack(replica)
+            : replica.Reason > CopyReason.Doubt
+                || (replica.Reason == CopyReason.Doubt && replica.State.GetReplicas(replica.Shard).Any(other => !other.HasEvidence, exceptId: replica.WorkerId)));
 }

@@ -52,6 +52,7 @@ internal static class CopyRule
     /// <summary>Explains why <see cref="MayReplace"/> does not allow a replica to be replaced.</summary>
     public static CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId) =>
         FindMarkObstacle(state, shard, workerId)
+        ?? SurplusRule.FindObstacle(state.GetReplica(shard, workerId))
         ?? (!IsLegacy(state) && shard.Replicas.Length > shard.ReplicationFactor && shard.Move is null or { TargetId: 0 }
             ? MessageCode.TooFewProvenCopies.With(shard.Id, workerId, RemovalTable.CountProvenOthers(state.GetReplica(shard, workerId)), shard.ReplicationFactor)
             : MessageCode.CopyUnproven.With(shard.Id));
@@ -94,14 +95,17 @@ internal static class CopyRule
     /// Whether a move should keep waiting for its new replica instead of being rolled back, because heartbeats may yet
     /// prove the replica. A removed member cannot rejoin.
     /// </summary>
-    public static bool MayYetBeProven(in Replica target) =>
-        target.WasComplete && (target.HasProof || (target.VectorCount is not null && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts));
+    public static bool MayYetBeProven(in Replica target) => target.State.FeatureLevel < FeatureLevels.CopyReasons
+        ? Level4CopyRule.MayYetBeProven(target, MaxWaitsForEqualCounts)
+        : !target.IsDiskLost && (target.Reason == CopyReason.None
+            || (target is { Reason: CopyReason.Doubt } or { Reason: CopyReason.Late, VectorCount: not null } && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts));
 
     /// <summary>
     /// Whether the move's new replica caught up but could not be proven. Called when the move is rolled back.
     /// </summary>
     public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
-        CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !state.GetReplica(shard, move.TargetId).HasProof;
+        CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && state.GetReplica(shard, move.TargetId) is var target
+        && (state.FeatureLevel < FeatureLevels.CopyReasons ? Level4CopyRule.IsUnproven(target) : target.Reason != CopyReason.None);
 
     private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 

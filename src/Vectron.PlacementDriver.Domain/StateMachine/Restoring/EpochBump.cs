@@ -53,8 +53,16 @@ internal static class EpochBump
         IncomingBackup = null,
     };
 
-    // A backup cannot know of later restarts, which empty the copies on search-only workers.
+    // A backup cannot know of later restarts, which empty the copies on search-only workers and outdate scrubs.
     private static KeyValuePair<ulong, Shard> Raise(KeyValuePair<ulong, Shard> entry) => new(
         entry.Key,
-        entry.Value with { Epoch = entry.Value.Epoch + Increment, Published = null, Reported = null, SearchCopies = null });
+        entry.Value with
+        {
+            Epoch = entry.Value.Epoch + Increment,
+            Published = null,
+            Reported = null,
+            SearchCopies = null,
+            Surplus = null,
+            Scrub = entry.Value.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null,
+        });
 }

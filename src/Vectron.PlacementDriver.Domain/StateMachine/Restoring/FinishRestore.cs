@@ -1,6 +1,8 @@
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Restoring;
@@ -59,6 +61,11 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
     {
         var (reason, previousFreeze) = (draft.IncomingBackup!.Reason, draft.Freeze);
         draft.ReplaceWith(raisedState);
+        if (backup.FeatureLevel < FeatureLevels.CopyReasons && draft.FeatureLevel >= FeatureLevels.CopyReasons)
+        {
+            Level4Upgrade.ConvertToReasons(draft);
+        }
+
         var freeze = new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,

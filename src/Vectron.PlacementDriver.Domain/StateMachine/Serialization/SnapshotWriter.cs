@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
@@ -39,7 +40,8 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         WriteLines(snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }));
         WriteLines(snapshot.AbsentWorkers.Values.Select(absent => new SnapshotLine { Absent = absent }));
         WriteLines(snapshot.Rerankers.Values.Select(reranker => new SnapshotLine { Reranker = reranker }));
-        WriteLines(snapshot.Shards.Values.Select(shard => new SnapshotLine { Shard = shard }));
+        var needsLists = level < FeatureLevels.CopyReasons && snapshot.FeatureLevel >= FeatureLevels.CopyReasons;
+        WriteLines(snapshot.Shards.Values.Select(shard => new SnapshotLine { Shard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard }));
         WriteLines(snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }));
         WriteLines(snapshot.Collections.Values.Select(collection => new SnapshotLine { Collection = ToSnapshotCollection(collection) }));
 

@@ -120,15 +120,22 @@ public sealed record Shard
     /// </summary>
     public ulong ConfigChangeId { get; init; }
 
+    /// <summary>The copies that have a reason against them, ascending by worker; null for none.</summary>
+    [SinceLevel(FeatureLevels.CopyReasons)]
+    public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
+
+    /// <summary>The terms for removing replicas beyond the replication factor; null if any scrub of all copies will do.</summary>
+    [SinceLevel(FeatureLevels.CopyReasons)]
+    public Copies.Surplus? Surplus { get; init; }
+
     /// <summary>
-    /// The replicas that probably hold all vectors, ascending. Routes prefer them. If null, these are the initial members.
+    /// Below feature level 5: the replicas that probably hold all vectors, ascending. If null, these are the initial members.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
 
     /// <summary>
-    /// The <see cref="CompleteCopies"/> that are proven to hold all vectors, ascending. Removals rely only on these. If
-    /// null, at most the initial members are proven.
+    /// Below feature level 5: the <see cref="CompleteCopies"/> that are proven, ascending. If null, at most the initial members are proven.
     /// </summary>
     [SinceLevel(FeatureLevels.ProvenRemovals)]
     public ImmutableArray<ulong>? ProvenCopies { get; init; }
@@ -137,15 +144,11 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.ProvenRemovals)]
     public ImmutableArray<ulong>? Newcomers { get; init; }
 
-    /// <summary>
-    /// The workers whose copy lacks vectors according to a scrub, ascending; null for none. The list may include
-    /// search-only workers. Whatever <c>trust_replicas</c> says, a mark can block the removal of a replica but never triggers
-    /// one, because a marked replica may still hold vectors that no other replica has.
-    /// </summary>
+    /// <summary>Below feature level 5: the workers whose copies a scrub has marked, ascending; null for none.</summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }
 
-    /// <summary>At most one example of a missing vector for each of the <see cref="MarkedCopies"/>; null for none.</summary>
+    /// <summary>At most one example of a missing vector for each marked copy; null for none.</summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
 

@@ -70,7 +70,7 @@ internal sealed partial class PlacementDraft
         MarkAllListsChanged();
     }
 
-    private ulong FindCopySource(Shard shard) => CopyGuess.FindCopySource(this, shard);
+    private ulong FindCopySource(Shard shard) => SearchCopies.FindCopySource(this, shard);
 
     private void MarkAllListsChanged()
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -136,6 +137,8 @@ public sealed record ImportCluster(
         var reason = draft.ToStoredForm(MessageCode.ShardImported.With(Source));
         foreach (var imported in collection.Shards)
         {
+            var completeIds = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindCompleteCopies(imported) : null;
+            var hasReasons = draft.FeatureLevel >= FeatureLevels.CopyReasons;
             var shard = new Shard
             {
                 Id = imported.Id,
@@ -148,8 +151,9 @@ public sealed record ImportCluster(
                 Replicas = imported.Replicas,
                 BootstrapMembers = imported.Replicas,
                 Bootstrapped = true,
-                CompleteCopies = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindCompleteCopies(imported) : null,
-                ProvenCopies = draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? FindCompleteCopies(imported) : null,
+                CopyRecords = hasReasons && completeIds is { } ids ? [.. imported.Replicas.Except(ids).Order().Select(id => new CopyRecord(id, CopyReason.Late, 0))] : null,
+                CompleteCopies = hasReasons ? null : completeIds,
+                ProvenCopies = !hasReasons && draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? completeIds : null,
                 LeaderId = imported.LeaderId,
                 PlacementReason = reason,
             };

@@ -162,6 +162,9 @@ public static class FeatureLevels
     /// <summary>A scrub records when it began, which copies it compared, and how they differed. It can mark a copy as stale.</summary>
     public const int ContinuousScrubs = 5;
 
+    /// <summary>Each copy has one stored reason against it, or none. A lower replication factor waits for a scrub.</summary>
+    public const int CopyReasons = 5;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = FirstPlacement;
 }

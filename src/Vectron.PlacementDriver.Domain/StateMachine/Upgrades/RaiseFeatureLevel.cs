@@ -31,13 +31,18 @@ public sealed record RaiseFeatureLevel(int Level) : Command
                 SearchCopies.HandleUpgrade(draft);
             }
 
-            var previousLevel = draft.FeatureLevel;
-            draft.RaiseFeatureLevel(Level);
-            if (previousLevel < FeatureLevels.ProvenRemovals && Level >= FeatureLevels.ProvenRemovals)
+            if (draft.FeatureLevel < FeatureLevels.ProvenRemovals && Level >= FeatureLevels.ProvenRemovals)
             {
+                draft.RaiseFeatureLevel(FeatureLevels.ProvenRemovals);
                 Level3Copies.HandleUpgrade(draft);
             }
 
+            if (draft.FeatureLevel < FeatureLevels.CopyReasons && Level >= FeatureLevels.CopyReasons)
+            {
+                Level4Upgrade.ConvertToReasons(draft);
+            }
+
+            draft.RaiseFeatureLevel(Level);
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }
 

@@ -88,7 +88,7 @@ public sealed record Worker
     public ImmutableArray<ReplicaIndex>? Indexes { get; init; }
 
     /// <summary>
-    /// The applied indexes from before the worker's last restart. Reset to null once the driver knows whether the
+    /// Below feature level 5: the applied indexes from before the worker's last restart, until the driver knows whether the
     /// replicas can catch up from their groups' logs.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]

@@ -27,7 +27,10 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
             request.Collection,
             rules.ReplicationFactor,
             ToPlacement(rules),
-            request.Force));
+            request.Force)
+        {
+            AcceptsLoss = request.AcceptLoss ? true : null,
+        });
         var snapshot = await calls.ReadAsync(context);
         if (request.RequireEnoughWorkers
             && snapshot.Collections.ContainsKey(command.Name)

@@ -29,10 +29,11 @@ internal sealed class MarkedCopyChecker : ShardChecker
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
         var workers = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersWithMarkedCopy(context.Snapshot, shard)));
         ulong[] fullyMarkedShardIds = [.. shards.Where(shard => context.Snapshot.GetReplicas(shard).All(replica => replica.IsMarked)).Select(shard => shard.Id)];
+        var hasStaleCopy = shards.Any(shard => shard.CopyRecords?.Any(record => record.Reason == CopyReason.Stale) == true);
         return new Violation(
             Severity.Error,
-            $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} vectors on {Wording.FormatWorkers(workers)}"
-                + (fullyMarkedShardIds.Length == 0 ? "" : $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, so gateways use all replicas"),
+            $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} vectors{(hasStaleCopy ? " or later changes" : "")} on {Wording.FormatWorkers(workers)}"
+                + (fullyMarkedShardIds.Length == 0 ? "" : $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, so gateways use marked ones"),
             "refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'");
     }
 }

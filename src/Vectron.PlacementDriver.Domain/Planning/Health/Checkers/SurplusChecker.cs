@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -21,10 +22,16 @@ internal sealed class SurplusChecker : ShardChecker
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         InvariantText.Of($"{tally.Shard.Replicas.Length} replicas instead of {tally.Shard.ReplicationFactor}");
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
-        Severity.Warning,
-        $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor",
-        "run 'vectron-pd moves' to follow the removal of the extra replicas");
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var snapshot = context.Snapshot;
+        var problem = $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor";
+        var unscrubbed = shardIds.Select(id => snapshot.Shards[id])
+            .FirstOrDefault(shard => SurplusRule.NeedsScrub(snapshot, shard) && !SurplusRule.HasFreshScrub(snapshot, shard));
+        return unscrubbed is null
+            ? new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas")
+            : new(Severity.Warning, problem + ", and the removal waits for a scrub", $"run 'vectron-pd scrub' for collection {QuotedText.Of(unscrubbed.Collection)} while all its workers are up");
+    }
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard) => planning.CheckIdleAndFullyLive(shard) ?? planning.TryRemove(
         shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
@@ -42,10 +49,7 @@ internal sealed class SurplusChecker : ShardChecker
         var snapshot = planning.Snapshot;
         var rules = snapshot.FindCollection(shard.Collection)?.Placement;
         return shard.Replicas.Select(id => snapshot.Workers[id]).MaxBy(worker => (
-            snapshot.GetReplica(shard, worker).Copy.Allows(Permission.Remove),
-            snapshot.GetReplica(shard, worker).IsNewcomer,
-            !snapshot.GetReplica(shard, worker).IsProven,
-            snapshot.GetReplica(shard, worker).HasPoorIndex,
+            ScrubNeeds.RankForRemoval(snapshot.GetReplica(shard, worker)),
             worker.IsDraining,
             rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),

@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports copies that are probably complete, but not proven. They serve requests, but no other copy is given up for them.
+/// Reports copies with a doubt. They serve requests, but no other copy is given up for them.
 /// </summary>
 internal sealed class UnprovenCopyChecker : ShardChecker
 {
@@ -16,12 +17,20 @@ internal sealed class UnprovenCopyChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) => tally is { UnprovenCount: > 0, Shard: { Bootstrapped: true, Move: null } };
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        $"unproven copy on {Wording.FormatWorkers([.. FindWorkerIds(snapshot, tally.Shard).Order()])}";
+        $"{(snapshot.FeatureLevel < FeatureLevels.CopyReasons ? "unproven copy" : "doubt")} on {Wording.FormatWorkers([.. FindWorkerIds(snapshot, tally.Shard).Order()])}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkerIds(context.Snapshot, shard)));
+        if (context.Snapshot.FeatureLevel >= FeatureLevels.CopyReasons)
+        {
+            return new Violation(
+                Severity.Warning,
+                $"{Wording.FormatShards(shardIds, "has a copy", "have copies")} in doubt on {Wording.FormatWorkers(workerIds)}: heartbeats showed a lag in which vectors may have been missed",
+                $"run 'vectron-pd scrub' for collection {QuotedText.Of(shards[0].Collection)}; a clean scrub ends the doubt");
+        }
+
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has a copy that is", "have copies that are")} not proven to hold all vectors, on {Wording.FormatWorkers(workerIds)}",

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports unverified replicas, which might lack vectors. Skips shards with a move in progress, because it is normal
+/// Reports replicas that are late or have a gap. Skips shards with a move in progress, because it is normal
 /// for a move's new replica to be unverified for a while.
 /// </summary>
 internal sealed class UnverifiedCopyChecker : ShardChecker
@@ -25,10 +25,12 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
     {
         var firstShard = context.Snapshot.Shards[shardIds[0]];
         var workerId = FindWorkersWithUnverifiedCopy(context.Snapshot, firstShard)[0];
+        var workerIds = new SortedSet<ulong>(shardIds.SelectMany(id => FindWorkersWithUnverifiedCopy(context.Snapshot, context.Snapshot.Shards[id])));
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} an unverified replica that might lack vectors"
-                + (shardIds.Count == 1 ? InvariantText.Of($" (on worker {workerId})") : InvariantText.Of($", such as shard {firstShard.Id} on worker {workerId}")),
+                + (shardIds.Count == 1 ? InvariantText.Of($" (on worker {workerId})") : InvariantText.Of($", such as shard {firstShard.Id} on worker {workerId}"))
+                + (workerIds.Count == 1 ? "" : $"; this concerns {Wording.FormatWorkers(workerIds)}"),
             InvariantText.Of($"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', then run 'vectron-pd worker confirm {workerId}'"));
     }
 

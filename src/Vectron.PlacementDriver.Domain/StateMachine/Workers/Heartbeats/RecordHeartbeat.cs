@@ -105,7 +105,7 @@ public sealed record RecordHeartbeat(
             Copies = worker.IsSearchOnly ? FindRunningCopies(draft, worker) : worker.Copies,
         };
         draft.Put(worker);
-        CopyEvidence.ApplyHeartbeat(draft, before, RunningShards);
+        CopyEvidence.ApplyHeartbeat(draft, before, this);
         SearchCopies.ApplyHeartbeat(draft, worker);
         RecordLeaderViews(draft, worker);
         ShardBootstrap.ApplyHeartbeat(draft, worker, this);

@@ -110,8 +110,8 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         {
             if (before[i].ShardId != after[i].ShardId
                 || after[i].Applied < before[i].Applied
-                || after[i].Applied - before[i].Applied >= CopyGuess.MaxMissedEntries / 2
-                || before[i].Applied < CopyGuess.CompactionStartIndex != after[i].Applied < CopyGuess.CompactionStartIndex)
+                || after[i].Applied - before[i].Applied >= CopyEvidence.MaxMissedEntries / 2
+                || before[i].Applied < CopyEvidence.CompactionStartIndex != after[i].Applied < CopyEvidence.CompactionStartIndex)
             {
                 return true;
             }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -83,10 +84,9 @@ public sealed record RegisterWorker(
             HungShards = null,
             WasScrubbed = null,
             ShardLoads = [],
-            // Keep the applied indexes from before the restart, even across further restarts, until the driver knows
-            // which log entries the worker missed.
-            EarlierIndexes = CopyEvidence.GetIndexesBeforeRestart(draft, before),
-            Indexes = null,
+            // A restarted worker reports no index until the next write, so its last ones are kept.
+            EarlierIndexes = draft.FeatureLevel < FeatureLevels.CopyReasons ? Level4Evidence.GetIndexesBeforeRestart(draft, before) : null,
+            Indexes = draft.FeatureLevel < FeatureLevels.CopyReasons ? null : before.Indexes,
             RetiredSinceUnixMs = 0,
             LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
             JoinedUnixMs = before.RegisteredUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.PatientPlanning ? draft.ClockUnixMs : before.JoinedUnixMs,
@@ -100,6 +100,7 @@ public sealed record RegisterWorker(
         RecordRegistration(draft, before, worker.Id);
         worker = WorkerChange.Record(draft, before, worker);
         draft.PutAndIndex(worker);
+        CopyEvidence.HandleRestart(draft, worker);
         MoveEvidence.ClearEvidence(draft, worker);
         if (worker.IsSearchOnly != before.IsSearchOnly)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -13,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 /// <remarks>
 /// Requests are routed to other replicas of these shards, and the worker gets no new replicas. Nothing is moved,
 /// because restarting the worker fixes the hang. If a hung replica misses more entries than its shard's Raft log
-/// retains, the replica no longer counts as complete, even after it recovers.
+/// retains, its heartbeats give it a doubt.
 /// </remarks>
 public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
 {
@@ -44,7 +45,10 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
                 HistorySubject.Worker,
                 hung.IsEmpty ? MessageCode.ReplicasServeAgain.With(workerId) : MessageCode.ReplicasHung.With(workerId, hung.Count, hung[0]),
                 workerId);
-            CopyEvidence.HandleStalledReplicas(draft, worker, hung);
+            if (draft.FeatureLevel < FeatureLevels.CopyReasons)
+            {
+                Level4Evidence.HandleStalledReplicas(draft, worker, hung);
+            }
         }
 
         return CommandOutcome.Accepted();

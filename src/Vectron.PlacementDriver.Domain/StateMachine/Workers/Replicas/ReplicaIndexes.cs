@@ -48,10 +48,10 @@ internal static class ReplicaIndexes
             : merged.ToImmutable();
     }
 
-    /// <summary>Whether the worker has sent a heartbeat since it started, at a feature level that stores indexes.</summary>
+    /// <summary>Whether the worker has sent a heartbeat at a feature level that stores indexes.</summary>
     public static bool AreTracked(Worker worker) => worker.Indexes is not null;
 
-    /// <summary>Whether the worker has reported an index for any shard since it started.</summary>
+    /// <summary>Whether the worker has reported an index for any shard.</summary>
     public static bool AreReported(Worker worker) => worker.Indexes is { IsEmpty: false };
 
     /// <summary>
@@ -65,6 +65,18 @@ internal static class ReplicaIndexes
             ? worker.Indexes
             : [.. worker.Shards.Select(id => new ReplicaIndex(id, CopyProof.GetHighestAppliedIndex(state, state.FindShard(id)!))).Where(index => index.Applied > 0)],
     };
+
+    /// <summary>
+    /// Returns the worker with the current index for those of the given replicas that name a leader but report no index.
+    /// Such a replica has applied no write since its start, so its stored index would stay behind until the next one.
+    /// </summary>
+    public static Worker ResetUnreported(IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
+    {
+        var ids = new SortedSet<ulong>(shardIds);
+        ids.IntersectWith(heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId));
+        ids.ExceptWith(heartbeat.Progress.Where(report => report.AppliedIndex != 0).Select(report => report.ShardId));
+        return worker with { Indexes = Merge(worker, [.. ids.Select(id => new ShardProgressReport(id, CopyProof.GetHighestAppliedIndex(state, state.FindShard(id)!), 0))]) };
+    }
 
     /// <summary>Returns the applied index for one shard, or 0 if it is unknown.</summary>
     public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId) =>

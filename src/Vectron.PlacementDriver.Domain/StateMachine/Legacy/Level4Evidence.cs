@@ -4,13 +4,15 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
-namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
+namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
-/// Applies <see cref="CopyProof"/> and <see cref="CopyGuess"/> to a worker's replicas when its heartbeat arrives.
+/// Applies <see cref="Level4Proof"/> and <see cref="Level4Guess"/> to a worker's replicas below feature level 5.
 /// </summary>
-internal static class CopyEvidence
+internal static class Level4Evidence
 {
     // How long to wait after a worker restarts before checking its replicas. Heartbeats come every 5 s, so this gives
     // all the other members of its shards time to report.
@@ -55,18 +57,13 @@ internal static class CopyEvidence
         {
             if (draft.FindShard(id) is { } shard)
             {
-                Update(draft, shard, CopyProof.RevokeIfWritesWereMissed(draft.GetReplica(shard, before)));
+                Update(draft, shard, Level4Proof.RevokeIfWritesWereMissed(draft.GetReplica(shard, before)));
             }
         }
 
-        if (worker.EarlierIndexes is { } earlierIndexes && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
+        if (worker.HasJustRestarted && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
         {
-            foreach (var (shardId, appliedIndex) in earlierIndexes)
-            {
-                CheckMissedEntries(draft, workerId, shardId, appliedIndex);
-            }
-
-            draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlierIndexes) });
+            FinishRestartCheck(draft, worker);
         }
 
         // A worker with many shards takes a while to start them all. Meanwhile the other replicas keep writing, so a
@@ -89,7 +86,7 @@ internal static class CopyEvidence
         {
             if (draft.FindShard(id) is { } shard && shard.BootstrapMembers.Contains(workerId))
             {
-                EvaluateCopy(draft, Update(draft, shard, CopyProof.ProveIfUnwritten(draft.GetReplica(shard, worker))), workerId);
+                EvaluateCopy(draft, Update(draft, shard, Level4Proof.ProveIfUnwritten(draft.GetReplica(shard, worker))), workerId);
             }
         }
 
@@ -102,6 +99,18 @@ internal static class CopyEvidence
         }
     }
 
+    /// <summary>Checks which entries a restarted worker has missed, and forgets its earlier indexes.</summary>
+    public static void FinishRestartCheck(PlacementDraft draft, Worker worker)
+    {
+        var earlierIndexes = worker.EarlierIndexes!.Value;
+        foreach (var (shardId, appliedIndex) in earlierIndexes)
+        {
+            CheckMissedEntries(draft, worker.Id, shardId, appliedIndex);
+        }
+
+        draft.Put(draft.FindWorker(worker.Id)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlierIndexes) });
+    }
+
     /// <summary>
     /// Handles a worker that has restarted with support for full snapshots. Its previous process may have sent or
     /// received snapshots without vectors. So before the new capability takes effect, this method checks whether the
@@ -109,7 +118,7 @@ internal static class CopyEvidence
     /// </summary>
     public static void HandleUpgrade(PlacementDraft draft, Worker before)
     {
-        foreach (var worker in draft.AllWorkers.Where(worker => worker.EarlierIndexes is not null).ToArray())
+        foreach (var worker in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
         {
             foreach (var (shardId, appliedIndex) in worker.EarlierIndexes!.Value.Where(index => before.Shards.Contains(index.ShardId)))
             {
@@ -159,7 +168,7 @@ internal static class CopyEvidence
 
         foreach (var id in worker.Shards)
         {
-            if (draft.FindShard(id) is not { Move: null } shard || draft.GetReplica(shard, worker).LeaderView == 0 || !CopyProof.AreAllProven(draft, shard))
+            if (draft.FindShard(id) is not { Move: null } shard || draft.GetReplica(shard, worker).LeaderView == 0 || !Level4Proof.AreAllProven(draft, shard))
             {
                 return false;
             }
@@ -225,7 +234,7 @@ internal static class CopyEvidence
         .. earlierIndexes.Where(index => index.Applied > 0
             && ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
             && draft.FindShard(index.ShardId) is { } shard
-            && !CopyGuess.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
+            && !Level4Guess.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
             .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
     ];
 
@@ -235,7 +244,7 @@ internal static class CopyEvidence
     {
         if (draft.GetReplica(shard, workerId) is { Shard.Retiring: false, IsCatchingUp: false } replica)
         {
-            Update(draft, shard, CopyProof.Evaluate(replica));
+            Update(draft, shard, Level4Proof.Evaluate(replica));
         }
     }
 
@@ -269,7 +278,7 @@ internal static class CopyEvidence
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard
             && draft.GetReplica(shard, workerId).IsRecordedAsComplete
-            && CopyGuess.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
+            && Level4Guess.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
             && !ReceivesFullSnapshots(draft.GetReplica(shard, workerId)))
         {
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };

@@ -1,0 +1,141 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Legacy;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>
+/// Gives a copy a <see cref="CopyReason"/> when it falls so far behind that it may get a snapshot instead of log entries.
+/// That is evidence only if the replica is known not to run: any report can be old.
+/// </summary>
+internal static class CopyEvidence
+{
+    /// <summary>The log index at which workers start to compact a group's log.</summary>
+    public const ulong CompactionStartIndex = 100;
+
+    /// <summary>The maximum number of entries that a member can miss and still catch up from the log.</summary>
+    public const ulong MaxMissedEntries = 50;
+
+    // The first routes of a collection wait until each member has had its list for a second, but at most 7 s.
+    private const long ElectionMs = 1_000, FirstRoutesWaitMs = 7_000;
+
+    /// <summary>Records a worker's restart: a gap in each copy that is far behind. Earlier scrubs no longer release replicas.</summary>
+    public static void HandleRestart(PlacementDraft draft, Worker worker)
+    {
+        foreach (var replica in draft.FeatureLevel < FeatureLevels.CopyReasons ? [] : GetReplicas(draft, worker))
+        {
+            var reason = replica is { AppliedIndex: 0, LeaderView: 0 } ? CopyReason.Late : CopyReason.Gap;
+            Update(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, WithLag(draft, replica, replica.AppliedIndex, reason)));
+        }
+    }
+
+    /// <summary>
+    /// Call this before a worker gains full snapshots. Its old process may have sent an empty one to a member that is
+    /// just returning.
+    /// </summary>
+    public static void HandleUpgrade(PlacementDraft draft, Worker before)
+    {
+        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            Level4Evidence.HandleUpgrade(draft, before);
+            return;
+        }
+
+        foreach (var own in GetReplicas(draft, before))
+        {
+            Update(draft, own.Shard, draft.GetReplicas(own.Shard)
+                .Where(other => other is { TakesPart: false, Worker: { Healthy: true, IsSuspect: false } } && other.WorkerId != before.Id)
+                .Aggregate(own.Shard, (shard, other) => WithLag(draft, draft.GetReplica(shard, other.WorkerId), other.AppliedIndex, CopyReason.Doubt)));
+        }
+    }
+
+    /// <summary>Records a heartbeat. The draft must already hold its indexes, but not yet its views of the leaders.</summary>
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker before, RecordHeartbeat heartbeat)
+    {
+        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            Level4Evidence.ApplyHeartbeat(draft, before, heartbeat.RunningShards);
+            return;
+        }
+
+        var worker = draft.FindWorker(before.Id)!;
+        List<ulong>? outdatedShardIds = null;
+        foreach (var replica in GetReplicas(draft, worker))
+        {
+            if (replica.IsCatchingUp)
+            {
+                continue;
+            }
+
+            // A replica that was away may have caught up by a snapshot since, so its earlier index counts.
+            var earlier = draft.GetReplica(replica.Shard, before);
+            var wasAway = (!earlier.TakesPart || earlier.IsHung) && !HasStartedInTime(earlier);
+            var reason = replica is { IsStopped: true, AppliedIndex: 0 } ? CopyReason.Late : CopyReason.Doubt;
+            var shard = WithLag(draft, replica, wasAway ? earlier.AppliedIndex : replica.AppliedIndex, reason);
+            Update(draft, replica.Shard, shard.CopyRecords is null || replica.IsStopped ? shard : CopyProof.ApplyReport(draft.GetReplica(shard, worker)));
+            if ((!earlier.TakesPart || replica.AppliedIndex == 0 || shard.NeedsScrub) && IsFarBehind(replica, replica.AppliedIndex))
+            {
+                (outdatedShardIds ??= []).Add(shard.Id);
+            }
+        }
+
+        if (outdatedShardIds is not null)
+        {
+            draft.Put(ReplicaIndexes.ResetUnreported(draft, worker, outdatedShardIds, heartbeat));
+        }
+    }
+
+    /// <summary>Whether the others have reported more entries beyond an index than a compacted log keeps.</summary>
+    public static bool IsFarBehind(in Replica replica, ulong index) =>
+        CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard, exceptId: replica.WorkerId) > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
+
+    private static Shard WithLag(PlacementDraft draft, in Replica replica, ulong index, CopyReason reason)
+    {
+        var shard = replica.Shard;
+        if (!IsFarBehind(replica, index) || CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender))
+        {
+            return shard;
+        }
+
+        // After a restore or import, a missing index is unknown rather than 0.
+        var isEvidence = reason > CopyReason.Doubt
+            && CopyProof.GetHighestAppliedIndex(draft, shard) >= CompactionStartIndex
+            && (index > 0 || shard.Epoch < EpochBump.Increment)
+            && !CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
+
+        // Vector counts can prove a late copy. They must not once it has missed writes, because it may hold old values.
+        reason = replica.Reason == CopyReason.Late && index > 0 ? CopyReason.Gap : isEvidence ? reason : CopyReason.Doubt;
+        return SurplusRule.RequireNewScrub(draft, shard.WithReason(draft, replica.WorkerId, reason));
+    }
+
+    // Whether an initial member got its first list before gateways got their first routes, and started the shard at once.
+    private static bool HasStartedInTime(Replica earlier) =>
+        earlier is { AppliedIndex: 0, LeaderView: 0, IsInitialMember: true, HasRunSinceCreation: true, Worker: { IsSuspect: false, LastHeartbeatUnixMs: var heardUnixMs } }
+        && heardUnixMs - earlier.State.FindCollection(earlier.Shard.Collection)!.CreatedUnixMs <= FirstRoutesWaitMs
+        && (!earlier.IsStopped || (earlier.StoppedSinceUnixMs == heardUnixMs && !earlier.State.GetReplicas(earlier.Shard).Any(
+            other => other.AppliedIndex > MaxMissedEntries && other.Worker!.LastHeartbeatUnixMs < heardUnixMs + ElectionMs)));
+
+    private static IEnumerable<Replica> GetReplicas(PlacementDraft draft, Worker worker)
+    {
+        foreach (var id in worker.Shards)
+        {
+            if (draft.FindShard(id) is { Retiring: false } shard && shard.Replicas.Contains(worker.Id))
+            {
+                yield return draft.GetReplica(shard, worker);
+            }
+        }
+    }
+
+    private static void Update(PlacementDraft draft, Shard shard, Shard updated)
+    {
+        if (!ReferenceEquals(shard, updated))
+        {
+            draft.Put(updated);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>
+/// A copy can lose vectors without any heartbeat showing it. So a shard gives up a surplus replica only after a fresh
+/// scrub of all copies, in which those that remain lacked nothing that a leaving one holds.
+/// </summary>
+internal static class SurplusRule
+{
+    /// <summary>Whether a shard has surplus replicas that only a scrub can release.</summary>
+    public static bool NeedsScrub(IPlacementState state, Shard shard) =>
+        HasSurplus(shard)
+        && state.FeatureLevel >= FeatureLevels.CopyReasons
+        && shard.Surplus is not { AcceptsLoss: true }
+        && CopyProof.IsRequired(state)
+        && !CopyProof.HaveAllFullSnapshots(state, shard)
+        && !CopyProof.WasNeverWrittenTo(state, shard);
+
+    /// <summary>Whether a scrub that still counts has compared all replicas that have their disks.</summary>
+    public static bool HasFreshScrub(IPlacementState state, Shard shard) =>
+        shard.Scrub?.Covers(shard.Surplus?.Revision ?? 0, shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost)) == true;
+
+    /// <summary>Explains why a replica must wait for a scrub, or stays because of one; null if neither.</summary>
+    public static CodedMessage? FindObstacle(in Replica leaving)
+    {
+        var (state, shard, leavingId) = (leaving.State, leaving.Shard, leaving.WorkerId);
+        if (!NeedsScrub(state, shard))
+        {
+            return null;
+        }
+
+        if (!HasFreshScrub(state, shard))
+        {
+            return MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
+        }
+
+        // Replicas leave one at a time. Judge by those that remain in the end, so that the shard does not stop halfway.
+        ulong[] remainingIds =
+        [
+            .. state.GetReplicas(shard)
+                .Where(other => other.WorkerId != leavingId && !other.IsDiskLost)
+                .OrderBy(other => (other is not { IsProven: true, IsLive: true }, CountBetterCopies(other)))
+                .Take(shard.ReplicationFactor)
+                .Select(other => other.WorkerId),
+        ];
+        return shard.Replicas.Except(remainingIds)
+            .SelectMany(holderId => remainingIds.Where(id => shard.Scrub!.Lacks(id, holderId)).Select(id => MessageCode.RemovalWouldLoseVectors.With(shard.Id, id, holderId)))
+            .FirstOrDefault();
+    }
+
+    /// <summary>Whether an operator's <c>--accept-loss</c> releases a replica. Even then, copies with evidence go first.</summary>
+    public static bool IsLossAccepted(in Replica replica) =>
+        replica.Shard.Surplus is { AcceptsLoss: true }
+        && HasSurplus(replica.Shard)
+        && (replica.HasEvidence || !replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence));
+
+    /// <summary>Counts the replicas that hold something that this one lacks, as far as scrubs have found.</summary>
+    public static int CountBetterCopies(Replica replica) => replica.Shard.Replicas.Count(id => replica.Shard.Scrub?.Lacks(replica.WorkerId, id) == true);
+
+    /// <summary>Returns the shard with its earlier scrubs no longer counting for removals.</summary>
+    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool? acceptsLoss = null) =>
+        draft.FeatureLevel >= FeatureLevels.CopyReasons && shard.Replicas.Length > shard.ReplicationFactor
+            ? shard with { Surplus = new(draft.CurrentRevision + 1, acceptsLoss ?? shard.Surplus?.AcceptsLoss ?? false) }
+            : shard.Surplus is null ? shard : shard with { Surplus = null };
+
+    // The replica that a move has added is no surplus: either it or the move's source is about to leave.
+    private static bool HasSurplus(Shard shard) =>
+        shard.Replicas.Length - (shard.Move is { } move && shard.Replicas.Contains(move.IsRollBack ? move.SourceId : move.TargetId) ? 1 : 0) > shard.ReplicationFactor;
+}

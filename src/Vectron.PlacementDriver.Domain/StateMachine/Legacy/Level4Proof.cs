@@ -1,0 +1,119 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Legacy;
+
+/// <summary>
+/// The facts that prove, below feature level 5, that a replica holds all vectors of its shard. Never change them.
+/// </summary>
+/// <remarks>
+/// An initial member is proven from the start. Any other replica is proven by one of these facts:
+/// <list type="bullet">
+/// <item>It was filled by proven leaders, and they and its worker have <see cref="WorkerCapability.FullSnapshots"/>.</item>
+/// <item>It holds as many vectors as a proven replica at the same log index.</item>
+/// <item>Its shard was still unwritten after it had joined.</item>
+/// <item>An operator has confirmed it.</item>
+/// </list>
+/// A replica loses its proof if the shard is written while it is away. <see cref="Level4Guess"/> has the weaker evidence
+/// that is good enough for routes.
+/// </remarks>
+internal static class Level4Proof
+{
+    /// <summary>Records what is known about a replica that has caught up. Returns the updated shard.</summary>
+    public static Shard Evaluate(in Replica replica)
+    {
+        var (state, shard) = (replica.State, replica.Shard);
+        if (!CopyProof.IsRequired(state) || replica.HasProof || replica.Worker is null)
+        {
+            return shard;
+        }
+
+        return state.FeatureLevel >= FeatureLevels.ProvenRemovals && (WasSentAllVectors(replica) || HasEqualVectorCount(replica))
+            ? shard.WithListedProof(state, replica.WorkerId) with { CopyFailedUnixMs = null }
+            : !replica.IsRecordedAsComplete && Level4Guess.IsProbablyComplete(replica)
+            ? shard.WithGuess(state, replica.WorkerId, isComplete: true) with { CopyFailedUnixMs = null }
+            : shard;
+    }
+
+    /// <summary>
+    /// Proves the replicas that have joined a shard, if the witness has just reported that it is still unwritten.
+    /// Returns the updated shard.
+    /// </summary>
+    public static Shard ProveIfUnwritten(in Replica witness)
+    {
+        var (state, shard) = (witness.State, witness.Shard);
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !CopyProof.IsRequired(state) || AreAllProven(state, shard)
+            || !CopyProof.CanWitnessWrites(witness) || CopyProof.GetHighestAppliedIndex(state, shard) != 0)
+        {
+            return shard;
+        }
+
+        foreach (var replica in state.GetReplicas(witness.Shard))
+        {
+            // A replica that names a leader is in contact with its group.
+            var hasJoined = replica.LeaderView != 0 && !(replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding);
+            shard = hasJoined && replica is { HasProof: false, IsLive: true } ? shard.WithListedProof(state, replica.WorkerId) : shard;
+        }
+
+        return shard;
+    }
+
+    /// <summary>
+    /// Revokes a replica's proof if its shard was written while it was away. Elections compact the log too, and no
+    /// heartbeat shows them, so even one missed write may have been replaced by a snapshot. Returns the updated shard.
+    /// </summary>
+    /// <param name="before">The replica as its worker was before the heartbeat. The state already contains the heartbeat.</param>
+    public static Shard RevokeIfWritesWereMissed(in Replica before) =>
+        before.State.FeatureLevel >= FeatureLevels.ProvenRemovals
+        && WasAway(before)
+        && before is { HasProof: true, Shard.Retiring: false }
+        && CopyProof.GetHighestAppliedIndex(before.State, before.Shard) > before.HighestAppliedIndex
+        && !CopyProof.ReceivesFullSnapshots(before, IsProvenSender)
+            ? before.Shard.WithGuess(before.State, before.WorkerId, isComplete: true)
+            : before.Shard;
+
+    /// <summary>Whether all replicas of a shard are recorded as proven.</summary>
+    public static bool AreAllProven(IPlacementState state, Shard shard)
+    {
+        var provenIds = shard.GetProvenIds(state);
+        foreach (var id in shard.Replicas)
+        {
+            if (!provenIds.AsSpan().Contains(id))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // An initial member that is about to start for the first time was not away. Level4Evidence handles a late start.
+    private static bool WasAway(in Replica before) =>
+        before is { Worker.IsServing: false } or { HasJustRestarted: true } or { IsHung: true }
+        || (before.IsStopped && !(before.AppliedIndex == 0 && before.IsInitialMember && Level4Evidence.WasRegisteredBeforeShardCreation(before)))
+        || (before.LeaderView == 0 && before.AppliedIndex == before.State.GetReplica(before.Shard, before.WorkerId).AppliedIndex);
+
+    private static bool IsProvenSender(Replica replica) => replica.HasProof || WasSentAllVectors(replica);
+
+    // The senders were proven when they sent. If the shard has lost all its proofs since, the move proves nothing.
+    private static bool WasSentAllVectors(in Replica replica) =>
+        replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
+
+    // If no replica is proven, all must have the same count. Then none of them is better than the others.
+    private static bool HasEqualVectorCount(Replica replica)
+    {
+        if (replica is not { VectorCount: not null, HasJustRestarted: false })
+        {
+            return false;
+        }
+
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        return replicas.Any(other => other.HasProof)
+            ? replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other))
+            : replica.Shard.Replicas.Length > 1 && !replicas.Any(other => !CopyProof.HaveEqualCounts(replica, other), exceptId: replica.WorkerId);
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Legacy;
+
+/// <summary>The lists in which a shard records its complete, proven and marked copies below feature level 5.</summary>
+internal static class Level4Records
+{
+    extension(Replica replica)
+    {
+        /// <summary>Whether the copy is recorded as complete, regardless of marks, restarts and <c>trust_replicas</c>.</summary>
+        public bool WasComplete => !replica.IsDiskLost && replica.IsRecordedAsComplete;
+
+        /// <summary>Whether the copy is recorded as complete, even if its disk is lost.</summary>
+        public bool IsRecordedAsComplete => (replica.Shard.CompleteCopies ?? replica.Shard.BootstrapMembers).AsSpan().Contains(replica.WorkerId);
+
+        /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
+        public bool HasProof => replica.Shard.GetProvenIds(replica.State).AsSpan().Contains(replica.WorkerId);
+
+        /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
+        public bool HasJustRestarted => replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < FeatureLevels.CopyReasons;
+
+        /// <summary>The reason that comes closest to what the lists say. They do not tell why a copy is unverified.</summary>
+        public CopyReason DerivedReason =>
+            replica.IsMarked ? CopyReason.Lacking
+            : !replica.IsRecordedAsComplete ? (replica.IsNewcomer || replica.IsCatchingUp ? CopyReason.Late : CopyReason.Gap)
+            : replica.HasProof ? CopyReason.None
+            : CopyReason.Doubt;
+    }
+
+    /// <summary>The workers whose copies are recorded as proven. Below feature level 4, a guess counts as proof.</summary>
+    public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state) => shard switch
+    {
+        { ProvenCopies: { } provenIds } => provenIds,
+        { CompleteCopies: null } => shard.BootstrapMembers,
+        { CompleteCopies: { } completeIds } when state.FeatureLevel < FeatureLevels.ProvenRemovals => completeIds,
+
+        // The list is from before the upgrade, so a short log may have proven any replica that joined later. After an
+        // import, even the initial members may have joined later. An import looks like a restore here.
+        { Epoch: >= EpochBump.Increment } => [],
+        { CompleteCopies: { } completeIds } => completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id)),
+    };
+
+    /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
+    public static Shard WithListedProof(this Shard shard, IPlacementState state, ulong workerId) =>
+        shard.WithStatus(state, workerId, isComplete: true, isProven: true).WithoutNewcomer(workerId);
+
+    /// <summary>Returns the shard with a replica recorded as not proven, and as probably complete or not.</summary>
+    public static Shard WithGuess(this Shard shard, IPlacementState state, ulong workerId, bool isComplete) =>
+        shard.WithStatus(state, workerId, isComplete, isProven: false);
+
+    /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
+    public static Shard WithListedMark(this Shard shard, ulong workerId, bool isMarked)
+    {
+        var otherMarkedIds = (shard.MarkedCopies ?? []).Remove(workerId);
+        return shard with { MarkedCopies = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds.IsEmpty ? null : otherMarkedIds };
+    }
+
+    /// <summary>Returns the shard with a replica that is being removed in none of the lists.</summary>
+    public static Shard WithoutListing(this Shard shard, ulong workerId) => shard.WithListedMark(workerId, isMarked: false) with
+    {
+        CompleteCopies = shard.CompleteCopies?.Remove(workerId),
+        ProvenCopies = shard.ProvenCopies?.Remove(workerId),
+    };
+
+    private static Shard WithStatus(this Shard shard, IPlacementState state, ulong workerId, bool isComplete, bool isProven) => shard with
+    {
+        CompleteCopies = CopyRecords.SetMember(shard, shard.CompleteCopies ?? shard.BootstrapMembers, workerId, isComplete),
+        ProvenCopies = state.FeatureLevel < FeatureLevels.ProvenRemovals ? null : CopyRecords.SetMember(shard, shard.GetProvenIds(state), workerId, isProven),
+    };
+}

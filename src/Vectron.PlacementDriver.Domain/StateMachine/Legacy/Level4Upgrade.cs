@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Legacy;
+
+/// <summary>Converts between the lists of feature level 4 and the one reason per copy that replaces them.</summary>
+internal static class Level4Upgrade
+{
+    /// <summary>
+    /// Replaces the lists of all shards with reasons. Marks stay, and so does everything that keeps a copy out of the
+    /// routes. A copy that was routed without a proof gets a doubt.
+    /// </summary>
+    public static void ConvertToReasons(PlacementDraft draft)
+    {
+        foreach (var worker in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
+        {
+            Level4Evidence.FinishRestartCheck(draft, worker);
+        }
+
+        foreach (var shard in draft.AllShards.ToArray())
+        {
+            ImmutableArray<CopyRecord> records =
+            [
+                .. shard.Replicas.Union(shard.MarkedCopies ?? []).Order()
+                    .Select(id => new CopyRecord(id, draft.GetReplica(shard, id).DerivedReason, Revision: 0))
+                    .Where(record => record.Reason != CopyReason.None),
+            ];
+            var converted = shard with { CopyRecords = records.IsEmpty ? null : records, CompleteCopies = null, ProvenCopies = null, MarkedCopies = null };
+            if (converted != shard)
+            {
+                draft.Put(converted);
+            }
+        }
+    }
+
+    /// <summary>Returns a shard with its reasons as lists, for a backup that an older release can read.</summary>
+    public static Shard ConvertToLists(Shard shard) => shard.CopyRecords is null && shard.Replicas.All(shard.BootstrapMembers.Contains) ? shard : shard with
+    {
+        CompleteCopies = [.. shard.Replicas.Where(id => shard.FindRecord(id) is null or { Reason: CopyReason.Doubt }).Order()],
+        ProvenCopies = [.. shard.Replicas.Where(id => shard.FindRecord(id) is null).Order()],
+        MarkedCopies = shard.GetMarkedWorkerIds() is [_, ..] markedIds ? markedIds : null,
+    };
+}

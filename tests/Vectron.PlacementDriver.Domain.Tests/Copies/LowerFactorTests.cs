@@ -1,0 +1,189 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Tests.Health;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Copies;
+
+/// <summary>A lower replication factor waits for a scrub of all copies that began after the request.</summary>
+public sealed class LowerFactorTests
+{
+    private SingleShardFixture fixture = new();
+
+    private TestCluster Cluster => fixture.Cluster;
+
+    private MessageCode? WaitsFor => ScrubNeeds.ExplainWaitingRemoval(fixture.State, fixture.Shard)?.Code;
+
+    [Fact]
+    public void SoundCollection_ReachesItsFactorAfterOneScrub()
+    {
+        SetFactor(1);
+        RunMoves().Should().HaveCount(3);
+        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("waits for a scrub").And.Contain("'docs'");
+        fixture.State.GetFinding("shards-over-replicated")!.Outlook.Should().Contain("--accept-loss");
+        ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BePositive();
+
+        fixture.Scrub();
+
+        ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BeNull();
+        RunMoves().Should().ContainSingle();
+        fixture.Shard.Surplus.Should().BeNull();
+        fixture.State.GetFinding("shards-over-replicated").Should().BeNull();
+    }
+
+    [Fact]
+    public void Scrub_ThatBeganBeforeTheRequestOrIsOldOrSkippedACopy_DoesNotCount()
+    {
+        fixture.Scrub();
+        var revision = fixture.State.Revision;
+        SetFactor(1);
+
+        fixture.Scrub(revision: revision);
+        Cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3], [])]));
+        Cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2], [], new ScrubResult(fixture.State.Revision, 0, [], []))]));
+
+        WaitsFor.Should().Be(MessageCode.RemovalAwaitsScrub);
+        RunMoves().Should().HaveCount(3);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void RestartOrLag_VoidsTheScrubEvenAfterTheMoveHasBegun(bool restarts)
+    {
+        SetFactor(1);
+        fixture.Scrub();
+        Cluster.Apply(new StartMoves(MovePlanner.Plan(fixture.State))).IsAccepted.Should().BeTrue();
+
+        if (restarts)
+        {
+            Cluster.Register(1);
+        }
+        else
+        {
+            fixture.ReportAppliedIndex(index: 99, 1);
+        }
+
+        RunMoves().Should().HaveCount(3);
+        WaitsFor.Should().Be(MessageCode.RemovalAwaitsScrub);
+        fixture.Scrub();
+        RunMoves().Should().ContainSingle();
+    }
+
+    [Theory]
+    [InlineData(1, CopyVerdict.None)]
+    [InlineData(2, CopyVerdict.None)]
+    [InlineData(3, CopyVerdict.Lacking)]
+    public void OnlyCopyThatLacksNothing_Remains(ulong wholeId, CopyVerdict verdict)
+    {
+        SetFactor(1);
+        ulong[] otherIds = [.. fixture.Shard.Replicas.Remove(wholeId)];
+
+        fixture.Scrub([.. otherIds.Select(id => new CopyFinding(id, verdict, 99))], [.. otherIds.Select(id => new CopyDifference(id, wholeId))]);
+
+        RunMoves().Should().Equal(wholeId);
+    }
+
+    [Fact]
+    public void CopyWithAGap_ThatHoldsWhatTheOthersLack_KeepsAllReplicas()
+    {
+        Cluster.SetReasons(1, CopyReason.Gap, 3);
+        SetFactor(1);
+
+        fixture.Scrub(differences: [new(1, 3), new(2, 3)]);
+
+        WaitsFor.Should().Be(MessageCode.RemovalWouldLoseVectors);
+        RunMoves().Should().HaveCount(3);
+    }
+
+    [Fact]
+    public void AcceptLoss_ReleasesAWaitingRemovalAndKeepsTheBestCopy()
+    {
+        fixture.Scrub([new(1, CopyVerdict.Lacking, 99), new(2, CopyVerdict.Lacking, 5), new(3, CopyVerdict.Lacking, 5)]);
+        SetFactor(1);
+        RunMoves().Should().HaveCount(3);
+
+        SetFactor(1, acceptsLoss: true);
+
+        RunMoves().Should().Equal(1);
+        fixture.State.History.Entries.Should().ContainSingle(entry => entry.Text.Code == MessageCode.LossAccepted);
+    }
+
+    [Fact]
+    public void AcceptLoss_DoesNotGiveUpASoundCopyForOneThatIsMarkedLater()
+    {
+        SetFactor(1, acceptsLoss: true);
+        Cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Trim, 1, 0, 1, CodedMessage.FromText("why"))])).IsAccepted.Should().BeTrue();
+
+        fixture.MarkIncomplete(2, 3);
+
+        RunMoves().Should().Equal(1);
+    }
+
+    [Fact]
+    public void AcceptLoss_EndsWithTheNextChangeOfTheFactor()
+    {
+        SetFactor(1, acceptsLoss: true);
+        SetFactor(3);
+
+        SetFactor(1);
+
+        RunMoves().Should().HaveCount(3);
+    }
+
+    [Fact]
+    public void AcceptLoss_NeedsLevel5()
+    {
+        var command = new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false);
+
+        command.GetRequiredFeatureLevel().Should().Be(FeatureLevels.First);
+        (command with { AcceptsLoss = true }).GetRequiredFeatureLevel().Should().Be(FeatureLevels.CopyReasons);
+    }
+
+    [Theory]
+    [InlineData(true, false, FeatureLevels.Newest)]
+    [InlineData(false, true, FeatureLevels.Newest)]
+    [InlineData(false, false, FeatureLevels.ProvenRemovals)]
+    public void TrustOrFullSnapshotsOrLevel4_NeedNoScrub(bool trustsReplicas, bool hasFullSnapshots, int featureLevel)
+    {
+        fixture = new(trustsReplicas, hasFullSnapshots, featureLevel);
+
+        SetFactor(1);
+
+        RunMoves().Should().ContainSingle();
+    }
+
+    private void SetFactor(int factor, bool? acceptsLoss = null) =>
+        Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = acceptsLoss }).IsAccepted.Should().BeTrue();
+
+    // Plays the scheduler and obedient workers for several minutes. Returns the remaining replicas.
+    private ulong[] RunMoves()
+    {
+        for (var round = 0; round < 100; round++)
+        {
+            Cluster.UnixMs += 5_000;
+            if (MoveTimeouts.FindShardsToReview(fixture.State, Cluster.UnixMs) is [_, ..] shardIds)
+            {
+                Cluster.Apply(new ReviewMoves(shardIds));
+            }
+
+            if (MovePlanner.Plan(fixture.State) is [_, ..] moves)
+            {
+                Cluster.Apply(new StartMoves(moves));
+            }
+
+            foreach (var id in fixture.Shard.Hosts)
+            {
+                var shard = fixture.Shard;
+                var leaderId = shard.Replicas.Contains(shard.LeaderId) ? shard.LeaderId : shard.Replicas[0];
+                Cluster.Apply(MoveScenario.CreateHeartbeat(id, shard.Epoch, index: 150, leaderId) with { Memberships = id == leaderId ? [new(1, 7, shard.Replicas)] : [] });
+            }
+        }
+
+        return [.. fixture.Shard.Replicas];
+    }
+}

@@ -1,0 +1,78 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Tests.Copies;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using static Vectron.PlacementDriver.Domain.Copies.CopyReason;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Upgrades;
+
+/// <summary>The lists of feature level 4 become reasons, at the upgrade and when an older backup is restored.</summary>
+public sealed class CopyReasonUpgradeTests
+{
+    [Theory]
+    [InlineData(FeatureLevels.MarkedCopies)]
+    [InlineData(FeatureLevels.ProvenRemovals)]
+    public void Upgrade_KeepsMarksAndRoutes(int featureLevel)
+    {
+        var fixture = new SingleShardFixture(featureLevel: featureLevel);
+        fixture.AddSearchOnlyWorker();
+        fixture.LetWorker3MissWrites();
+        fixture.MarkIncomplete(2, 6);
+        fixture.RouteTargets.Should().Equal(1);
+
+        fixture.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CopyReasons));
+
+        fixture.RouteTargets.Should().Equal(1);
+        fixture.Reasons.Should().Equal(None, Lacking, Gap);
+        fixture.Shard.GetMarkedWorkerIds().Should().Equal(2, 6);
+        fixture.Shard.GetMissingVectorIds().Should().Equal("v2", "v6");
+        (fixture.Shard.CompleteCopies, fixture.Shard.ProvenCopies, fixture.Shard.MarkedCopies).Should().Be((null, null, null));
+    }
+
+    [Theory]
+    [InlineData(150, None)]
+    [InlineData(151, Doubt)]
+    [InlineData(300, Gap)]
+    public void Upgrade_RightAfterARestart_FinishesTheCheckOfLevel4(ulong index, CopyReason reason)
+    {
+        var fixture = new SingleShardFixture(featureLevel: FeatureLevels.ProvenRemovals);
+        fixture.Cluster.Register(3);
+        fixture.ReportAppliedIndex(index, 1, 2, 3);
+
+        fixture.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CopyReasons));
+
+        fixture.Reasons.Should().Equal(None, None, reason);
+        fixture.Cluster.Worker(3).HasJustRestarted.Should().BeFalse();
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.ProvenRemovals, Doubt, Doubt)]
+    [InlineData(FeatureLevels.ProvenRemovals, Late, Gap)]
+    [InlineData(FeatureLevels.ProvenRemovals, Stale, Lacking)]
+    [InlineData(FeatureLevels.MarkedCopies, Gap, Gap)]
+    [InlineData(FeatureLevels.CopyReasons, Stale, Stale)]
+    public void Backup_InAnyFormat_KeepsCopiesOutOfTheRoutes(int format, CopyReason saved, CopyReason restored)
+    {
+        var fixture = new SingleShardFixture();
+        fixture.Cluster.Machine.Restore(fixture.State with { Identity = new ClusterIdentity(1, new string('a', 32)) });
+        fixture.Cluster.SetReasons(1, saved, 3);
+        using var backup = new MemoryStream();
+        using (var zip = new GZipStream(backup, CompressionLevel.Fastest))
+        {
+            SnapshotCodec.Write(fixture.State, zip, format);
+        }
+
+        var cluster = new TestCluster();
+        cluster.Machine.Restore(cluster.Current with { Identity = new ClusterIdentity(2, new string('b', 32)) });
+        var restoreId = cluster.Apply(new BeginRestore("test")).Id;
+        cluster.Apply(new AddRestorePart(restoreId, 0, [.. backup.ToArray()]));
+        cluster.Apply(new FinishRestore(restoreId, 1, Convert.ToHexStringLower(SHA256.HashData(backup.ToArray())))).Message.ToString().Should().BeEmpty();
+
+        cluster.Current.GetReplica(cluster.Shard(1), 3).Reason.Should().Be(restored);
+        cluster.Current.GetReplica(cluster.Shard(1), 1).HasEvidence.Should().BeFalse();
+    }
+}
