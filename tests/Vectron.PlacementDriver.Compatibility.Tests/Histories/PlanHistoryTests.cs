@@ -22,7 +22,7 @@ public sealed class PlanHistoryTests
     /// </summary>
     public static TheoryData<int> ReleasedLevels => [.. Levels];
 
-    public static TheoryData<int> LevelsWithFixedPlans => [.. Levels.Where(level => level <= LastLevelWithFixedPlans)];
+    public static TheoryData<int> LevelsWithFixedPlans => [.. Enumerable.Range(2, LastLevelWithFixedPlans - 1)];
 
     private static IEnumerable<int> Levels => Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct();
 
