@@ -5,6 +5,9 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
@@ -32,7 +35,7 @@ public sealed class RepairPriorityTests
     }
 
     [Fact]
-    public void Balancing_LeavesRoomAtEveryLimit()
+    public void Balancing_LeavesRoomOnEachWorker()
     {
         var (cluster, workers) = MoveTestCluster.Create(12, MoveTestCluster.Settings with { ShardsPerCollection = 64 });
         cluster.Register(13);
@@ -41,7 +44,38 @@ public sealed class RepairPriorityTests
         var moves = MovePlanner.Plan(cluster.Current);
 
         moves.Should().HaveCount(6, "a worker takes part in at most 8 moves");
-        moves.Select(move => cluster.Shard(move.ShardId).LeaderId).Should().OnlyHaveUniqueItems("a leader has at most 2 moves");
+        moves.CountBy(move => cluster.Shard(move.ShardId).LeaderId).Should().OnlyContain(leader => leader.Value <= 2);
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.ExtraLeaderSlots - 1, 1)]
+    [InlineData(FeatureLevels.ExtraLeaderSlots, 2)]
+    public void Balancing_OneWorkerLeadsAllShards_LeavesOneSlotForADrain(int featureLevel, int expectedMoves)
+    {
+        var cluster = CreateClusterWithOneLeader(featureLevel);
+
+        cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Id.Should().Be((ulong)expectedMoves);
+        cluster.Apply(new DrainWorker(3)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Id.Should().Be(1);
+        MovePlanner.Plan(cluster.Current).Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Balancing_MovesHaveAddedTheirTargets_AsManyAgainStart()
+    {
+        var cluster = CreateClusterWithOneLeader(FeatureLevels.Newest);
+        for (var round = 0; round < 3; round++)
+        {
+            cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current)));
+            foreach (var shard in cluster.Current.MovingShards.Select(cluster.Shard))
+            {
+                cluster.SetShard(shard with { Move = shard.Move! with { Phase = MovePhase.CatchingUp } });
+            }
+        }
+
+        cluster.Current.MovingShards.Should().HaveCount(4);
+        cluster.Apply(new DrainWorker(3)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Id.Should().Be(1);
     }
 
     [Fact]
@@ -72,5 +106,23 @@ public sealed class RepairPriorityTests
         var moves = MovePlanner.Plan(state);
 
         moves.Should().HaveCount(expectedMoves).And.OnlyContain(move => move.Kind == MoveKind.Repair && state.Workers[move.TargetId].Location.Zone == "c");
+    }
+
+    private static TestCluster CreateClusterWithOneLeader(int featureLevel)
+    {
+        var cluster = TestCluster.WithWorkers(3, new ClusterSettings { NewcomerWaitMs = 0 }, featureLevel);
+        cluster.CreateCollection("docs");
+        foreach (var id in cluster.Current.Workers.Keys)
+        {
+            cluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [.. cluster.Current.Shards.Keys], Leaders = [.. cluster.Current.Shards.Keys.Select(shard => new ShardLeaderReport(shard, 1))] });
+        }
+
+        foreach (var number in new[] { 4, 5 })
+        {
+            cluster.Register(number);
+            cluster.SendHeartbeat((ulong)number);
+        }
+
+        return cluster;
     }
 }

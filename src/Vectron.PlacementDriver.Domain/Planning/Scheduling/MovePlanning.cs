@@ -264,7 +264,7 @@ internal sealed class MovePlanning
     {
         Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, reason.ToFeatureLevel(Snapshot.FeatureLevel)));
         plannedShardIds.Add(shard.Id);
-        Context.InFlight.Add(shard, sourceId, targetId);
+        Context.InFlight.Add(shard, kind, sourceId, targetId);
         Budget.CountMove();
         if (SpreadsCollections)
         {

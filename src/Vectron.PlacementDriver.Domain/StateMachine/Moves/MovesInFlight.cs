@@ -12,6 +12,7 @@ public sealed class MovesInFlight
     private readonly IPlacementState state;
     private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
     private readonly SortedDictionary<ulong, int> movesByLeader = [];
+    private readonly SortedDictionary<ulong, (int All, int PastAdding)> optionalMovesByLeader = [];
     private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone = new(LocationComparer.ByZone);
     private readonly SortedSet<ulong> slowTargetIds = [];
     private readonly bool reservesRepairSlots;
@@ -78,8 +79,7 @@ public sealed class MovesInFlight
         var settings = state.Settings;
         var bypassed = kind is MoveKind.Repair or MoveKind.FillUp && !IsSlowTarget(target?.Id ?? 0) ? stalled : null;
         return IsReached(Total, bypassed?.Total, settings.MaxMoves, out var limit) ? MessageCode.TooManyMoves.With(limit)
-            : leaderId != 0 && IsReached(CountForLeader(leaderId), bypassed?.CountForLeader(leaderId), settings.MaxMovesPerLeader, out limit)
-                ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit)
+            : leaderId != 0 && IsLeaderLimitReached(out limit) ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit)
             : sourceId != 0 && IsReached(CountForWorker(sourceId), bypassed?.CountForWorker(sourceId), settings.MaxMovesPerWorker, out limit)
                 ? MessageCode.TooManyMovesOfWorker.With(sourceId, limit)
             : target is null ? null
@@ -92,23 +92,42 @@ public sealed class MovesInFlight
         // Optional moves leave a quarter of the slots free. If stalled moves hold all slots, a repair gets an extra one.
         bool IsReached(int count, int? stalledCount, int setting, out int limit)
         {
-            limit = kind is MoveKind.Rebalance or MoveKind.Rule && reservesRepairSlots
+            limit = IsOptional(kind) && reservesRepairSlots
                 ? Math.Max(setting * 3 / 4, 1)
                 : Math.Clamp((stalledCount ?? 0) + 1, setting, 2 * setting);
+            return count >= limit;
+        }
+
+        // One worker often leads all shards of a collection, and a move spends most of its time waiting for reports. So
+        // optional moves overlap: those that have added their target leave their slots to others. Repairs and drains get
+        // a quarter of the slots on top.
+        bool IsLeaderLimitReached(out int limit)
+        {
+            var (count, setting) = (CountForLeader(leaderId), settings.MaxMovesPerLeader);
+            var isReached = IsReached(count, bypassed?.CountForLeader(leaderId), setting, out limit);
+            if (state.FeatureLevel < FeatureLevels.ExtraLeaderSlots)
+            {
+                return isReached;
+            }
+
+            var (optional, pastAdding) = optionalMovesByLeader.GetValueOrDefault(leaderId);
+            limit = IsOptional(kind) ? setting + Math.Min(pastAdding, setting) : Math.Max(limit, optional + ((setting + 3) / 4));
             return count >= limit;
         }
     }
 
     /// <summary>Counts a move that is about to begin.</summary>
-    internal void Add(Shard shard, ulong sourceId, ulong targetId) =>
-        AddToCounts(shard, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+    internal void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId) =>
+        AddToCounts(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+
+    private static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
 
     private void AddRunning(Shard shard, ShardMove move)
     {
-        AddToCounts(shard, move.SourceId, move.TargetId, isLeaving: shard.IsHost(move.SourceId), isArriving: move.TargetId != 0 && !shard.IsHost(move.TargetId));
+        AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving: shard.IsHost(move.SourceId), isArriving: move.TargetId != 0 && !shard.IsHost(move.TargetId));
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
-            (stalled ??= new MovesInFlight(state, reservesRepairSlots: false)).Add(shard, move.SourceId, move.TargetId);
+            (stalled ??= new MovesInFlight(state, reservesRepairSlots: false)).Add(shard, move.Kind, move.SourceId, move.TargetId);
             if (StalledMoves.WaitsForTarget(state, shard))
             {
                 slowTargetIds.Add(move.TargetId);
@@ -116,10 +135,17 @@ public sealed class MovesInFlight
         }
     }
 
-    private void AddToCounts(Shard shard, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
+    private void AddToCounts(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
     {
         Total++;
         movesByLeader[shard.LeaderId] = CountForLeader(shard.LeaderId) + 1;
+        if (IsOptional(kind))
+        {
+            var (all, pastAdding) = optionalMovesByLeader.GetValueOrDefault(shard.LeaderId);
+            var isPastAdding = shard.Move is { Phase: not (MovePhase.Starting or MovePhase.Adding) } move && !StalledMoves.IsStalled(state, move);
+            optionalMovesByLeader[shard.LeaderId] = (all + 1, pastAdding + (isPastAdding ? 1 : 0));
+        }
+
         if (state.FindWorker(sourceId) is { } source)
         {
             var counts = countsByWorker.GetValueOrDefault(sourceId);

@@ -68,7 +68,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 
             var shard = draft.FindShard(start.ShardId)!;
             MoveSteps.Begin(draft, shard, start);
-            context.InFlight.Add(shard, start.SourceId, start.TargetId);
+            context.InFlight.Add(shard, start.Kind, start.SourceId, start.TargetId);
             startedCount++;
         }
 

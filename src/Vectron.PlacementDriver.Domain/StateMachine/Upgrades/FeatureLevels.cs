@@ -159,6 +159,15 @@ public static class FeatureLevels
     /// </summary>
     public const int FirstPlacement = 5;
 
+    /// <summary>
+    /// A deleted shard leaves a worker's list as soon as that worker has released it. The folders that an absent worker
+    /// keeps are recorded.
+    /// </summary>
+    public const int PromptDeletion = 5;
+
+    /// <summary>The balancing moves of one shard leader overlap. Repairs and drains get slots on top of them.</summary>
+    public const int ExtraLeaderSlots = 5;
+
     /// <summary>A scrub records when it began, which copies it compared, and how they differed. It can mark a copy as stale.</summary>
     public const int ContinuousScrubs = 5;
 
