@@ -131,8 +131,9 @@ public sealed class WorkerLifecycleTests
         cluster.Apply(new SetWorkerMaintenance(2, cluster.UnixMs + durationMs)).Reason.Should().Be(expected);
 
     [Fact]
-    public void WorkersInMaintenanceOrDraining_GetNoNewReplicas()
+    public void WorkersInMaintenanceOrDraining_GetNoNewReplicasWhileOthersSuffice()
     {
+        cluster.Apply(new UpdateSettings([new SettingValue("replication_factor", 1)]));
         cluster.Apply(new SetWorkerMaintenance(2, cluster.UnixMs + 1_000));
         cluster.Apply(new DrainWorker(3));
 
@@ -140,7 +141,7 @@ public sealed class WorkerLifecycleTests
 
         cluster.Worker(2).Shards.Should().BeEmpty();
         cluster.Worker(3).Shards.Should().BeEmpty();
-        cluster.Worker(1).Shards.Should().HaveCount(4);
+        cluster.Worker(1).Shards.Union(cluster.Worker(4).Shards).Should().HaveCount(4);
     }
 
     [Fact]

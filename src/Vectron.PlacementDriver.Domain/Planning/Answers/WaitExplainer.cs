@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
@@ -35,6 +36,7 @@ internal static class WaitExplainer
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, id),
             WaitReason.WorkerChanged => InvariantText.Of($"Worker {id} has just changed its location or size, which may be a mistake. ")
                 + $"The move starts in {FormatTimeUntil(snapshot, snapshot.Workers[id].LastChange!.GetHoldEndUnixMs(snapshot))}.",
+            WaitReason.SecondVoterAlone => Wording.ToSentence(MessageCode.SecondVoterAlone.With(shard.Id)) + " Start one more worker.",
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
             _ => "This kind of move cannot start until all driver nodes are upgraded.",
         };

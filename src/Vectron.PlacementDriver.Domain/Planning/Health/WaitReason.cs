@@ -36,6 +36,9 @@ internal enum WaitReason
     /// <summary>The deciders reject every worker that would help.</summary>
     NoTarget,
 
+    /// <summary>The shard has one replica, and there is a worker for a second one, but none for a third.</summary>
+    SecondVoterAlone,
+
     /// <summary>A worker has only just changed its location or size, see <see cref="Workers.WorkerChange"/>.</summary>
     WorkerChanged,
 

@@ -62,7 +62,9 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         }
 
         var eligible = EligibleWorkers.Of(draft);
-        if (eligible.Workers.IsEmpty)
+        var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
+        var suitable = InitialWorkers.Choose(draft, rules.Filter(eligible.Workers), rules, GetReplicationFactor(draft));
+        if (eligible.Workers.IsEmpty && suitable.IsEmpty)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,
@@ -71,7 +73,6 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
 
         // There must be enough suitable workers right now. If a replica were added later, it might not receive the
         // vectors that had been written by then.
-        var suitable = Options?.Placement.Filter(eligible.Workers) ?? eligible.Workers;
         if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < GetReplicationFactor(draft)))
         {
             return CommandOutcome.Rejected(
@@ -80,7 +81,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         }
 
         var replicaSets = ReplicaPlacer.Place(
-            [.. FrequentRestartDecider.PreferStableWorkers(draft, suitable, GetReplicationFactor(draft)).Select(worker => WorkerChange.AtSettledLocation(draft, worker))],
+            [.. suitable.Select(worker => WorkerChange.AtSettledLocation(draft, worker))],
             GetShardCount(draft),
             GetReplicationFactor(draft),
             draft.FindShard,

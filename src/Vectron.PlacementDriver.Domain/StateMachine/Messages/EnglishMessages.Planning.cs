@@ -14,6 +14,6 @@ internal static partial class EnglishMessages
         (MessageCode.RulesChanged, "the rules of collection {0:q} no longer call for this move"),
         (MessageCode.DiskHasRoomAgain, "the disk of worker {0} is no longer full"),
         (MessageCode.WorkerChangedSincePlan, "worker {0} has changed its location or size since the move was planned"),
-        (MessageCode.SecondVoterAlone, "a second replica of shard {0} would stop the shard if either worker failed, and no third one can follow"),
+        (MessageCode.SecondVoterAlone, "shard {0} gets a second replica only if a third can follow, because two stop when either fails"),
     ];
 }

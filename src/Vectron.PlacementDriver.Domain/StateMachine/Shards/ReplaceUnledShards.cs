@@ -61,7 +61,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         // fail again.
         var workersWithoutFailure = suitableWorkers.RemoveAll(worker => ShardBootstrap.HasMissedStartDeadline(draft, oldShard, worker));
         var workers = workersWithoutFailure.Length >= oldShard.ReplicationFactor ? workersWithoutFailure : suitableWorkers;
-        workers = FrequentRestartDecider.PreferStableWorkers(draft, workers, oldShard.ReplicationFactor);
+        workers = InitialWorkers.Choose(draft, workers, collection.Placement, oldShard.ReplicationFactor);
         var placement = ReplicaPlacer.Place(
             workers,
             shardCount: 1,

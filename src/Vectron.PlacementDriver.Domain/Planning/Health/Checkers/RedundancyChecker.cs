@@ -3,8 +3,10 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
@@ -55,9 +57,9 @@ internal sealed class RedundancyChecker : ShardChecker
         return !planning.CanPlanMove(shard) ? new Wait(WaitReason.Busy, shard)
             : liveCount <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
             : liveCount < shard.Replicas.Length ? PlanRepair(planning, shard, liveCount)
-            : liveCount < shard.ReplicationFactor
-                ? planning.TryAdd(shard, MoveKind.FillUp, 0, MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor))
-            : new Wait(WaitReason.NeedsOperator, shard);
+            : liveCount >= shard.ReplicationFactor ? new Wait(WaitReason.NeedsOperator, shard)
+            : WouldStopAtTwoVoters(planning, shard) ? new Wait(WaitReason.SecondVoterAlone, shard)
+            : planning.TryAdd(shard, MoveKind.FillUp, 0, MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor));
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
@@ -66,6 +68,19 @@ internal sealed class RedundancyChecker : ShardChecker
         var missingReplicas = snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
             .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLiveReplicas(shard) == shard.Replicas.Length);
         return FindShardsToRepair(planning).Concat(missingReplicas.OrderBy(shard => shard.Replicas.Length));
+    }
+
+    // Two voters stop when either fails, and the survivor cannot remove the other. Without any target, TryAdd says why.
+    private static bool WouldStopAtTwoVoters(MovePlanning planning, Shard shard)
+    {
+        if (shard is not { Replicas.Length: 1, ReplicationFactor: > 2 } || planning.Snapshot.FeatureLevel < FeatureLevels.FirstPlacement)
+        {
+            return false;
+        }
+
+        var targets = planning.Context.GetMatchingWorkers(shard).EligibleWorkers
+            .Where(worker => planning.Evaluate(worker, shard, MoveKind.FillUp, 0) != Verdict.No);
+        return targets.Any() && targets.Where(worker => !worker.IsSuspect).Take(2).Count() < 2;
     }
 
     // After a zone has failed, most shards need a repair. The most urgent ones are returned during the scan, so that

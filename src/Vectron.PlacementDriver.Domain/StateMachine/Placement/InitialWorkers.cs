@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Placement;
+
+/// <summary>
+/// Chooses the workers among which new shards are placed. A replica that is added later may never get the vectors, so a
+/// worker that is away for a moment is better than too few replicas. But a majority must be able to start.
+/// </summary>
+internal static class InitialWorkers
+{
+    /// <summary>Returns the workers to use. If they are fewer than the replication factor, each gets every shard.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="eligible">The eligible workers that satisfy the rules.</param>
+    /// <param name="rules">The collection's rules.</param>
+    /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
+    public static ImmutableArray<Worker> Choose(IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules, int replicationFactor)
+    {
+        var present = state.FeatureLevel < FeatureLevels.FirstPlacement ? eligible : eligible.RemoveAll(worker => worker.IsSuspect);
+        if (present.Length >= replicationFactor || state.FeatureLevel < FeatureLevels.FirstPlacement)
+        {
+            return FrequentRestartDecider.PreferStableWorkers(state, present, replicationFactor);
+        }
+
+        var others = eligible.Where(worker => worker.IsSuspect).Concat(rules.Filter(FindInMaintenance(state))).ToList();
+        var chosen = present.ToList();
+        while (chosen.Count < replicationFactor && others.MinBy(worker => GetRank(worker, chosen)) is { } next)
+        {
+            chosen.Add(next);
+            others.Remove(next);
+        }
+
+        // If no worker can start now, the suspicion is probably wrong, and no other choice would start sooner.
+        var startingCount = chosen.Count(CanStart);
+        return startingCount == 0 ? eligible : [.. chosen.Take((2 * startingCount) - 1).OrderBy(worker => worker.Id)];
+    }
+
+    private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
+
+    // Workers that are expected back come before those that may have crashed.
+    private static (bool, bool, int, int, ulong) GetRank(Worker worker, List<Worker> chosen) => (
+        !CanStart(worker),
+        !worker.IsInMaintenance,
+        chosen.Count(other => LocationComparer.ByZone.Compare(other.Location, worker.Location) == 0),
+        worker.Shards.Count,
+        worker.Id);
+
+    // The workers that would be eligible if their maintenance were over.
+    private static ImmutableArray<Worker> FindInMaintenance(IPlacementState state)
+    {
+        var context = new PlacementContext(state);
+        return
+        [
+            .. state.AllWorkers.Where(worker => worker is { IsInMaintenance: true, IsDown: false } && DeciderChain.EvaluateWorker(
+                new PlacementRequest(context, worker with { MaintenanceUntilUnixMs = 0, Healthy = true, State = WorkerState.Ready })) == Verdict.Yes),
+        ];
+    }
+}
