@@ -43,6 +43,7 @@ internal static class CheckerList
         new UnsteadyWorkerChecker(),
         new SlowWorkerChecker(),
         new DrainedWorkerChecker(),
+        new LeftFolderChecker(),
         new BasicWorkerChecker(),
         new UnverifiedCopyChecker(),
         new UnprovenCopyChecker(),

@@ -88,6 +88,7 @@ public static class RouteChanges
             MovingShards = current.MovingShards,
             RetiringShards = current.RetiringShards,
             LastShard = current.LastShard,
+            LeftFolders = current.LeftFolders,
             AssignmentsRevision = current.AssignmentsRevision,
         });
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Assignments;
@@ -44,13 +45,14 @@ public static class AssignmentList
 
             foreach (var shard in snapshot.Shards.Values)
             {
-                if (!shard.IsForming)
+                // Search-only workers report no epochs, so they never release a shard. They must not search it under its old name.
+                if (!shard.IsForming && !(snapshot.FeatureLevel >= FeatureLevels.PromptDeletion && ShardRetirement.IsSuperseded(snapshot, shard)))
                 {
                     WriteSearchOnlyCopy(json, snapshot, shard);
                 }
             }
         }
-        else if (worker is { Shards.IsEmpty: true, LastShard: { } lastShard })
+        else if (worker.LastShard is { } lastShard && !ShardRetirement.HasListedShard(snapshot, worker))
         {
             // The worker's last shard was deleted. Keep listing that shard, so that the list is not empty. The worker
             // would ignore an empty list, and keep all the shards of its previous list.
@@ -60,7 +62,10 @@ public static class AssignmentList
         {
             foreach (var id in worker.Shards)
             {
-                WriteReplica(json, snapshot, snapshot.Shards[id], worker.Id);
+                if (snapshot.Shards[id] is var shard && ShardRetirement.IsListed(snapshot, shard, worker.Id))
+                {
+                    WriteReplica(json, snapshot, shard, worker.Id);
+                }
             }
         }
 

@@ -11,9 +11,9 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// the shard's epoch and leaves the shard in the assignment lists.</para>
 /// <para>The driver then waits for each replica to "release" the shard, which a replica does by reporting the new
 /// epoch. If a replica is not running, the driver waits for a timeout and then assumes the release. The timeout begins
-/// again when the worker restarts, because a worker's first heartbeat never lists running shards. When every healthy
-/// replica has released the shard, the shard is removed from all lists at once. No tombstone is needed: if an id was
-/// allocated earlier but its shard no longer exists, that shard was deleted.</para>
+/// again when the worker restarts, because a worker's first heartbeat never lists running shards. A released shard
+/// leaves that worker's list. When every healthy replica has released it, it leaves the state. No tombstone is needed:
+/// if an id was allocated earlier but its shard no longer exists, that shard was deleted.</para>
 /// <para>A worker ignores an empty assignment list, so it would keep running its shards if all of them were removed at
 /// once. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the worker gets
 /// another shard (see <see cref="Worker.LastShard"/>).</para>
@@ -34,9 +34,43 @@ internal static class ShardRetirement
         RemoveIfReleased(draft, retiring);
     }
 
+    /// <summary>
+    /// Whether a shard is in the list of one of its hosts. The origin of a split or merge is sealed, and stays in all
+    /// lists to the end, because its group still serves reads.
+    /// </summary>
+    public static bool IsListed(IPlacementState state, Shard shard, ulong workerId) =>
+        !shard.Retiring || shard.Sealed || state.FeatureLevel < FeatureLevels.PromptDeletion || !shard.ReleasedBy.Contains(workerId);
+
+    /// <summary>Whether a worker's list has any of its <see cref="Worker.Shards"/>, apart from the given one.</summary>
+    public static bool HasListedShard(IPlacementState state, Worker worker, ulong exceptShardId = 0) =>
+        worker.Shards.Reverse().Any(id => id != exceptShardId && (state.FindShard(id) is not { } shard || IsListed(state, shard, worker.Id)));
+
+    /// <summary>Whether a shard belongs to a deleted collection whose name another collection has taken since.</summary>
+    public static bool IsSuperseded(IPlacementState state, Shard shard) =>
+        shard.Retiring && state.FindCollection(shard.Collection) is { } collection
+        && shard.RetiringSinceUnixMs <= collection.CreatedUnixMs && shard.Id < collection.Routes.LowestShardId;
+
+    /// <summary>Takes the shards that were released before the upgrade out of the lists.</summary>
+    public static void HandleUpgrade(PlacementDraft draft)
+    {
+        foreach (var worker in draft.AllWorkers.Where(worker => worker.IsSearchOnly || !worker.RetiringShards.IsEmpty).ToArray())
+        {
+            draft.MarkListChanged(worker.Id);
+            if (draft.FindShard(worker.RetiringShards.Max) is { } shard)
+            {
+                RetainIfLastListed(draft, shard, worker.Id);
+            }
+        }
+    }
+
     /// <summary>Evaluates what a worker's heartbeat says about the retiring shards in its list.</summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
+        if (worker.LastShard is not null)
+        {
+            ForgetLastShardIfReplaced(draft, draft.FindWorker(worker.Id)!);
+        }
+
         if (worker.RetiringShards.IsEmpty)
         {
             return;
@@ -74,6 +108,15 @@ internal static class ShardRetirement
         }
     }
 
+    // The answer to this heartbeat lacks the last shard, so the worker drops it.
+    private static void ForgetLastShardIfReplaced(PlacementDraft draft, Worker worker)
+    {
+        if (draft.FeatureLevel >= FeatureLevels.PromptDeletion && draft.Freeze is null && !worker.AreAssignmentsWithheld && HasListedShard(draft, worker))
+        {
+            draft.Put(worker with { LastShard = null });
+        }
+    }
+
     private static bool HadTimeToStart(PlacementDraft draft, Worker worker, Shard shard) =>
         draft.ClockUnixMs - Math.Max(worker.RegisteredUnixMs, shard.RetiringSinceUnixMs)
         >= draft.Settings.UnhealthyAfterMs;
@@ -87,6 +130,12 @@ internal static class ShardRetirement
 
         var released = shard with { ReleasedBy = shard.ReleasedBy.Add(workerId) };
         draft.Put(released);
+        if (!IsListed(draft, released, workerId))
+        {
+            RetainIfLastListed(draft, released, workerId);
+            draft.MarkListChanged(workerId);
+        }
+
         RemoveIfReleased(draft, released);
     }
 
@@ -100,32 +149,31 @@ internal static class ShardRetirement
             }
         }
 
-        RetainIfLastAssignedShard(draft, shard);
-        draft.RemoveShard(shard);
-        draft.MarkListsChanged(shard, requiresAction: true);
-    }
-
-    private static void RetainIfLastAssignedShard(PlacementDraft draft, Shard shard)
-    {
-        if (draft.FeatureLevel < FeatureLevels.NonEmptyAssignmentLists)
+        foreach (var hostId in shard.Hosts.Where(id => IsListed(draft, shard, id)))
         {
-            return;
+            RetainIfLastListed(draft, shard, hostId);
         }
 
-        foreach (var hostId in shard.Hosts)
-        {
-            if (draft.FindWorker(hostId) is { Shards.Count: 1 } worker)
-            {
-                draft.Put(worker with { LastShard = shard });
-            }
-        }
-
-        if (draft.ShardCount == 1)
+        if (draft.ShardCount == 1 && draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists)
         {
             foreach (var id in draft.SearchOnlyWorkerIds)
             {
                 draft.Put(draft.FindWorker(id)! with { LastShard = shard });
             }
+        }
+
+        LeftFolders.Record(draft, shard);
+        draft.RemoveShard(shard);
+        draft.MarkListsChanged(shard, requiresAction: true);
+    }
+
+    private static void RetainIfLastListed(PlacementDraft draft, Shard shard, ulong workerId)
+    {
+        if (draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists
+            && draft.FindWorker(workerId) is { Shards.IsEmpty: false } worker
+            && !HasListedShard(draft, worker, exceptShardId: shard.Id))
+        {
+            draft.Put(worker with { LastShard = shard });
         }
     }
 }

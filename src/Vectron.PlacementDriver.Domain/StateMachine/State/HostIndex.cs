@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain;
 
@@ -72,9 +73,8 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         var updated = worker with
         {
             Shards = SetMembership(worker.Shards, shardId, isHost),
-            // LastShard is a deleted shard that serves as a placeholder, so that the worker's assignment list is not
-            // empty. A worker that hosts a shard needs no placeholder.
-            LastShard = isHost ? null : worker.LastShard,
+            // The worker runs its last deleted shard until it gets the new list. Earlier levels forget that shard at once.
+            LastShard = isHost && draft.FeatureLevel < FeatureLevels.PromptDeletion ? null : worker.LastShard,
             HungShards = worker.GetHungShardIds() is var hung && (isHost ? hung : hung.Remove(shardId)) is { IsEmpty: false } remaining ? remaining : null,
             RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
             MovingShards = SetMembership(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Upgrades;
@@ -42,7 +43,13 @@ public sealed record RaiseFeatureLevel(int Level) : Command
                 Level4Upgrade.ConvertToReasons(draft);
             }
 
+            var previousLevel = draft.FeatureLevel;
             draft.RaiseFeatureLevel(Level);
+            if (previousLevel < FeatureLevels.PromptDeletion && Level >= FeatureLevels.PromptDeletion)
+            {
+                ShardRetirement.HandleUpgrade(draft);
+            }
+
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }
 

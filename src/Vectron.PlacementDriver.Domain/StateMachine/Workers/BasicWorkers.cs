@@ -20,9 +20,15 @@ internal static class BasicWorkers
     /// </summary>
     public static WorkerProtocol? DetectProtocol(IPlacementState state, Worker worker, RecordHeartbeat heartbeat) =>
         state.FeatureLevel < FeatureLevels.BasicWorkers ? null
-        : worker.Protocol == WorkerProtocol.Extended || HasExtendedFields(heartbeat) || HasReportedExtendedFields(worker) ? WorkerProtocol.Extended
+        : IsExtended(worker) || HasExtendedFields(heartbeat) ? WorkerProtocol.Extended
         : heartbeat.Leaders.IsEmpty ? worker.Protocol
         : WorkerProtocol.Basic;
+
+    /// <summary>
+    /// Whether a worker uses the extended protocol. In a cluster that has only just started, its heartbeats may have come
+    /// before the feature level that records the protocol.
+    /// </summary>
+    public static bool IsExtended(Worker worker) => worker.Protocol == WorkerProtocol.Extended || HasReportedExtendedFields(worker);
 
     /// <summary>The shards that a basic worker runs.</summary>
     public static ImmutableArray<ulong> FindRunningShards(RecordHeartbeat heartbeat) =>

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>A worker node of the database.</summary>
-public sealed record Worker
+public sealed partial record Worker
 {
     /// <summary>
     /// The worker's id, starting at 1. The id is permanently bound to the worker's Raft address, and is also the
@@ -191,6 +191,10 @@ public sealed record Worker
     [SinceLevel(FeatureLevels.ScrubRecords)]
     public bool? WasScrubbed { get; init; }
 
+    /// <summary>The shards that were deleted while the worker was away; null for none.</summary>
+    [SinceLevel(FeatureLevels.PromptDeletion)]
+    public LeftFolders? LeftFolders { get; init; }
+
     /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>
@@ -269,27 +273,4 @@ public sealed record Worker
     /// heartbeats; 0 if the last heartbeat reported the shard as running.
     /// </summary>
     public long GetStoppedSinceUnixMs(ulong shardId) => IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
-
-    /// <summary>
-    /// Whether another version of this worker differs only in routine heartbeat data: the heartbeat time, the worker's
-    /// load, and the loads and applied indexes of its replicas.
-    /// </summary>
-    public bool DiffersOnlyInHeartbeatData(Worker other) => CopyHeartbeatData(other) == other;
-
-    /// <summary>
-    /// Copies the routine heartbeat data from another version of this worker, unless that version is older or from an
-    /// earlier registration.
-    /// </summary>
-    public Worker WithHeartbeatDataOf(Worker? other) =>
-        other is not null && other.RegisteredUnixMs == RegisteredUnixMs && other.LastHeartbeatUnixMs >= LastHeartbeatUnixMs
-            ? CopyHeartbeatData(other)
-            : this;
-
-    private Worker CopyHeartbeatData(Worker other) => this with
-    {
-        LastHeartbeatUnixMs = other.LastHeartbeatUnixMs,
-        Load = other.Load,
-        ShardLoads = other.ShardLoads,
-        Indexes = other.Indexes,
-    };
 }

@@ -93,6 +93,17 @@ internal sealed class CollectionStatusCache
                     Remove((before ?? after)!.Name);
                 }
 
+                // Whether a collection is ready also depends on the deleted shards of its name.
+                foreach (var (before, _) in changes.Shards.Where(change => change.After is null))
+                {
+                    Remove(before!.Collection);
+                }
+
+                foreach (var (before, _) in changes.Workers.Where(change => change.Before?.LastShard is { } last && !ReferenceEquals(last, change.After?.LastShard)))
+                {
+                    Remove(before!.LastShard!.Collection);
+                }
+
                 foreach (var shard in RouteChanges.FindAffectedShardIds(state, changes).Select(state.FindShard).OfType<Shard>())
                 {
                     Remove(shard.Collection);

@@ -99,6 +99,7 @@ public sealed record RecordHeartbeat(
             Indexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? ReplicaIndexes.Merge(worker, Progress) : null,
             StrangeShardId = unassignedShardId, // "Strange" means not assigned to this worker.
             ShowsLaterState = showsNewerState ? true : null,
+            LeftFolders = worker.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),
             DownSinceUnixMs = 0,
             MaintenanceUntilUnixMs = draft.ClockUnixMs < worker.MaintenanceUntilUnixMs ? worker.MaintenanceUntilUnixMs : 0,
             StoppedShards = RunningReplicas.FindStopped(RunningReplicas.ResetAfterSilence(draft, worker), RunningShards, draft.ClockUnixMs),

@@ -1,0 +1,75 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Collections;
+
+/// <summary>
+/// Tells how far the workers have got with a new collection. Each learns of it in the answer to its next heartbeat.
+/// Suspect workers may never send one, and basic workers do not report what they run, so neither kind is waited for.
+/// </summary>
+public static class CollectionStart
+{
+    // A steady heartbeat can be newer than the creation, and yet be answered before the creation is committed.
+    private const long MaxCommitTimeMs = 1_000;
+
+    /// <summary>Finds when the last member was answered with a list that has the collection's shards.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="collection">A collection of that state.</param>
+    /// <returns>
+    /// The time by the cluster clock, or a later one if it is not known exactly. Null if a member still lacks the list.
+    /// 0 if nothing is left to wait for, because all members run the shards and each shard has a leader.
+    /// </returns>
+    public static long? FindLastAnswerUnixMs(PlacementSnapshot snapshot, Collection collection)
+    {
+        var lastAnswerUnixMs = 0L;
+        foreach (var id in collection.Routes.ShardIds)
+        {
+            // Imported and restored shards start at a higher epoch. Their workers already run them.
+            if (snapshot.Shards[id] is not { Epoch: 1 } shard)
+            {
+                continue;
+            }
+
+            foreach (var replica in snapshot.GetReplicas(shard))
+            {
+                if (replica.Worker is not { Healthy: true, IsSuspect: false } worker || !BasicWorkers.IsExtended(worker))
+                {
+                    continue;
+                }
+
+                if (!worker.IsServing || !(replica.IsStopped || HasReported(replica, collection)))
+                {
+                    return null;
+                }
+
+                lastAnswerUnixMs = Math.Max(
+                    lastAnswerUnixMs,
+                    replica.IsStopped ? Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs) : shard.Bootstrapped ? 0 : worker.LastHeartbeatUnixMs);
+            }
+        }
+
+        return lastAnswerUnixMs;
+    }
+
+    /// <summary>Whether a routed worker has yet to drop deleted shards of the same name, and will do so within seconds.</summary>
+    /// <inheritdoc cref="FindLastAnswerUnixMs" path="/param"/>
+    public static bool AwaitsDeletion(PlacementSnapshot snapshot, Collection collection) =>
+        CollectionStatus.FindWorkersWithDeletedShards(snapshot, collection).Any(BasicWorkers.IsExtended);
+
+    /// <summary>Finds the collections whose deleted namesakes have lost a shard on some worker in a log entry.</summary>
+    /// <param name="snapshot">The state after the entry.</param>
+    /// <param name="changes">The changes that the entry made.</param>
+    public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes) =>
+        changes.Shards.Where(change => change.Before is { Retiring: true } before && before.ReleasedBy != change.After?.ReleasedBy)
+            .Select(change => change.Before)
+            .Concat(changes.Workers.Where(change => change.After is { LastShard: null }).Select(change => change.Before?.LastShard))
+            .Where(shard => shard is not null && ShardRetirement.IsSuperseded(snapshot, shard))
+            .Select(shard => shard!.Collection)
+            .Distinct();
+
+    private static bool HasReported(in Replica replica, Collection collection) =>
+        replica.LeaderView != 0
+        || replica.Shard.StartedBy.Contains(replica.WorkerId)
+        || replica.Worker!.LastHeartbeatUnixMs >= collection.CreatedUnixMs + MaxCommitTimeMs;
+}
