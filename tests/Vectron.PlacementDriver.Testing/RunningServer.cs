@@ -81,6 +81,8 @@ public sealed class RunningServer : IAsyncDisposable
             InitialMembers = [new Member(replication.Status.NodeId, new HostPort("node-1.test", 7001))],
             DataDirectory = "unused",
             LogThreshold = LogThreshold.Error,
+            // Most tests ask for routes before their workers have sent another heartbeat.
+            FirstRoutesWait = TimeSpan.Zero,
         };
         var app = PlacementDriverApp.Build(
             configureOptions(options),

@@ -14,6 +14,7 @@ internal static class CallMetadata
     private const string RoleTrailer = "vectron-role";
     private const string LeaderTrailer = "vectron-leader";
     private const string OutcomeTrailer = "vectron-outcome";
+    private const string StartingTrailer = "vectron-starting";
     private const string UnknownOutcome = "unknown";
 
     public static Metadata CreateHeaders(Consistency consistency, string idempotencyKey)
@@ -40,6 +41,9 @@ internal static class CallMetadata
     /// only the leader can serve, and redirects them instead.
     /// </summary>
     public static string? GetLeaderAddress(Metadata trailers) => trailers.GetValue(LeaderTrailer);
+
+    /// <summary>Whether a node gave the routes of a new collection before its workers had started it.</summary>
+    public static bool IsStarting(Metadata trailers) => trailers.GetValue(StartingTrailer) is not null;
 
     public static PlacementAnswer<T> CreateAnswer<T>(T value, string nodeAddress, int attempts, Metadata trailers) =>
         new(value, nodeAddress, attempts)

@@ -107,13 +107,23 @@ internal sealed class CallRunner : IDisposable
             ? nodes.GetRedirectTarget(leader)
             : nodes.Current;
         pending.BeginAttempt(node);
-        var attemptDeadline = time.GetUtcNow() + attemptTimeout;
-        var deadline = (attemptDeadline < callDeadline ? attemptDeadline : callDeadline).UtcDateTime;
         try
         {
-            using var call = rpc(node, request, new CallOptions(headers, deadline, context.CancellationToken));
-            var response = await call.ResponseAsync.ConfigureAwait(false);
-            return CallMetadata.CreateAnswer(response, node.Address, pending.Attempts, call.GetTrailers());
+            while (true)
+            {
+                var attemptDeadline = time.GetUtcNow() + attemptTimeout;
+                var deadline = (attemptDeadline < callDeadline ? attemptDeadline : callDeadline).UtcDateTime;
+                using var call = rpc(node, request, new CallOptions(headers, deadline, context.CancellationToken));
+                var response = await call.ResponseAsync.ConfigureAwait(false);
+
+                // The first routes of a collection can take longer than one attempt. The node is well, so it is asked again.
+                if (!CallMetadata.IsStarting(call.GetTrailers()) || attemptDeadline + options.InitialBackoff >= callDeadline)
+                {
+                    return CallMetadata.CreateAnswer(response, node.Address, pending.Attempts, call.GetTrailers());
+                }
+
+                await Task.Delay(options.InitialBackoff, time, context.CancellationToken).ConfigureAwait(false);
+            }
         }
         catch (RpcException failure)
         {

@@ -32,6 +32,6 @@ internal sealed partial class PlacementService
         GetCollectionStatusRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Name);
-        return calls.ReadRoutesAsync(context, snapshot => statusCache.GetStatus(snapshot, RequireCollection(snapshot, name)));
+        return calls.ReadRoutesAsync(context, snapshot => statusCache.GetStatus(snapshot, RequireCollection(snapshot, name)), name);
     }
 }

@@ -21,7 +21,7 @@ internal sealed partial class PlacementService
             return worker is null
                 ? throw RpcStatus.Unavailable($"shard {shard.Id} of collection {QuotedText.Of(name)} has no healthy replica")
                 : RouteDescription.Of(shard, worker, time.GetUtcNow());
-        });
+        }, name);
     }
 
     /// <inheritdoc/>
@@ -35,7 +35,7 @@ internal sealed partial class PlacementService
             return workers.IsEmpty
                 ? throw RpcStatus.Unavailable($"collection {QuotedText.Of(name)} has no healthy replica")
                 : new ListWorkersForCollectionResponse { GrpcAddresses = { workers.Select(worker => worker.GrpcAddress) } };
-        });
+        }, name);
     }
 
     private static Collection RequireCollection(PlacementSnapshot snapshot, string name) =>

@@ -66,6 +66,8 @@ internal static class RpcSetup
             .AddSingleton<ForecastRunner>()
             .AddSingleton<StaleReads>()
             .AddHostedService(provider => provider.GetRequiredService<StaleReads>())
+            .AddSingleton<NewCollections>()
+            .AddSingleton<FirstRoutes>()
             .AddSingleton<AssignmentCache>()
             .AddSingleton<CollectionStatusCache>()
             .AddSingleton<RerankerRoundRobin>()
@@ -91,8 +93,9 @@ internal static class RpcSetup
         endpoints.MapGrpcService<ImportService>();
         endpoints.MapGrpcService<DryRunService>();
 
-        // Create the feed now, so that it records changes before the first watcher connects.
+        // Create these now, so that they record changes before the first call.
         _ = endpoints.ServiceProvider.GetRequiredService<WatchFeed>();
+        _ = endpoints.ServiceProvider.GetRequiredService<FirstRoutes>();
         endpoints.MapGrpcHealthChecksService();
         endpoints.MapGrpcService<ReflectionServiceImpl>();
         endpoints.MapGrpcService<ReflectionV1ServiceImpl>();

@@ -104,6 +104,9 @@ internal static class NodeSettings
     public static readonly Setting StaleRoutes = new(
         "stale-routes", "0s", "How long a node without a leader answers gateways' requests for routes from its own state; 0s turns this off.");
 
+    public static readonly Setting FirstRoutesWait = new(
+        "first-routes-wait", "7s", "How long after a collection's creation requests for its routes may wait for the workers; 0s turns this off.");
+
     public static readonly Setting BackupDir = new(
         "backup-dir", "", "Directory for scheduled backups of the driver's state; none are taken without it.");
 
@@ -144,7 +147,7 @@ internal static class NodeSettings
     [
         GrpcAddr, RaftAddr, NodeId, ClusterId, InitialMembers, DataDir, HttpAddr, AdvertiseGrpcAddr, AdvertiseRaftAddr,
         Insecure, TlsCert, TlsKey, TlsCa, AuthTokens, TokenFile, MaxFeatureLevel, LogLevel, LogFormat, OtlpEndpoint, TracePercent, ElectionTimeoutMin, ElectionTimeoutMax, HeartbeatInterval, SnapshotInterval,
-        MaxQueue, MaxConnections, MaxStreams, WorkerRateLimit, GatewayRateLimit, ShutdownTimeout, StaleRoutes, BackupDir, BackupInterval, BackupKeep,
+        MaxQueue, MaxConnections, MaxStreams, WorkerRateLimit, GatewayRateLimit, ShutdownTimeout, StaleRoutes, FirstRoutesWait, BackupDir, BackupInterval, BackupKeep,
         ShardsPerCollection, ReplicationFactor, UnhealthyAfter, DownAfter, ForgottenAfter, MaxWorkers, MaxCollections, MaxShards,
     ];
 

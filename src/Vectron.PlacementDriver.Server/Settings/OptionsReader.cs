@@ -56,6 +56,7 @@ internal static class OptionsReader
             WorkerRateLimit = reader.ReadInt(NodeSettings.WorkerRateLimit, 1, 10_000_000),
             GatewayRateLimit = reader.ReadInt(NodeSettings.GatewayRateLimit, 1, 10_000_000),
             ShutdownTimeout = reader.ReadDuration(NodeSettings.ShutdownTimeout, Milliseconds(100), Seconds(3_600)),
+            FirstRoutesWait = reader.ReadDuration(NodeSettings.FirstRoutesWait, TimeSpan.Zero, Seconds(60)),
             StaleRoutes = reader.ReadDuration(NodeSettings.StaleRoutes, TimeSpan.Zero, Seconds(2_592_000)),
             BackupDirectory = reader.ReadOptionalPath(NodeSettings.BackupDir),
             BackupInterval = reader.ReadDuration(NodeSettings.BackupInterval, Seconds(1), Seconds(2_592_000)),

@@ -73,6 +73,9 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     /// <summary>Counts a call as in flight.</summary>
     public void Enter() => Interlocked.Increment(ref inFlight);
 
+    /// <summary>Stops counting a call that waits for something other than this node. <see cref="Enter"/> counts it again.</summary>
+    public void Suspend() => Interlocked.Decrement(ref inFlight);
+
     /// <summary>Counts a call as finished at the given timestamp.</summary>
     public void Exit(long timestamp)
     {

@@ -13,8 +13,10 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Settings;
 using CollectionDescription = Vectron.PlacementDriver.Server.Rpc.Collections.CollectionDescription;
@@ -32,6 +34,7 @@ public sealed class VirtualDriver : IDisposable
 {
     private readonly TimeProvider time;
     private readonly int featureLevel;
+    private readonly TimeSpan? firstRoutesWait;
     private readonly InMemoryReplicationHost replication;
     private ServiceProvider nodeServices;
     private PlacementSnapshot? backup;
@@ -42,12 +45,14 @@ public sealed class VirtualDriver : IDisposable
     /// <param name="settings">The cluster's settings.</param>
     /// <param name="onApplied">Called after each applied command, with the states before and after it.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
+    /// <param name="firstRoutesWait">The value of <c>-first-routes-wait</c>; null for the default.</param>
     public VirtualDriver(
         TimeProvider time, ClusterSettings settings, Action<PlacementSnapshot, PlacementSnapshot>? onApplied = null,
-        int featureLevel = FeatureLevels.Newest)
+        int featureLevel = FeatureLevels.Newest, TimeSpan? firstRoutesWait = null)
     {
         this.time = time;
         this.featureLevel = featureLevel;
+        this.firstRoutesWait = firstRoutesWait;
         replication = new InMemoryReplicationHost(time, featureLevel: featureLevel);
         replication.Applied += onApplied;
         replication.Apply(new InitializeCluster(new ClusterIdentity(1, new string('5', 32)), settings));
@@ -77,6 +82,11 @@ public sealed class VirtualDriver : IDisposable
             return (null, exception.StatusCode, exception.Status.Detail);
         }
     }
+
+    /// <summary>Whether a node would let this request wait. <see cref="Call"/> answers as if the deadline were near.</summary>
+    public bool WouldWait(IMessage request) => isServing
+        && request is GetCollectionStatusRequest { Name: var name }
+        && nodeServices.GetRequiredService<NewCollections>().FindHold(Current, name) != RouteHold.None;
 
     /// <summary>Runs each scheduled task once and applies its command. Call this four times per second.</summary>
     public void Tick()
@@ -171,17 +181,20 @@ public sealed class VirtualDriver : IDisposable
             DataDirectory = "unused",
             MaxFeatureLevel = featureLevel,
         };
-        return new ServiceCollection()
-            .AddSingleton(options)
+        var services = new ServiceCollection()
+            .AddSingleton(options with { FirstRoutesWait = firstRoutesWait ?? options.FirstRoutesWait })
             .AddSingleton<IReplicationHost>(replication)
             .AddSingleton(time)
             .AddSingleton(new NodeIncarnation(new string('a', 32)))
             .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
+            .AddSingleton<CallGate>()
             .AddMetrics()
             .AddPlacementRpc()
             .AddScheduling()
             .BuildServiceProvider();
+        _ = services.GetRequiredService<NewCollections>();
+        return services;
     }
 
     private IMessage Dispatch(IMessage request)

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
@@ -12,7 +13,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key. Reports
 /// the applied index in a response trailer.
 /// </summary>
-internal sealed class ReplicationCalls(IReplicationHost replication, StaleReads staleReads, ForecastRunner forecasts, TimeProvider time, ILogger<ReplicationCalls> logger)
+internal sealed class ReplicationCalls(
+    IReplicationHost replication, StaleReads staleReads, FirstRoutes firstRoutes, ForecastRunner forecasts, TimeProvider time, ILogger<ReplicationCalls> logger)
 {
     private readonly SharedDeadline sharedDeadline = new(DefaultDeadline, time);
     private readonly CallWarnings warnings = new(forecasts, time, logger);
@@ -34,24 +36,32 @@ internal sealed class ReplicationCalls(IReplicationHost replication, StaleReads 
     /// <summary>Answers one of the reads that gateways route by. These may be <see cref="StaleReads">stale</see>.</summary>
     /// <param name="call">The call.</param>
     /// <param name="answer">Builds the response from a state, or throws an <see cref="RpcException"/>.</param>
-    public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer)
+    /// <param name="collection">The collection whose <see cref="FirstRoutes">first routes</see> a linearizable read waits for; null for none.</param>
+    public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
         where TResponse : class
     {
+        PlacementSnapshot? snapshot = null;
         if (staleReads.IsEnabled && !RpcMetadata.HasConsistency(call))
         {
-            if (await staleReads.TryConfirmAsync(GetDeadlineToken(call)) is { } snapshot)
-            {
-                AppliedIndexTrailer.Set(call, snapshot);
-                return answer(snapshot);
-            }
-
-            if (staleReads.TryAnswer(call, answer) is { } staleResponse)
+            snapshot = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
+            if (snapshot is null && staleReads.TryAnswer(call, answer) is { } staleResponse)
             {
                 return staleResponse;
             }
         }
 
-        return answer(await ReadAsync(call));
+        if (RpcMetadata.IsLocalReadRequested(call))
+        {
+            snapshot = ReadLocalState();
+        }
+        else
+        {
+            snapshot ??= await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
+            snapshot = collection is null ? snapshot : await firstRoutes.WaitAsync(snapshot, collection, call);
+        }
+
+        AppliedIndexTrailer.Set(call, snapshot);
+        return answer(snapshot);
     }
 
     /// <summary>

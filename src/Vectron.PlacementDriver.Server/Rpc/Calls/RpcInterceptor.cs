@@ -3,6 +3,7 @@ using Grpc.Core.Interceptors;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -95,6 +96,7 @@ internal sealed partial class RpcInterceptor(
     private void RecordCompletedCall(ServerCallContext context, StatusCode status, TimeSpan elapsed)
     {
         var method = GetMethodName(context);
+        elapsed -= elapsed >= FirstRoutes.PollInterval ? FirstRoutes.GetWaitedTime(context) : TimeSpan.Zero;
         metrics.RecordCall(method, status, elapsed);
         if (status != StatusCode.Cancelled)
         {

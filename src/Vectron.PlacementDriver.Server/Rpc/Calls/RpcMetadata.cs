@@ -30,6 +30,9 @@ internal static class RpcMetadata
     /// <summary>Trailer of a stale answer: the milliseconds since the node last knew that it was up to date.</summary>
     public const string Stale = "vectron-stale";
 
+    /// <summary>Trailer of routes that were answered early, although the new collection's workers are still starting it.</summary>
+    public const string Starting = "vectron-starting";
+
     /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> if the write may have been applied.</summary>
     public const string Outcome = "vectron-outcome";
 

@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Collections;
+
+/// <summary>
+/// Decides for how long the routes of a new collection are held back. It needs only the replicated state, so it does not
+/// matter which nodes the workers and gateways call.
+/// </summary>
+internal sealed class NewCollections
+{
+    // A group elects its leader within a second after a majority has started.
+    private const long ElectionMs = 1_000;
+
+    // A worker stops shards as soon as it gets a list without them.
+    private const long StopMs = 500;
+
+    // A worker needs one more heartbeat to release a deleted shard than to learn of a new one.
+    private const long HeartbeatIntervalMs = 5_000;
+
+    // By the collection's lowest shard id, because a name can be used again.
+    private readonly ConcurrentDictionary<ulong, Progress> progressByShardId = [];
+    private readonly TimeProvider time;
+    private readonly long startTimestamp;
+    private readonly long startLimitMs;
+    private readonly long deletionLimitMs;
+    private long clockOffsetMs;
+    private long quietFromUnixMs;
+    private long nextPruningUnixMs;
+
+    /// <summary>Subscribes to this node's state changes, unless the wait is turned off.</summary>
+    public NewCollections(IReplicationHost replication, PlacementDriverOptions options, TimeProvider time)
+    {
+        (this.time, startTimestamp) = (time, time.GetTimestamp());
+        startLimitMs = (long)options.FirstRoutesWait.TotalMilliseconds;
+        deletionLimitMs = startLimitMs + HeartbeatIntervalMs;
+        if (startLimitMs > 0)
+        {
+            replication.Observe(Record);
+        }
+    }
+
+    // Continues the cluster clock with this node's monotonic clock, so the nodes' wall clocks need not agree.
+    private long NowUnixMs => Volatile.Read(ref clockOffsetMs) + ElapsedMs;
+
+    private long ElapsedMs => (long)time.GetElapsedTime(startTimestamp).TotalMilliseconds;
+
+    /// <summary>Finds why a collection's routes must wait now. Costs one comparison while no collection is new.</summary>
+    public RouteHold FindHold(PlacementSnapshot snapshot, string name) =>
+        snapshot.ClockUnixMs < Volatile.Read(ref quietFromUnixMs) && FindProgress(snapshot.FindCollection(name)) is { IsDone: false } progress
+            ? FindHold(snapshot, snapshot.Collections[name], progress)
+            : RouteHold.None;
+
+    private RouteHold FindHold(PlacementSnapshot snapshot, Collection collection, Progress progress)
+    {
+        lock (progress)
+        {
+            // Many calls may wait for one collection, so each state is examined once.
+            if (snapshot.Revision > progress.Revision)
+            {
+                progress.Revision = snapshot.Revision;
+                progress.AwaitsDeletion = CollectionStart.AwaitsDeletion(snapshot, collection);
+                progress.LastAnswerUnixMs = CollectionStart.FindLastAnswerUnixMs(snapshot, collection) is { } answerUnixMs
+                    ? Math.Min(answerUnixMs, progress.LastAnswerUnixMs ?? answerUnixMs)
+                    : null;
+            }
+
+            var now = NowUnixMs;
+            var hold = progress.AwaitsDeletion || now < progress.LastDropUnixMs + StopMs ? RouteHold.DeletedShards
+                : now < collection.CreatedUnixMs + startLimitMs && !(now >= progress.LastAnswerUnixMs + ElectionMs) ? RouteHold.Starting
+                : RouteHold.None;
+            progress.IsDone = hold == RouteHold.None;
+            return hold;
+        }
+    }
+
+    private Progress? FindProgress(Collection? collection) => collection is null || NowUnixMs >= collection.CreatedUnixMs + deletionLimitMs
+        ? null
+        : progressByShardId.GetOrAdd(collection.Routes.LowestShardId, static (_, endUnixMs) => new Progress(endUnixMs), collection.CreatedUnixMs + deletionLimitMs);
+
+    private void Record(PlacementSnapshot state, StateChanges? changes)
+    {
+        Volatile.Write(ref clockOffsetMs, Math.Max(clockOffsetMs, state.ClockUnixMs - ElapsedMs));
+        if (changes is not { Collections.IsEmpty: true })
+        {
+            Volatile.Write(ref quietFromUnixMs, state.ClockUnixMs + deletionLimitMs);
+        }
+
+        if (changes is not null && state.ClockUnixMs < quietFromUnixMs)
+        {
+            RecordDrops(state, changes);
+        }
+
+        if (state.ClockUnixMs >= nextPruningUnixMs)
+        {
+            nextPruningUnixMs = state.ClockUnixMs + deletionLimitMs;
+            foreach (var expired in progressByShardId.Where(pair => pair.Value.EndUnixMs <= state.ClockUnixMs))
+            {
+                progressByShardId.TryRemove(expired);
+            }
+        }
+    }
+
+    // The state does not say when a deleted shard left a worker's list, so that time is noted here.
+    private void RecordDrops(PlacementSnapshot state, StateChanges changes)
+    {
+        foreach (var name in CollectionStart.FindNamesWithDroppedShards(state, changes))
+        {
+            if (FindProgress(state.FindCollection(name)) is { } progress)
+            {
+                progress.LastDropUnixMs = state.ClockUnixMs;
+            }
+        }
+    }
+
+    private sealed class Progress(long endUnixMs)
+    {
+        public long EndUnixMs => endUnixMs;
+
+        public long Revision { get; set; } = -1;
+
+        public long? LastAnswerUnixMs { get; set; }
+
+        public long LastDropUnixMs { get; set; }
+
+        public bool AwaitsDeletion { get; set; }
+
+        public bool IsDone { get; set; }
+    }
+}

@@ -1,0 +1,14 @@
+namespace Vectron.PlacementDriver.Server.Rpc.Collections;
+
+/// <summary>Why the routes of a new collection are held back.</summary>
+internal enum RouteHold
+{
+    /// <summary>They are not.</summary>
+    None,
+
+    /// <summary>Workers are starting the shards, so writes would fail.</summary>
+    Starting,
+
+    /// <summary>Workers still run a deleted collection of the same name, so searches would find its vectors.</summary>
+    DeletedShards,
+}

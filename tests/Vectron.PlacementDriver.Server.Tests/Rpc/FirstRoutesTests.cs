@@ -1,0 +1,160 @@
+using Grpc.Core;
+using Grpc.Net.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
+using Vectron.PlacementDriver.Server.Shedding;
+using Vectron.PlacementDriver.Server.Tests.Diagnostics;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.Rpc;
+
+/// <summary>Tests how calls wait for the first routes. <see cref="NewCollectionsTests"/> covers for how long.</summary>
+[Collection(NonParallelCollection.Name)]
+public sealed class FirstRoutesTests : IAsyncLifetime
+{
+    private static readonly GetCollectionStatusRequest Status = new() { Name = "docs" };
+
+    private readonly FakeTimeProvider time = new(DateTimeOffset.UtcNow);
+    private RunningServer server = null!;
+
+    private PlacementService.PlacementServiceClient Client => server.Placement;
+
+    private int WaitingCount => server.Services.GetRequiredService<FirstRoutes>().WaitingCount;
+
+    public async Task InitializeAsync()
+    {
+        var replication = new InMemoryReplicationHost(time);
+        server = await RunningServer.StartAsync(
+            replication, time, mapPeerEndpoints: null, options => options with { FirstRoutesWait = TimeSpan.FromSeconds(7) });
+        await Eventually.TrueAsync(() => replication.Current.Identity is not null);
+        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "w:1", RaftAddress = "w:2", CpuCores = 2 });
+        await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+    }
+
+    public async Task DisposeAsync() => await server.DisposeAsync();
+
+    [Fact]
+    public async Task RouteCalls_Wait_AndTheWaitIsNoLatency()
+    {
+        var calls = Task.WhenAll(
+            Client.GetCollectionStatusAsync(Status).ResponseAsync,
+            Client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs" }).ResponseAsync,
+            Client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = "docs" }).ResponseAsync);
+        await Eventually.TrueAsync(() => WaitingCount == 3);
+
+        await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        await AdvanceUntilAsync(calls);
+
+        using var http = new HttpClient();
+        var metrics = await http.GetStringAsync(new Uri(server.Http, "/metrics"));
+        metrics.Split('\n').Where(line => line.StartsWith("vectron_pd_rpc_duration_seconds_sum", StringComparison.Ordinal) && line.Contains("\"GetWorker\"", StringComparison.Ordinal))
+            .Should().ContainSingle().Which.Split(' ')[1].Should().Match(seconds => double.Parse(seconds, null) < 0.9);
+    }
+
+    [Fact]
+    public async Task LocalReadsAndOtherCalls_DoNotWait()
+    {
+        (await Client.GetCollectionStatusAsync(Status, new Metadata { { "consistency", "local" } })).Shards.Should().HaveCount(16);
+        (await Client.ListCollectionsAsync(new ListCollectionsRequest())).Collections.Should().Equal("docs");
+    }
+
+    [Fact]
+    public async Task Call_NearItsDeadline_GetsTheRoutesAsTheyAre()
+    {
+        using var call = await CallNearTheDeadlineAsync();
+
+        (await call).Shards.Should().HaveCount(16).And.OnlyContain(shard => !shard.Ready);
+        call.GetTrailers().GetValue("vectron-starting").Should().Be("true");
+    }
+
+    [Fact]
+    public async Task Call_NearItsDeadlineWhileDeletedShardsRun_IsUnavailable()
+    {
+        using var call = await CallNearTheDeadlineAsync(reusesName: true);
+
+        var failure = await FluentActions.Awaiting(() => call.ResponseAsync).Should().ThrowAsync<RpcException>();
+        failure.Which.StatusCode.Should().Be(StatusCode.Unavailable);
+        failure.Which.Status.Detail.Should().Contain("deleted collection");
+    }
+
+    [Fact]
+    public async Task ClientLibrary_WaitsLongerThanOneAttempt()
+    {
+        time.Advance(TimeSpan.FromMinutes(1));
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "new", Dimension = 4 });
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Grpc.Authority] });
+        var answeredCount = 0;
+        using var listener = new System.Diagnostics.Metrics.MeterListener { InstrumentPublished = (instrument, self) => self.EnableMeasurementEvents(instrument) };
+        listener.SetMeasurementEventCallback<double>((instrument, _, _, _) => Interlocked.Add(ref answeredCount, instrument.Name == "vectron.pd.rpc.duration" ? 1 : 0));
+        listener.Start();
+
+        var call = client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "new" });
+        await Eventually.TrueAsync(() => Volatile.Read(ref answeredCount) >= 2);
+        call.IsCompleted.Should().BeFalse();
+        time.Advance(TimeSpan.FromSeconds(7));
+
+        (await call).Value.Shards.Should().HaveCount(16);
+    }
+
+    [Fact]
+    public async Task WaitingCalls_AreBounded_AndCountInNoOverloadLimit()
+    {
+        const int PerConnection = 200;
+        var channels = Enumerable.Range(0, FirstRoutes.MaxWaitingCalls / PerConnection).Select(_ => GrpcChannel.ForAddress(server.Grpc)).ToList();
+        var calls = new List<Task>();
+        foreach (var client in channels.Select(channel => new PlacementService.PlacementServiceClient(channel)))
+        {
+            // The first answer tells the client how many streams the connection takes.
+            await client.ListCollectionsAsync(new ListCollectionsRequest());
+            calls.AddRange(Enumerable.Range(0, PerConnection).Select(_ => client.GetCollectionStatusAsync(Status).ResponseAsync));
+            await Eventually.TrueAsync(() => WaitingCount == calls.Count);
+            (await client.GetCollectionStatusAsync(Status)).Shards.Should().HaveCount(16);
+        }
+
+        for (var window = 0; window < 20; window++)
+        {
+            time.Advance(TimeSpan.FromMilliseconds(50));
+            (await Client.GetCollectionStatusAsync(Status)).Shards.Should().HaveCount(16);
+        }
+
+        server.Services.GetRequiredService<AdmissionLimiters>().IsShedding.Should().BeFalse();
+        await AdvanceUntilAsync(Task.WhenAll(calls));
+        channels.ForEach(channel => channel.Dispose());
+    }
+
+    [Fact]
+    public async Task Stop_EndsWaitingCallsAtOnce()
+    {
+        var call = Client.GetCollectionStatusAsync(Status).ResponseAsync;
+        await Eventually.TrueAsync(() => WaitingCount == 1);
+
+        await server.StopAsync();
+
+        (await FluentActions.Awaiting(() => call).Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("stopping");
+    }
+
+    // Puts the node's clock ahead, so that the deadline is near for the node, but far away for the client.
+    private async Task<AsyncUnaryCall<GetCollectionStatusResponse>> CallNearTheDeadlineAsync(bool reusesName = false)
+    {
+        time.Advance(TimeSpan.FromMinutes(5));
+        await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+        await Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "docs" });
+        var name = reusesName ? "docs" : "new";
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = name, Dimension = 4 });
+        return Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, deadline: time.GetUtcNow().UtcDateTime.AddSeconds(-30));
+    }
+
+    private async Task AdvanceUntilAsync(Task task)
+    {
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(250));
+            return task.IsCompleted;
+        });
+        await task;
+    }
+}
