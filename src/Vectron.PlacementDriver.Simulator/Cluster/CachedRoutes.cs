@@ -78,12 +78,20 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
         Fetch(collection, status => onCompleted(status is null ? null : call(status)));
     }
 
-    /// <summary>Asks the driver for the routes of a collection.</summary>
+    /// <summary>Asks the driver for the routes of a collection. Like the real gateway, it tries once more after UNAVAILABLE.</summary>
     /// <param name="collection">The collection.</param>
     /// <param name="onFetched">Receives the routes, or null if the driver did not return any.</param>
-    public void Fetch(string collection, Action<GetCollectionStatusResponse?> onFetched) =>
+    public void Fetch(string collection, Action<GetCollectionStatusResponse?> onFetched) => Fetch(collection, mayRetry: true, onFetched);
+
+    private void Fetch(string collection, bool mayRetry, Action<GetCollectionStatusResponse?> onFetched) =>
         network.Send("gateway", new GetCollectionStatusRequest { Name = collection }, () => false, result =>
         {
+            if (mayRetry && result.Status == Grpc.Core.StatusCode.Unavailable)
+            {
+                Fetch(collection, mayRetry: false, onFetched);
+                return;
+            }
+
             routes.Remove(collection);
             if (result.Response is GetCollectionStatusResponse status)
             {

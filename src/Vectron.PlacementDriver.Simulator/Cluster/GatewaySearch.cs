@@ -20,13 +20,14 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
 
     /// <summary>
     /// A fan-out search. Picks a worker for every shard, and asks each of those workers to search all the shards that
-    /// it hosts. The requests carry no epochs.
+    /// it runs under the collection's name. The requests carry no epochs.
     /// </summary>
     /// <returns>Null if one of the workers was not reached.</returns>
     public RequestOutcome? SearchAllShards(GetCollectionStatusResponse routes, ulong queryHash)
     {
         var queriedWorkers = routes.Shards.Select(shard => PickAddress(shard, queryHash)).Where(address => address.Length > 0).Distinct().Select(findWorker).ToArray();
         return queriedWorkers.Length == 0 || queriedWorkers.Contains(null) ? null
+            : Array.Exists(queriedWorkers, worker => worker!.HasDeletedVectors(routes.Name)) ? RequestOutcome.DeletedVectors
             : routes.Shards.All(shard => Array.Exists(queriedWorkers, worker => worker!.HasCompleteCopyOf(shard.ShardId))) ? RequestOutcome.Served
             : RequestOutcome.Incomplete;
     }

@@ -17,6 +17,10 @@ internal sealed class SimulatedGateway(
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    // The real gateway repeats an upsert for this long while its shard has no leader. It gives up on other errors.
+    private static readonly TimeSpan UpsertRetryTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan UpsertRetryDelay = TimeSpan.FromMilliseconds(100);
+
     private readonly GatewaySearch search = new(findWorker);
     private readonly WrittenVectors writtenVectors = new(random);
 
@@ -28,6 +32,30 @@ internal sealed class SimulatedGateway(
 
     /// <summary>The outcomes of fan-out searches.</summary>
     public RequestTally FanOutSearches { get; } = new();
+
+    /// <summary>The outcomes of <see cref="WriteFirst"/>.</summary>
+    public RequestTally FirstWrites { get; } = new();
+
+    /// <summary>Writes a vector into every shard of a collection that has just been created, as Vectron's quick start does.</summary>
+    /// <param name="collection">The collection.</param>
+    /// <param name="onCompleted">Receives whether every shard accepted its vector.</param>
+    public void WriteFirst(string collection, Action<bool> onCompleted) => routes.Fetch(collection, status =>
+    {
+        var outcomes = new List<RequestOutcome?>();
+        foreach (var key in status?.Shards.Select(shard => shard.KeyRangeStart) ?? [0UL])
+        {
+            Upsert(collection, key, timeline.Elapsed + UpsertRetryTime, outcome =>
+            {
+                outcomes.Add(outcome);
+                if (outcomes.Count == (status?.Shards.Count ?? 1))
+                {
+                    var worst = outcomes.FirstOrDefault(each => each != RequestOutcome.Served, RequestOutcome.Served);
+                    FirstWrites.Record(worst, timeline.Elapsed);
+                    onCompleted(worst == RequestOutcome.Served);
+                }
+            });
+        }
+    });
 
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
@@ -55,9 +83,9 @@ internal sealed class SimulatedGateway(
             var key = (ulong)random.NextInt64(long.MinValue, long.MaxValue);
             if (writes)
             {
-                SendRequest(collection, key, isWrite: true, outcome =>
+                Upsert(collection, key, timeline.Elapsed + UpsertRetryTime, outcome =>
                 {
-                    RecordWrite(collection, key, outcome);
+                    Requests.Record(outcome, timeline.Elapsed);
                     ReadAndSearch(collection, key);
                 });
             }
@@ -132,7 +160,7 @@ internal sealed class SimulatedGateway(
     {
         if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
         {
-            SendRequest(collection, earlierKey, isWrite: false, _ => { });
+            routes.CallWithShard(collection, earlierKey, shard => CallWorker(shard, earlierKey, isWrite: false), outcome => Requests.Record(outcome, timeline.Elapsed));
         }
 
         Search(collection, SplitMix.Of(queryKey));
@@ -148,10 +176,16 @@ internal sealed class SimulatedGateway(
         return outcome == RequestOutcome.Served;
     }
 
-    private void SendRequest(string collection, ulong key, bool isWrite, Action<RequestOutcome?> onCompleted) =>
-        routes.CallWithShard(collection, key, shard => CallWorker(shard, key, isWrite), outcome =>
+    private void Upsert(string collection, ulong key, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted) =>
+        routes.CallWithShard(collection, key, shard => CallWorker(shard, key, isWrite: true), outcome =>
         {
-            Requests.Record(outcome, timeline.Elapsed);
+            if (outcome == RequestOutcome.NoLeader && timeline.Elapsed < retryUntil)
+            {
+                timeline.Schedule(UpsertRetryDelay, () => Upsert(collection, key, retryUntil, onCompleted));
+                return;
+            }
+
+            RecordWrite(collection, key, outcome);
             onCompleted(outcome);
         });
 

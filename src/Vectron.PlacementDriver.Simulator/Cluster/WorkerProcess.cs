@@ -16,6 +16,7 @@ internal sealed class WorkerProcess(
 
     // Incremented by each start and kill, so that pending callbacks of an earlier process are ignored.
     private int generation;
+    private TimeSpan tickerStartedAt;
 
     /// <summary>
     /// The worker's 1-based number in the scenario. It may differ from the id that the driver assigns.
@@ -81,7 +82,7 @@ internal sealed class WorkerProcess(
 
             if (result.Response is RegisterWorkerResponse response && worker.TryAcceptRegistration(response))
             {
-                Id = worker.Id;
+                (Id, tickerStartedAt) = (worker.Id, timeline.Elapsed);
                 SendHeartbeat();
                 return;
             }
@@ -129,7 +130,10 @@ internal sealed class WorkerProcess(
         }
         else
         {
-            Schedule(sentAt + worker.Profile.HeartbeatInterval - timeline.Elapsed, SendHeartbeat);
+            // Like a Go ticker: a tick that was missed fires at once, and the later ones keep their times.
+            var interval = worker.Profile.HeartbeatInterval;
+            var nextTickAt = tickerStartedAt + TimeSpan.FromTicks(interval.Ticks * (((sentAt - tickerStartedAt).Ticks / interval.Ticks) + 1));
+            Schedule(nextTickAt - timeline.Elapsed, SendHeartbeat);
         }
     }
 

@@ -53,6 +53,7 @@ internal static class ScenarioSummary
         ("requests_to_a_worker_without_the_shard", report.Requests.GetCount(RequestOutcome.NotHere)),
         // Requests that reached no worker.
         ("requests_to_nobody", report.Requests.UnreachableCount),
+        ("first_writes_failed", report.FirstWrites.FailedCount),
         ("searches_served", report.Searches.GetCount(RequestOutcome.Served)),
         ("searches_failed_or_incomplete", report.Searches.FailedCount),
         ("fan_out_searches_served", report.FanOutSearches.GetCount(RequestOutcome.Served)),

@@ -22,6 +22,9 @@ internal sealed partial class ObservedCluster
     /// <summary>Shards of deleted collections.</summary>
     public Dictionary<ulong, ShardDeletion> DeletedShards { get; } = [];
 
+    /// <summary>Whether a collection of this name was deleted. Workers may run its shards for a while.</summary>
+    public bool HasDeletedShards(string collection) => DeletedShards.Keys.Any(id => Shards.GetValueOrDefault(id)?.Collection == collection);
+
     /// <summary>Shards that took part in a split or merge, whether or not it completed.</summary>
     public HashSet<ulong> ReshapedShardIds { get; } = [];
 

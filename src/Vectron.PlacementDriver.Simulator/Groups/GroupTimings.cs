@@ -12,5 +12,5 @@ internal sealed record GroupTimings(TimeSpan ElectionTime, TimeSpan CatchUpTime)
     public static GroupTimings Instant { get; } = new(TimeSpan.Zero, TimeSpan.Zero);
 
     /// <summary>The timings of real groups with little data.</summary>
-    public static GroupTimings Realistic { get; } = new(TimeSpan.FromSeconds(1.5), TimeSpan.FromSeconds(12));
+    public static GroupTimings Realistic { get; } = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(12));
 }

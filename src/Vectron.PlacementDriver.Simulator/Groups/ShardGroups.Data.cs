@@ -33,6 +33,9 @@ internal sealed partial class ShardGroups
     /// <returns>Whether the replica has the vector; null if it cannot answer.</returns>
     public bool? TryRead(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.TryRead(workerId, key));
 
+    /// <summary>Whether a shard's collection is deleted, or about to be.</summary>
+    public bool IsDeleted(ulong shardId) => WithGroup(shardId, (_, _) => deletedShardIds.Contains(shardId));
+
     /// <summary>The number of vectors that a replica holds.</summary>
     public int CountVectors(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.CountVectors(workerId));
 

@@ -21,6 +21,9 @@ internal sealed class RollingRestart(
 {
     private static readonly TimeSpan MaintenanceMargin = TimeSpan.FromMinutes(10);
 
+    // Routes from before the maintenance may reach a gateway a moment after it has begun.
+    private static readonly TimeSpan RoutesInFlight = TimeSpan.FromSeconds(1);
+
     private readonly Queue<int> pendingWorkers = new(cluster.Scenario.SelectWorkers(step.Workers));
 
     /// <summary>Whether the last worker's maintenance has ended.</summary>
@@ -39,7 +42,7 @@ internal sealed class RollingRestart(
     private void StartMaintenance(WorkerProcess process) => SetMaintenance(
         process,
         (cluster.Timeline.GetUtcNow() + step.For + MaintenanceMargin).ToUnixTimeMilliseconds(),
-        () => cluster.Timeline.Schedule(CachedRoutes.TimeToLive, () => CheckRoutes(process, [.. cluster.Collections])));
+        () => cluster.Timeline.Schedule(CachedRoutes.TimeToLive + RoutesInFlight, () => CheckRoutes(process, [.. cluster.Collections])));
 
     private void CheckRoutes(WorkerProcess process, string[] collections)
     {

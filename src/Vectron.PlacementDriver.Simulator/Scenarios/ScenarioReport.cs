@@ -43,6 +43,9 @@ internal sealed record ScenarioReport
     /// <summary>The outcomes of the gateway's writes and reads.</summary>
     public required RequestTally Requests { get; init; }
 
+    /// <summary>The outcomes of the writes that followed the creation of a collection at once.</summary>
+    public required RequestTally FirstWrites { get; init; }
+
     /// <summary>The outcomes of the gateway's single-shard searches.</summary>
     public required RequestTally Searches { get; init; }
 

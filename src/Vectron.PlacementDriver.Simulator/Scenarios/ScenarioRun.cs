@@ -247,6 +247,7 @@ internal sealed class ScenarioRun
                 initialReplicas, [.. Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number)]),
             Tally = Cluster.Tally,
             Requests = Cluster.Gateway.Requests,
+            FirstWrites = Cluster.Gateway.FirstWrites,
             Searches = Cluster.Gateway.Searches,
             FanOutSearches = Cluster.Gateway.FanOutSearches,
             InvalidInstructions = [.. Cluster.Problems],

@@ -25,7 +25,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         switch (step.Do)
         {
             case StepKind.Create:
-                CreateCollection(step.Collection);
+                CreateCollection(step.Collection, writesAtOnce: !cluster.Scenario.Idle);
                 break;
             case StepKind.Delete:
                 DeleteCollection(step.Collection);
@@ -58,7 +58,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     }
 
     /// <summary>Creates a collection, retrying until that succeeds.</summary>
-    public void CreateCollection(string collection)
+    public void CreateCollection(string collection, bool writesAtOnce = false)
     {
         var request = new CreateCollectionRequest
         {
@@ -73,6 +73,11 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             if (result.Status is StatusCode.OK or StatusCode.AlreadyExists)
             {
                 cluster.RecordCreated(request.Name);
+                if (writesAtOnce)
+                {
+                    cluster.Gateway.WriteFirst(request.Name, isAccepted => cluster.Log($"the first write to '{collection}' {(isAccepted ? "was accepted" : "failed")}"));
+                }
+
                 return true;
             }
 

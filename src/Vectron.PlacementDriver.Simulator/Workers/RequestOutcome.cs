@@ -28,4 +28,7 @@ internal enum RequestOutcome
     /// cannot detect this state from the member's heartbeats.
     /// </summary>
     Behind,
+
+    /// <summary>A fan-out search also covered a deleted collection of the same name, and found its vectors.</summary>
+    DeletedVectors,
 }

@@ -31,7 +31,12 @@ internal sealed partial class SimulatedWorker
         }
 
         highestAssignmentsEpoch = response.AssignmentsEpoch;
-        var assignments = ReceivedAssignmentsReader.Read(response.Message).Items;
+        ApplyAssignments(ReceivedAssignmentsReader.Read(response.Message).Items);
+    }
+
+    /// <summary>Stops and starts replicas, as an assignment list says.</summary>
+    public void ApplyAssignments(ImmutableArray<Assignment> assignments)
+    {
         if (assignments.IsEmpty || !CanStartReplicas)
         {
             return;

@@ -36,6 +36,10 @@ internal sealed partial class SimulatedWorker
     public RequestOutcome Search(ulong shardId, ulong epoch) => FindRefusal(shardId, epoch)
         ?? (HasCompleteCopyOf(shardId) ? RequestOutcome.Served : groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
 
+    /// <summary>Whether the worker still runs a deleted shard with vectors under this collection name.</summary>
+    public bool HasDeletedVectors(string collection) => runningReplicas.Any(pair =>
+        pair.Value.Assignment.Collection == collection && groups.IsDeleted(pair.Key) && groups.CountVectors(pair.Key, Id) > 0);
+
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
     public bool HasCompleteCopyOf(ulong shardId) =>
         runningReplicas.TryGetValue(shardId, out var replica) ? replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id) : groups.GetEntryCount(shardId) == 0;

@@ -24,7 +24,7 @@ public sealed class SearchTests
         var scenario = new Scenario
         {
             Workers = 3,
-            Steps = [new() { At = TimeSpan.FromSeconds(20), Do = StepKind.Kill, Workers = "1" }],
+            Steps = [new() { At = TimeSpan.FromSeconds(20), Do = StepKind.Kill, Workers = "2" }],
             End = new ScenarioEndState { Within = TimeSpan.FromMinutes(12) },
         };
         TimeSpan? detectedAt = null;

@@ -20,6 +20,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 internal sealed class VirtualScenario : IDriver, IDisposable
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan WaitPollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ScrubTime = TimeSpan.FromMinutes(1);
     private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
@@ -29,9 +30,9 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     private readonly VirtualDriver driver;
     private readonly ScenarioRun run;
 
-    private VirtualScenario(Scenario scenario, int featureLevel)
+    private VirtualScenario(Scenario scenario, int featureLevel, TimeSpan? firstRoutesWait)
     {
-        driver = new VirtualDriver(timeline, ClusterSettings.Default, OnApplied, featureLevel);
+        driver = new VirtualDriver(timeline, ClusterSettings.Default, OnApplied, featureLevel, firstRoutesWait);
         run = new ScenarioRun(scenario, timeline, this, scenario.VirtualTimeNetworkQuality);
         timeline.Schedule(TickInterval, Tick);
     }
@@ -44,10 +45,12 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <param name="onStateChanged">Called with the time and the state after each command.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     /// <param name="upgradeAt">When to upgrade to the newest feature level, and to start confirming copies; null for never.</param>
+    /// <param name="firstRoutesWait">The value of <c>-first-routes-wait</c>; null for the default.</param>
     public static ScenarioReport Play(
-        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest, TimeSpan? upgradeAt = null)
+        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest, TimeSpan? upgradeAt = null,
+        TimeSpan? firstRoutesWait = null)
     {
-        using var instance = new VirtualScenario(scenario, featureLevel);
+        using var instance = new VirtualScenario(scenario, featureLevel, firstRoutesWait);
         instance.StateChanged += onStateChanged;
         if (upgradeAt is { } delay)
         {
@@ -63,6 +66,12 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     public void Send(IMessage request, Action<DriverCallResult> onCompleted)
     {
+        if (driver.WouldWait(request))
+        {
+            timeline.Schedule(WaitPollInterval, () => Send(request, onCompleted));
+            return;
+        }
+
         var (response, status, detail) = driver.Call(request);
         if (response is GetCollectionStatusResponse routes && RouteInvariant.Check(driver.Current, routes) is { } breach)
         {

@@ -34,7 +34,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
         foreach (var shard in status.Shards)
         {
-            foreach (var problem in CheckReplicas(shard, cluster).Concat(CheckLeader(shard, cluster)).Concat(CheckDeadWorkers(shard, cluster, exchange.CompletedAt)))
+            foreach (var problem in CheckReplicas(shard, cluster).Concat(CheckLeader(status.Name, shard, cluster)).Concat(CheckDeadWorkers(shard, cluster, exchange.CompletedAt)))
             {
                 yield return $"shard {shard.ShardId} {problem}";
             }
@@ -64,9 +64,9 @@ internal sealed class CollectionStatusCheck : IContractCheck
         }
     }
 
-    private static IEnumerable<string> CheckLeader(ShardStatus shard, ObservedCluster cluster)
+    private static IEnumerable<string> CheckLeader(string collection, ShardStatus shard, ObservedCluster cluster)
     {
-        if (shard.Ready != (shard.LeaderId != 0))
+        if (shard.Ready ? shard.LeaderId == 0 : shard.LeaderId != 0 && !cluster.HasDeletedShards(collection))
         {
             yield return $"has ready = {shard.Ready}, but its leader id is {shard.LeaderId}";
         }

@@ -36,9 +36,9 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
     {
         CreateCollectionRequest request => GetExpectedForCreate(request, exchange, cluster),
         DeleteCollectionRequest request => GetExpectedForDelete(request, exchange, cluster),
-        GetCollectionStatusRequest request => GetExpectedForRead(request.Name, cluster),
-        GetWorkerRequest request => GetExpectedForRead(request.Collection, cluster),
-        ListWorkersForCollectionRequest request => GetExpectedForRead(request.Collection, cluster),
+        GetCollectionStatusRequest request => GetExpectedForRead(request.Name, exchange.Status, cluster),
+        GetWorkerRequest request => GetExpectedForRead(request.Collection, exchange.Status, cluster),
+        ListWorkersForCollectionRequest request => GetExpectedForRead(request.Collection, exchange.Status, cluster),
         DrainWorkerRequest => [StatusCode.OK, StatusCode.FailedPrecondition],
         RemoveWorkerRequest => [StatusCode.OK, StatusCode.FailedPrecondition],
         _ => [StatusCode.OK],
@@ -76,13 +76,15 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
         return cluster.FindExistingCollection(request.Name) is null ? [StatusCode.NotFound] : [StatusCode.OK];
     }
 
-    private static StatusCode[] GetExpectedForRead(string collection, ObservedCluster cluster)
+    private static StatusCode[] GetExpectedForRead(string collection, StatusCode status, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(collection))
         {
             return [];
         }
 
-        return cluster.FindExistingCollection(collection) is null ? [StatusCode.NotFound] : [StatusCode.OK];
+        return cluster.FindExistingCollection(collection) is null ? [StatusCode.NotFound]
+            : status == StatusCode.Unavailable && cluster.HasDeletedShards(collection) ? [StatusCode.Unavailable]
+            : [StatusCode.OK];
     }
 }
