@@ -29,7 +29,7 @@ public sealed class MaintenanceCommandTests
         (await fixture.RunAsync("worker", "maintenance", "1", "35s", "--wait")).Errors.Should().Contain("leaves no time for a restart");
 
         await fixture.RunAsync("worker", "maintenance", "1", "10m");
-        await ShouldFailAsync(2, "2 shards would have no majority, because another worker is in maintenance too");
+        await ShouldFailAsync(2, "2 shards would have no majority, because another worker is in maintenance too. To end its maintenance, run");
 
         await fixture.RunAsync("worker", "maintenance", "1", "0", "--wait");
         var vectorIds = fixture.Docs.Write(40);
@@ -40,7 +40,7 @@ public sealed class MaintenanceCommandTests
 
         // The scrub finds that workers 1 and 3 lack vectors, so it exits with code 7.
         (await fixture.ScrubAsync()).Should().Be((7, "1:lacking 3:lacking"));
-        await ShouldFailAsync(2, "it is still in the routes of 2 shards");
+        await ShouldFailAsync(2, "it holds the last complete copy of shard 1");
 
         await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
         await ShouldFailAsync(2, "2 shards would have no majority, such as shard 1");
@@ -51,6 +51,19 @@ public sealed class MaintenanceCommandTests
             run.ExitCode.Should().Be(7, run.ToString());
             run.Output.Should().StartWith($"do not stop worker {workerId}: {reason}");
         }
+    }
+
+    [Fact]
+    public async Task Wait_WhenCanStopSaysNo_RefusesWithoutWaitingAndChangesNothing()
+    {
+        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
+
+        var run = await fixture.RunAsync("worker", "maintenance", "2", "2h", "--wait", "--route-ttl", "1h", "--wait-timeout", "10s");
+
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().Contain("Nothing was changed");
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Contain(2);
     }
 
     private static Task<CliRun> StartMaintenanceAsync(LiveWorkersFixture fixture, ulong workerId) =>

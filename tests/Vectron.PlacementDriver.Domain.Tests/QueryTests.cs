@@ -45,7 +45,7 @@ public sealed class QueryTests
     [Fact]
     public void CollectionStatus_HasOneRowPerShard()
     {
-        cluster.SendHeartbeat(3, (2, 3));
+        Array.ForEach<ulong>([1, 2, 3], id => cluster.SendHeartbeat(id, (2, 3)));
 
         var rows = CollectionStatus.Of(cluster.Current, DocsCollection);
 

@@ -8,7 +8,11 @@ public sealed class StopForecasterTests
 {
     private readonly TestCluster cluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 4 });
 
-    public StopForecasterTests() => cluster.CreateCollection("docs");
+    public StopForecasterTests()
+    {
+        cluster.CreateCollection("docs");
+        cluster.ReportLeaders();
+    }
 
     [Fact]
     public void Forecast_OneWorkerStops_KeepsQuorumAndReplicasCanBeReplaced()
@@ -48,10 +52,6 @@ public sealed class StopForecasterTests
     {
         var sharedShards = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
         cluster.MarkDown(2);
-        foreach (var id in new ulong[] { 1, 3, 4 })
-        {
-            cluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [.. cluster.Worker(id).Shards] });
-        }
 
         StopForecaster.Forecast(cluster.Current, [1]).ShardsLosingQuorum.Should().Equal(sharedShards);
         StopForecaster.Forecast(cluster.Current, [2]).ShardsLosingQuorum.Should().BeEmpty("worker 2 is already down");

@@ -237,6 +237,7 @@ public sealed class ProvenRemovalTests
     {
         var created = TestCluster.WithWorkers(0, new() { ShardsPerCollection = 1 }, featureLevel);
         created.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        created.Apply(new UpdateSettings([new SettingValue("route_grace_ms", 0)]));
         for (var number = 1; number <= 6; number++)
         {
             created.Register(number, "", capabilities);

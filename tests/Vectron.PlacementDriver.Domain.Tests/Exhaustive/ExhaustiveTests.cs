@@ -1,4 +1,6 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -10,6 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 public sealed class ExhaustiveTests(ITestOutputHelper output)
 {
     private const int Level3 = FeatureLevels.ProvenRemovals - 1;
+    private const int Level4 = FeatureLevels.Participation - 1;
 
     private static readonly int ExtraDepth = int.Parse(Environment.GetEnvironmentVariable("VECTRON_EXTRA_DEPTH") ?? "0", CultureInfo.InvariantCulture);
 
@@ -83,6 +86,48 @@ public sealed class ExhaustiveTests(ITestOutputHelper output)
         counterexample.Kind.Should().Be(ViolationKind.CompleteCopyRemoved);
         counterexample.Events.Should().StartWith("100 elections, worker 1 is drained");
     }
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(4, 3, 3, 0)]
+    [InlineData(4, 3, 2, 1)]
+    [InlineData(5, 5, 3, 0)]
+    public void Explore_MembersThatTakeNoPart_FindsNothing(int workerCount, int replicationFactor, int depth, int interruptions)
+    {
+        var start = Start(FeatureLevels.Newest, hasFullSnapshots: true, workerCount, replicationFactor, writeCount: 20);
+        start.Rules.CanStop = (state, id) => StopForecaster.Forecast(state, [id]).CanStop;
+        start.Rules.CanStop(start.State, 1).Should().BeTrue("a driver that approves no stop would pass too");
+
+        AssertSafe(new Explorer(depth + ExtraDepth, interruptions) { Filter = AffectsTheMajority }, start);
+    }
+
+    [Theory]
+    [InlineData("is cut off from its group")]
+    [InlineData("restarts and opens slowly")]
+    [InlineData("crashes and is suspected")]
+    public void Explore_WithTheStopRuleOfLevel4_FindsAnUnsafeStop(string fault)
+    {
+        var start = Start(Level4, hasFullSnapshots: true, workerCount: 3, replicationFactor: 3, writeCount: 20);
+
+        // Forecasts do not depend on the feature level, so the former rule is repeated here.
+        start.Rules.CanStop = (state, id) => state.Shards[ModelGroup.ShardId] is var shard
+            && (state.CountLiveReplicas(shard) <= shard.MemberCount / 2 || state.GetReplicas(shard).Count(replica => replica.IsLive, exceptId: id) > shard.MemberCount / 2);
+        var explorer = new Explorer(depth: 1, interruptions: 0) { Filter = next => next.Name.EndsWith(fault, StringComparison.Ordinal) };
+
+        explorer.FindCounterexamples(start).First().Kind.Should().Be(ViolationKind.UnsafeStopApproved);
+    }
+
+    [Fact]
+    public void Explore_CutOffMembersAndALowerFactorAtLevel4_FindsALostMajority()
+    {
+        var start = Start(Level4, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20);
+        var explorer = new Explorer(depth: 3, interruptions: 0) { Filter = next => next.Name == "factor 3" || next.Name.EndsWith("from its group", StringComparison.Ordinal) };
+
+        explorer.FindCounterexamples(start).First().Kind.Should().Be(ViolationKind.MajorityLost);
+    }
+
+    private static bool AffectsTheMajority(WorldEvent next) =>
+        next.IsAboutParticipation || IsStopOrFactor3(next) || next.Name == "factor 1" || next.Name.EndsWith("is drained", StringComparison.Ordinal);
 
     private static bool IsStopOrFactor3(WorldEvent next) => next.Name == "factor 3" || next.Name.EndsWith("stops", StringComparison.Ordinal);
 

@@ -20,8 +20,8 @@ internal sealed class Explorer(int depth, int interruptions)
     private readonly HashSet<(UInt128 Hash, int Interruptions)> played = [];
     private readonly Queue<Node> queue = [];
 
-    /// <summary>Chooses the events to try. By default, all are tried.</summary>
-    public Func<WorldEvent, bool> Filter { get; init; } = _ => true;
+    /// <summary>Chooses the events to try. By default, these are all but those that only affect participation.</summary>
+    public Func<WorldEvent, bool> Filter { get; init; } = next => !next.IsAboutParticipation;
 
     /// <summary>The number of distinct states in which the driver's reaction was played.</summary>
     public int StateCount => played.Count;
@@ -56,6 +56,7 @@ internal sealed class Explorer(int depth, int interruptions)
             {
                 var world = node.World.Copy();
                 next.Apply(world);
+                world.Rules.CheckStops(world);
                 if (Play(node with { World = world, Trace = node.Trace.Add(next.Name), Depth = node.Depth + 1 }) is { } counterexample)
                 {
                     yield return counterexample;

@@ -85,7 +85,7 @@ internal sealed record ModelGroup
 
         foreach (var worker in Workers)
         {
-            if (worker.LogIndex < LastIndex && worker.RunsShard && Members.Contains(worker.Id))
+            if (worker.LogIndex < LastIndex && worker.IsActive && Members.Contains(worker.Id))
             {
                 CatchUp(worker);
             }
@@ -122,17 +122,17 @@ internal sealed record ModelGroup
         : TestCluster.Heartbeat(worker.Id) with
         {
             RunningShards = [ShardId],
-            Leaders = [new ShardLeaderReport(ShardId, Members.Contains(worker.Id) ? LeaderId : 0)],
+            Leaders = [new ShardLeaderReport(ShardId, worker.IsActive && Members.Contains(worker.Id) ? LeaderId : 0)],
             Memberships = worker.Id == LeaderId ? [new ShardMembershipReport(ShardId, ConfigChangeId, [.. Members])] : [],
             Progress = [new ShardProgressReport(ShardId, worker.ReportedIndex, worker.Epoch)],
         };
 
-    private bool IsRunning(ulong id) => Find(id) is { RunsShard: true };
+    private bool IsRunning(ulong id) => Find(id) is { IsActive: true };
 
     // Running members receive the entries one by one, so they never need a snapshot.
     private void Append(ulong count)
     {
-        foreach (var worker in Workers.Where(worker => worker.RunsShard && Members.Contains(worker.Id) && worker.LogIndex == LastIndex))
+        foreach (var worker in Workers.Where(worker => worker.IsActive && Members.Contains(worker.Id) && worker.LogIndex == LastIndex))
         {
             ReceiveEntries(worker, LastIndex + count);
         }

@@ -17,6 +17,18 @@ internal sealed record ModelWorker
     /// <summary>Whether the process has started its replica. It does so when it receives its first list.</summary>
     public bool RunsShard { get; set; }
 
+    /// <summary>Whether the process reports its replica as running, but still opens it.</summary>
+    public bool IsOpening { get; set; }
+
+    /// <summary>Whether the worker reaches the driver, but no other worker.</summary>
+    public bool IsCutOff { get; set; }
+
+    /// <summary>Whether the replica can vote and receive entries.</summary>
+    public bool IsActive => RunsShard && !IsOpening && !IsCutOff;
+
+    /// <summary>Whether the last that the driver learned of this worker was a heartbeat that named a leader.</summary>
+    public bool NamedLeader { get; set; }
+
     /// <summary>The shard epoch in the last list that the process received.</summary>
     public ulong Epoch { get; set; }
 
@@ -36,5 +48,5 @@ internal sealed record ModelWorker
     public long HeardUnixMs { get; set; }
 
     /// <summary>Ends the process, which loses everything that is not on its disk.</summary>
-    public void Stop() => (IsUp, RunsShard, Epoch, ReportedIndex, DelayedHeartbeat) = (false, false, 0, 0, null);
+    public void Stop() => (IsUp, RunsShard, IsOpening, Epoch, ReportedIndex, DelayedHeartbeat) = (false, false, false, 0, 0, null);
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 
-/// <summary>Judges the driver's membership changes by what the workers really hold and which of them really run.</summary>
+/// <summary>Judges the driver's membership changes and its answers to <c>can-stop</c> by what the workers really hold and which of them really run.</summary>
 internal sealed record SafetyRules
 {
     /// <summary>The first rule that the driver broke; null for none.</summary>
@@ -12,6 +12,26 @@ internal sealed record SafetyRules
 
     /// <summary>Whether a complete copy was removed, and its replacement has not received the shard's data yet.</summary>
     public bool AwaitsReplacement { get; private set; }
+
+    /// <summary>The driver's answer to whether a worker may stop; null if these answers are not checked.</summary>
+    internal Func<PlacementSnapshot, ulong, bool>? CanStop { get; set; }
+
+    /// <summary>Asks for each member whether it may stop now.</summary>
+    public void CheckStops(World world)
+    {
+        if (CanStop is null)
+        {
+            return;
+        }
+
+        ImmutableArray<ulong> members = [.. world.Group.Members];
+        bool IsReported(ulong id) => world.Group.Find(id) is { NamedLeader: true } && world.State.Workers[id].Healthy;
+        if (HasMajority(members, IsReported)
+            && members.Any(id => CanStop(world.State, id) && !HasMajority(members, other => other != id && IsReported(other))))
+        {
+            Violation ??= ViolationKind.UnsafeStopApproved;
+        }
+    }
 
     /// <summary>Checks a decision of the driver, before the group carries it out.</summary>
     public void CheckChange(Shard before, Shard after, ModelGroup group)
@@ -22,9 +42,10 @@ internal sealed record SafetyRules
         }
 
         // The driver cannot know that a worker died after its latest report. But it can wait for a report that is newer
-        // than the move, so only such a report excuses it.
-        bool IsAlive(ulong id) => group.Find(id) is { } worker && (worker.IsUp || worker.HeardUnixMs > before.Move!.StartedUnixMs);
-        if (HasMajority(before.Replicas, id => group.Find(id) is { IsUp: true }) && !HasMajority(after.Replicas, IsAlive))
+        // than the move, so only such a report excuses it. A member's report must name a leader; a target's cannot.
+        bool CanVote(ulong id) => group.Find(id) is { IsUp: true, IsOpening: false, IsCutOff: false };
+        bool WasHeard(ulong id) => group.Find(id) is { } worker && worker.HeardUnixMs > before.Move!.StartedUnixMs && (worker.NamedLeader || !before.Replicas.Contains(id));
+        if (HasMajority(before.Replicas, CanVote) && !HasMajority(after.Replicas, id => CanVote(id) || WasHeard(id)))
         {
             Violation ??= ViolationKind.MajorityLost;
         }

@@ -8,4 +8,7 @@ internal enum ViolationKind
 
     /// <summary>A membership change left the group without the majority that it had.</summary>
     MajorityLost,
+
+    /// <summary>The driver approved a stop that would cost a majority that the latest reports showed.</summary>
+    UnsafeStopApproved,
 }

@@ -87,7 +87,7 @@ internal sealed class World
         }
 
         worker.Id = Apply(TestCluster.Registration(worker.Number, "", Group.HasFullSnapshots ? [WorkerCapability.FullSnapshots] : []))[0].Id;
-        worker.IsUp = true;
+        (worker.IsUp, worker.NamedLeader) = (true, false);
     }
 
     /// <summary>Lets one heartbeat interval pass: workers report and obey their lists, and the driver runs its tasks.</summary>
@@ -120,17 +120,20 @@ internal sealed class World
         {
             Apply(new StartMoves(moves));
         }
+
+        Rules.CheckStops(this);
     }
 
     /// <summary>Delivers one heartbeat of each of the workers to the driver, and the answers to the workers.</summary>
     public void Deliver(params ImmutableArray<ModelWorker> senders)
     {
         var before = Shard;
-        Apply(ImmutableArray.CreateRange<ModelWorker, Command>(senders, worker => worker.DelayedHeartbeat ?? Group.CreateHeartbeat(worker)));
+        var heartbeats = ImmutableArray.CreateRange(senders, worker => worker.DelayedHeartbeat ?? Group.CreateHeartbeat(worker));
+        Apply(heartbeats.CastArray<Command>());
         var after = Shard;
-        foreach (var worker in senders)
+        foreach (var (worker, heartbeat) in senders.Zip(heartbeats))
         {
-            (worker.DelayedHeartbeat, worker.HeardUnixMs) = (null, UnixMs);
+            (worker.DelayedHeartbeat, worker.HeardUnixMs, worker.NamedLeader) = (null, UnixMs, heartbeat.Leaders is [{ LeaderId: not 0 }]);
 
             // Without this shard the list is empty, and workers ignore an empty list.
             if (State.Workers[worker.Id].Shards.Contains(after.Id))

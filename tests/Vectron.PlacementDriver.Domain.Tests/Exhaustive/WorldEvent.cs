@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 
@@ -18,6 +19,9 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
 
     public static WorldEvent HoldElections { get; } = new($"{Elections} elections", world => world.Group.HoldElections(Elections));
 
+    /// <summary>Whether the event changes who takes part in the group, or seems to, in a way that a plain stop does not.</summary>
+    public bool IsAboutParticipation { get; private init; }
+
     public static WorldEvent SetFactor(int factor) => new($"factor {factor}", world =>
         world.Apply(new SetCollectionPlacement(World.CollectionName, factor, CollectionPlacement.Anywhere, Forced: true)));
 
@@ -25,8 +29,32 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
     public static IEnumerable<WorldEvent> ListPossible(World world) =>
     [
         WriteFew, WriteMany, HoldElections, SetFactor(1), SetFactor(3), SetFactor(5),
-        .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker)).SelectMany(worker => ListPossible(world, worker)),
+        .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker)).SelectMany(worker => ListPossible(world, worker).Concat(ListParticipationEvents(world, worker))),
     ];
+
+    private static IEnumerable<WorldEvent> ListParticipationEvents(World world, ModelWorker subject)
+    {
+        WorldEvent Event(string text, Action<World, ModelWorker> apply) => new($"worker {subject.Id} {text}", copy =>
+        {
+            apply(copy, copy.Group.Workers[subject.Number - 1]);
+            copy.Group.Replicate();
+        })
+        { IsAboutParticipation = true };
+
+        if (!subject.IsUp || !world.Shard.IsHost(subject.Id))
+        {
+            yield break;
+        }
+
+        yield return Event(subject.IsCutOff ? "reaches its group again" : "is cut off from its group", (_, worker) => worker.IsCutOff = !worker.IsCutOff);
+        yield return subject.IsOpening ? Event("has opened its replica", (_, worker) => worker.IsOpening = false) : Event("restarts and opens slowly", OpenSlowly);
+        yield return Event("is wrongly suspected", Suspect);
+        yield return Event("crashes and is suspected", (copy, worker) =>
+        {
+            worker.Stop();
+            Suspect(copy, worker);
+        });
+    }
 
     private static IEnumerable<WorldEvent> ListPossible(World world, ModelWorker subject)
     {
@@ -66,7 +94,7 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         }
 
         // An operator confirms a copy only after a scrub has found all vectors in it.
-        if (subject.RunsShard && world.Group.Members.Contains(subject.Id) && world.Group.LeaderId != 0 && world.Group.IsComplete(subject.Id))
+        if (subject.IsActive && world.Group.Members.Contains(subject.Id) && world.Group.LeaderId != 0 && world.Group.IsComplete(subject.Id))
         {
             yield return Event("is confirmed", (copy, worker) =>
                 copy.Apply(new ConfirmCopies(worker.Id, copy.State.Revision, [new CheckedShard(ModelGroup.ShardId, copy.Shard.Epoch)])));
@@ -95,6 +123,18 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         Stop(world, worker);
         Array.ForEach(missedEvents, missed => missed.Apply(world));
         world.Start(worker);
+    }
+
+    private static void OpenSlowly(World world, ModelWorker worker)
+    {
+        Restart(world, worker);
+        worker.IsOpening = true;
+    }
+
+    private static void Suspect(World world, ModelWorker worker)
+    {
+        worker.NamedLeader = false;
+        world.Apply(new MarkWorkersSuspect([new SilentWorker(worker.Id, world.UnixMs)]));
     }
 
     // A wiped worker cannot start under its old id. So until an operator declares the loss, it is a stopped worker.

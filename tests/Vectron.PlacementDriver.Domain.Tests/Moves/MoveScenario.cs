@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
 /// Builds a cluster in each phase of one move. The shard is on workers 1 to 3, worker 2 leads it, and its replica on
-/// worker 1 moves to worker 4.
+/// worker 1 moves to worker 4. The source gets no route grace.
 /// </summary>
 internal static class MoveScenario
 {
@@ -16,7 +16,7 @@ internal static class MoveScenario
     public static TestCluster CreateWithoutLeader()
     {
         var cluster = TestCluster.WithWorkers(
-            4, new ClusterSettings { ShardsPerCollection = 1, CatchUpWaitMs = 30_000 });
+            4, new ClusterSettings { ShardsPerCollection = 1, CatchUpWaitMs = 30_000, RouteGraceMs = 0 });
         cluster.CreateCollection("docs");
         cluster.Shard(1).Replicas.Should().Equal(InitialMembers);
         return cluster;

@@ -159,7 +159,7 @@ public sealed class CollectionCallsTests : ServiceFixture
             && shard.LeaderGrpcAddress == "worker-2:9090"
             && shard.ShardEpoch == 1
             && shard.Replicas.Count == 3
-            && shard.ReplicaGrpcAddresses.Count == 3);
+            && shard.ReplicaGrpcAddresses.Single() == "worker-2:9090");
         var firstShard = response.Shards[0];
         firstShard.ReplicaGrpcAddresses.Should().Equal(firstShard.Replicas.Select(id => $"worker-{id}:9090"));
     }

@@ -40,7 +40,6 @@ internal static class RouteInvariant
 
     private static bool CanServeRequests(PlacementSnapshot state, Shard shard, ulong workerId) => IsServingAndComplete(state, shard, workerId)
         && shard.Move?.TargetId != workerId
-        && !state.Workers[workerId].IsSuspect
-        && state.Workers[workerId].GetStoppedSinceUnixMs(shard.Id) == 0
+        && state.GetReplica(shard, workerId) is { TakesPart: true, IsLeaving: false }
         && state.Workers[workerId].HungShards?.Contains(shard.Id) != true;
 }

@@ -38,8 +38,13 @@ internal static class MaintenanceCommand
             Execute = async (session, change, cancellationToken) =>
             {
                 var (worker, untilUnixMs) = (change.SetMaintenance.WorkerId, change.SetMaintenance.UntilUnixMs);
-                await session.Admin.SetMaintenanceAsync(change.SetMaintenance, null, cancellationToken);
                 var waiter = new MaintenanceWaiter(session.Admin, worker, TimeProvider.System);
+                if (untilUnixMs != 0 && session.Get(ChangeWaiter.WaitOption) && await waiter.FindRefusalAsync(cancellationToken) is { } refusal)
+                {
+                    return new ChangeCommand.Result(refusal) { Poll = (_, _) => Task.FromResult((ExitCode.No, refusal)) };
+                }
+
+                await session.Admin.SetMaintenanceAsync(change.SetMaintenance, null, cancellationToken);
                 return untilUnixMs == 0
                     ? new ChangeCommand.Result($"worker {worker} is no longer in maintenance", $"copies on worker {worker} that are not serving yet")
                     {

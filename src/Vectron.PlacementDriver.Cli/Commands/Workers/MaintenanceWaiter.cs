@@ -14,6 +14,15 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
+    private string HowToEnd => $"To end its maintenance, run 'vectron-pd worker maintenance {workerId} 0'";
+
+    /// <summary>Asks the driver whether the worker must not stop, before its maintenance begins.</summary>
+    /// <returns>The refusal; null if the maintenance may begin.</returns>
+    public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken) =>
+        await ForecastStopAsync(cancellationToken) is { CanStop: false } stopImpact
+            ? $"do not stop worker {workerId}: {DescribeLoss(stopImpact)}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' for details, or omit --wait to start the maintenance anyway"
+            : null;
+
     /// <summary>
     /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>. By then, no gateway has a
     /// cached route to it. The wait fails if the worker stays in a route, or if stopping it would leave a shard without
@@ -31,12 +40,12 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         long? unroutedTimestamp = null;
         while (true)
         {
-            var stopImpact = (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;
+            var stopImpact = await ForecastStopAsync(cancellationToken);
 
             // Older versions of the driver do not send the ShardsRouted field.
             if (!stopImpact.HasShardsRouted)
             {
-                return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver");
+                return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver. {HowToEnd}");
             }
 
             unroutedTimestamp = stopImpact.ShardsRouted > 0 ? null : unroutedTimestamp ?? time.GetTimestamp();
@@ -45,7 +54,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             if (remaining <= TimeSpan.Zero)
             {
                 return FindObstacle(stopImpact) is { } obstacle
-                    ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. To end its maintenance, run 'vectron-pd worker maintenance {workerId} 0'")
+                    ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. {HowToEnd}")
                     : (ExitCode.Done, $"worker {workerId} may stop: gateways no longer call it, and it is in maintenance until {Display.FormatTime(untilUnixMs)}");
             }
 
@@ -53,7 +62,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         }
     }
 
-    /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and runs all its shards.</summary>
+    /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and takes part in all its groups.</summary>
     /// <param name="reportProgress">Receives the number of copies that are not serving yet.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(Action<int> reportProgress, CancellationToken cancellationToken)
@@ -63,11 +72,15 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
 
             // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
-            var remaining = listing.GetCopiesOnWorker(workerId).Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0);
+            CopyDescription[] copies = [.. listing.GetCopiesOnWorker(workerId)];
+            var remaining = copies.Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0 || copy is { HasTakesPart: true, TakesPart: false });
             reportProgress(remaining);
             if (remaining == 0)
             {
-                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards");
+                var caveat = copies.Any(copy => !copy.HasTakesPart)
+                    ? "; this version of the driver does not say whether it has finished opening them"
+                    : "";
+                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards{caveat}");
             }
 
             await Task.Delay(PollInterval, time, cancellationToken);
@@ -75,10 +88,16 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     private static string? FindObstacle(CanStopResponse stopImpact) =>
-        stopImpact.ShardsLosingQuorum > 0 ? $"{Plural.Of(stopImpact.ShardsLosingQuorum, "shard")} would have no majority, such as shard {stopImpact.LosingQuorum[0]}"
+        !stopImpact.CanStop ? DescribeLoss(stopImpact)
         : stopImpact.ShardsLosingQuorumWithMaintenance > 0
             ? $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, because another worker is in maintenance too"
         : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} with no other complete, serving replica"
-        : !stopImpact.CanStop ? $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}"
         : null;
+
+    private static string DescribeLoss(CanStopResponse stopImpact) => stopImpact.ShardsLosingQuorum > 0
+        ? $"{Plural.Of(stopImpact.ShardsLosingQuorum, "shard")} would have no majority, such as shard {stopImpact.LosingQuorum[0]}"
+        : $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}";
+
+    private async Task<CanStopResponse> ForecastStopAsync(CancellationToken cancellationToken) =>
+        (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;
 }

@@ -11,13 +11,13 @@ public sealed record StopForecast
     /// <summary>Number of shards with a member on these workers.</summary>
     public required int ShardCount { get; init; }
 
-    /// <summary>Shards that would lose their quorum and stop serving, sorted by id.</summary>
+    /// <summary>Shards with a live majority in which no majority would <see cref="Health.Replica.TakesPart">take part</see> afterwards, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingQuorum { get; init; }
 
     /// <summary>Shards that would keep their quorum but have fewer live replicas, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingRedundancy { get; init; }
 
-    /// <summary>Shards whose last live and complete copies are on these workers, sorted by id.</summary>
+    /// <summary>Shards with a live and complete copy on these workers, and no other one that takes part, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 
     /// <summary>Shards that already have no quorum, sorted by id.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -18,6 +19,11 @@ internal static class StopForecastDescriber
         sentences.Add(forecast.ShardsLosingQuorum.IsEmpty
             ? "No shard would lose its quorum."
             : Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their")} majority and stop serving until one of the workers is back"));
+        if (FindWorkersTakingNoPart(snapshot, forecast) is [_, ..] absentIds)
+        {
+            sentences.Add($"The replicas on {Wording.FormatWorkers(absentIds)} do not count: their worker may have crashed, or they name no leader, as while they open after a restart.");
+        }
+
         if (!forecast.ShardsLosingLastCopy.IsEmpty)
         {
             sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingLastCopy)} would have no complete copy left on a live worker"));
@@ -42,6 +48,17 @@ internal static class StopForecastDescriber
         sentences.Add(GetAdvice(snapshot, forecast));
         return sentences.ToImmutable();
     }
+
+    // These workers are listed as up, so the refusal must name them.
+    private static ulong[] FindWorkersTakingNoPart(PlacementSnapshot snapshot, StopForecast forecast) =>
+    [
+        .. forecast.ShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)
+            .SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]))
+            .Where(replica => replica is { IsLive: true, TakesPart: false })
+            .Select(replica => replica.WorkerId)
+            .Except(forecast.WorkerIds)
+            .Order(),
+    ];
 
     private static IEnumerable<string> DescribeRepair(
         PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)

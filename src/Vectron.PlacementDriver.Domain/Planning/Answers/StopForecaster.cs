@@ -32,6 +32,9 @@ public static class StopForecaster
         var isStopping = stopping.ContainsKey;
         Func<Worker, bool> isStoppingWorker = worker => isStopping(worker.Id);
         Predicate<ulong> keepsRunning = id => !isStopping(id);
+        Func<Replica, bool> isLost = replica => replica.IsLive && isStopping(replica.WorkerId);
+        Func<Replica, bool> remains = replica => replica.TakesPart && !isStopping(replica.WorkerId);
+        Func<Replica, bool> remainsWithoutMaintenance = replica => remains(replica) && !replica.Worker!.MayBeStoppedForMaintenance;
 
         // A zone may hold a replica of every shard, so one pass answers all questions.
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. stopping.Values]))
@@ -43,14 +46,17 @@ public static class StopForecaster
                 continue;
             }
 
-            var (live, liveAfterStop, liveOutsideMaintenance) = CountLiveMembers(snapshot, shard, stopping);
-            var majority = (shard.MemberCount / 2) + 1;
+            // A member that takes no part counts here. Otherwise its shard would seem to have no majority to lose.
+            var hasMajority = HasMajority(snapshot, shard, replica => replica.IsLive) != (false, false);
             var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
             shardCount++;
-            (live < majority ? withoutQuorum : liveAfterStop < majority ? losingQuorum : liveAfterStop < live ? losingRedundancy : null)?.Add(shard.Id);
+            (!hasMajority ? withoutQuorum
+                : HasMajority(snapshot, shard, remains) != (true, true) ? losingQuorum
+                : snapshot.GetReplicas(shard).Any(isLost) ? losingRedundancy
+                : null)?.Add(shard.Id);
             (HoldLastCompleteCopies(snapshot, shard, stopping) ? losingLastCopy : null)?.Add(shard.Id);
             (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)) ? keepingReplicas : canReplaceReplicas(shard, sourceIds) ? null : unrepairable)?.Add(shard.Id);
-            losingQuorumWithMaintenanceCount += live >= majority && liveOutsideMaintenance < majority ? 1 : 0;
+            losingQuorumWithMaintenanceCount += hasMajority && HasMajority(snapshot, shard, remainsWithoutMaintenance) != (true, true) ? 1 : 0;
             canDrain = canDrain && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
         }
 
@@ -74,36 +80,29 @@ public static class StopForecaster
 
     private static bool HoldLastCompleteCopies(PlacementSnapshot snapshot, Shard shard, IdDictionary<Worker> stopping)
     {
-        var (completeCount, stoppingCount) = (0, 0);
+        var (isCopyStopping, isCopyLeft) = (false, false);
         foreach (var replica in snapshot.GetReplicas(shard))
         {
             if (replica.IsLive && replica.Copy.Allows(Permission.Redundancy))
             {
-                completeCount++;
-                stoppingCount += stopping.ContainsKey(replica.WorkerId) ? 1 : 0;
+                isCopyStopping |= stopping.ContainsKey(replica.WorkerId);
+                isCopyLeft |= !stopping.ContainsKey(replica.WorkerId) && replica.TakesPart;
             }
         }
 
-        return completeCount > 0 && stoppingCount == completeCount;
+        return isCopyStopping && !isCopyLeft;
     }
 
     private static ImmutableArray<ulong>.Builder NewIdList() => ImmutableArray.CreateBuilder<ulong>();
 
-    // The last count assumes that the workers in maintenance stop too.
-    private static (int Now, int AfterStop, int OutsideMaintenance) CountLiveMembers(PlacementSnapshot snapshot, Shard shard, IdDictionary<Worker> stopping)
+    // A membership change that has begun may take effect at any moment. So the group is counted both without and with the
+    // member that joins or leaves.
+    private static (bool Without, bool With) HasMajority(PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> counts)
     {
-        var (now, afterStop, outsideMaintenance) = (0, 0, 0);
-        foreach (var id in shard.LeavingWorkerId == 0 ? shard.Replicas : shard.Hosts)
-        {
-            if (snapshot.IsLive(shard, id))
-            {
-                now++;
-                afterStop += stopping.ContainsKey(id) ? 0 : 1;
-                outsideMaintenance += stopping.ContainsKey(id) || snapshot.Workers[id].MayBeStoppedForMaintenance ? 0 : 1;
-            }
-        }
-
-        return (now, afterStop, outsideMaintenance);
+        var changingId = shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : shard.LeavingWorkerId;
+        var count = snapshot.GetReplicas(shard).Count(counts, exceptId: changingId);
+        var hasMajorityWith = count + (counts(snapshot.GetReplica(shard, changingId)) ? 1 : 0) > shard.MemberCount / 2;
+        return (changingId == 0 ? hasMajorityWith : count > (shard.MemberCount - 1) / 2, hasMajorityWith);
     }
 
     private static Func<Shard, ImmutableArray<ulong>, bool> CreateReplacementCheck(PlacementContext context)

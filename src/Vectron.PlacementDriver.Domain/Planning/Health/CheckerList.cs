@@ -25,6 +25,7 @@ internal static class CheckerList
         new NewerStateChecker(),
         new ForeignDiskChecker(),
         new HungWorkerChecker(),
+        new OutsiderChecker(),
         new ListSizeChecker(),
         new ReplicationFactorChecker(),
         new RestrictiveRuleChecker(),

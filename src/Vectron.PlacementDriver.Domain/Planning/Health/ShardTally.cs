@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// Replicas that may have received an empty snapshot.
 /// </param>
 /// <param name="UnprovenCount">Replicas with a doubt.</param>
-/// <param name="HasLeader">Whether the shard's leader is serving.</param>
+/// <param name="HasLeader">Whether the shard's leader is serving, and the shard is not <see cref="Shard.Leaderless"/>.</param>
 public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, int UnprovenCount, bool HasLeader)
 {
     /// <summary>The health of the shard.</summary>
@@ -52,7 +52,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
             unproven += replica is { IsProven: false, IsComplete: true } ? 1 : 0;
         }
 
-        return new ShardTally(shard, live, usable, complete, unverified, unproven, state.FindWorker(shard.LeaderId) is { IsServing: true });
+        return new ShardTally(shard, live, usable, complete, unverified, unproven, state.HasLeader(shard));
     }
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>

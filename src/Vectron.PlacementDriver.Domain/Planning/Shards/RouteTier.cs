@@ -18,6 +18,9 @@ internal enum RouteTier
     /// <summary>The replica is serving and may be complete, but a scrub found that its searches miss many vectors.</summary>
     PoorIndex,
 
+    /// <summary>The replica is serving and may be complete, but a move is about to remove it.</summary>
+    Leaving,
+
     /// <summary>
     /// The replica takes part and is marked, but had at least 90 % of its sample right. One missing vector must not
     /// leave a shard on a single machine.
@@ -26,6 +29,12 @@ internal enum RouteTier
 
     /// <summary>The replica may be complete and still counts as serving, but its worker has probably crashed.</summary>
     Suspect,
+
+    /// <summary>
+    /// The replica may be complete and runs, but names no leader: it opens its data, is cut off from its group, or waits
+    /// for an election.
+    /// </summary>
+    Outside,
 
     /// <summary>
     /// The replica may be complete, and its worker sends heartbeats, but the replica does not answer calls.
@@ -39,6 +48,9 @@ internal enum RouteTier
     /// The replica is serving, but may lack vectors: it is late, has a gap, or is marked.
     /// </summary>
     Incomplete,
+
+    /// <summary>The replica may lack vectors, and names no leader.</summary>
+    IncompleteOutside,
 
     /// <summary>The replica is still catching up, or it is hung and incomplete.</summary>
     Lagging,

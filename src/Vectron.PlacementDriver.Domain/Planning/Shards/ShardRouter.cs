@@ -10,12 +10,12 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
 /// Decides which workers gateways may call for a shard. A gateway calls only one worker and does not fail over, so a
-/// route holds only the replicas of the best <see cref="RouteTier"/>. Within that tier, workers in maintenance are
-/// used only if there are no others, and suspect workers only as a last resort.
+/// route holds only the replicas of the best <see cref="RouteTier"/>. Within that tier, workers in maintenance and
+/// leaving replicas are used only if there are no others, and suspect workers only as a last resort.
 /// </summary>
 public static class ShardRouter
 {
-    private static readonly (RouteTier, bool, bool) BestRank = (RouteTier.Complete, false, false);
+    private static readonly (RouteTier, bool, bool, bool) BestRank = (RouteTier.Complete, false, false, false);
 
     /// <summary>Routes a request for one vector, or for the whole collection. Allocates nothing while the leader is available.</summary>
     /// <param name="snapshot">The state.</param>
@@ -50,7 +50,7 @@ public static class ShardRouter
         var leader = shard.LeaderId == 0 ? null : ChooseLeader(replicas, shard.LeaderId);
         var routedShard = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
         var targets = snapshot.SearchOnlyWorkerIds.IsEmpty && shard.Move is null ? replicas : FindTargets(snapshot, shard, replicas, leader);
-        return new ShardStatus(routedShard, leader, targets, snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
+        return new ShardStatus(routedShard, leader, targets, snapshot.HasLeader(shard));
     }
 
     /// <summary>The serving workers in the routes of a collection's shards, in order of id.</summary>
@@ -95,7 +95,7 @@ public static class ShardRouter
     private static ImmutableArray<Worker> FindBestReplicas(PlacementSnapshot snapshot, Shard shard)
     {
         var bestReplicas = ImmutableArray.CreateBuilder<Worker>(shard.Replicas.Length);
-        var bestRank = (RouteTier.Unusable, true, true);
+        var bestRank = (RouteTier.Unusable, true, true, true);
         foreach (var id in shard.Replicas)
         {
             if (snapshot.FindWorker(id) is not { } worker)
@@ -119,21 +119,26 @@ public static class ShardRouter
         return bestReplicas.DrainToImmutable();
     }
 
-    private static (RouteTier Tier, bool IsSuspect, bool MayBeStopped) GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
-        (GetTier(snapshot.GetReplica(shard, worker)), worker.IsSuspect, worker.MayBeStoppedForMaintenance);
+    private static (RouteTier Tier, bool IsSuspect, bool IsLeaving, bool MayBeStopped) GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    {
+        var replica = snapshot.GetReplica(shard, worker);
+        return (GetTier(replica), worker.IsSuspect, replica.IsLeaving, worker.MayBeStoppedForMaintenance);
+    }
 
     private static RouteTier GetTier(in Replica replica)
     {
         var (replicaHealth, copyHealth) = (replica.ExpectedHealth, replica.Copy);
         return (replicaHealth, MayBeComplete: copyHealth.Allows(Permission.Redundancy)) switch
         {
+            (ReplicaHealth.Live, true) when replica.LeaderView == 0 => RouteTier.Outside,
             (ReplicaHealth.Live, true) when replica.Worker!.IsSuspect => RouteTier.Suspect,
+            (ReplicaHealth.Live, true) when replica.IsLeaving => RouteTier.Leaving,
             (ReplicaHealth.Live, true) when replica.HasPoorIndex => RouteTier.PoorIndex,
             (ReplicaHealth.Live, true) => replica.IsComplete ? RouteTier.Complete : RouteTier.Restarted,
             (ReplicaHealth.Live, false) when replica is { IsNearlyComplete: true, TakesPart: true } => RouteTier.NearlyComplete,
             (ReplicaHealth.Hung, true) => RouteTier.Hung,
             (ReplicaHealth.Silent or ReplicaHealth.Stopped or ReplicaHealth.Dead, true) => RouteTier.Silent,
-            (ReplicaHealth.Live, false) => RouteTier.Incomplete,
+            (ReplicaHealth.Live, false) => replica.LeaderView == 0 ? RouteTier.IncompleteOutside : RouteTier.Incomplete,
             (ReplicaHealth.Hung or ReplicaHealth.CatchingUp, _) => RouteTier.Lagging,
             _ => RouteTier.Unusable,
         };

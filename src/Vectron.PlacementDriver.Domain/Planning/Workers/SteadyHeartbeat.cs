@@ -82,7 +82,9 @@ public static class SteadyHeartbeat
 
         foreach (var id in worker.Shards)
         {
-            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard || !AreReplicasComplete(state, shard))
+            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard
+                || state.GetReplica(shard, worker).OutsideSinceUnixMs is not null
+                || !AreReplicasComplete(state, shard))
             {
                 return false;
             }

@@ -38,10 +38,13 @@ public static class HealthOf
     /// <inheritdoc cref="Replica.IsComplete"/>
     public static bool IsComplete(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsComplete;
 
+    /// <summary>Whether a shard's last leader is serving, and the members have not been without a leader for long.</summary>
+    internal static bool HasLeader(this IPlacementState state, Shard shard) => shard.Leaderless is null && state.FindWorker(shard.LeaderId) is { IsServing: true };
+
     /// <summary>Whether a shard is within the time that its replicas normally need to start and to elect a leader.</summary>
     internal static bool IsNew(this IPlacementState state, Shard shard) =>
         state.ClockUnixMs - state.FindCollection(shard.Collection)?.CreatedUnixMs < Math.Max(state.Settings.UnhealthyAfterMs, MinStartTimeMs);
 
-    /// <summary>Counts the replicas of a shard that take part in its Raft group.</summary>
+    /// <summary>Counts the replicas of a shard that are live.</summary>
     internal static int CountLiveReplicas(this IPlacementState state, Shard shard) => state.GetReplicas(shard).Count(replica => replica.IsLive);
 }

@@ -55,6 +55,30 @@ public readonly struct Replica
     /// </summary>
     public bool TakesPart => IsLive && !Worker!.IsSuspect && LeaderView != 0;
 
+    /// <summary>Whether the replica runs, but has named no leader for longer than an election takes.</summary>
+    public bool StaysOutside =>
+        IsLive && !IsCatchingUp && Worker!.LastHeartbeatUnixMs - OutsideSinceUnixMs >= LeaderAbsence.OutsideAfterMs;
+
+    /// <summary>Since when the replica's reports have named no leader, by the cluster clock; null if the last one did.</summary>
+    public long? OutsideSinceUnixMs
+    {
+        get
+        {
+            foreach (var outsider in Shard.Outsiders ?? [])
+            {
+                if (outsider.WorkerId == WorkerId)
+                {
+                    return outsider.SinceUnixMs;
+                }
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Whether a move is about to remove the replica, so that routes avoid it.</summary>
+    public bool IsLeaving => Shard.Move is { UnroutedSinceUnixMs: not null } move && move.SourceId == WorkerId;
+
     /// <summary>Whether the replica must be replaced.</summary>
     public bool IsDead => Health.Allows(Permission.Remove);
 

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Whether a replica takes part in its Raft group. <see cref="CopyHealth"/> says whether its data is complete.
+/// Whether a replica runs. <see cref="CopyHealth"/> says whether its data is complete.
 /// </summary>
 public enum ReplicaHealth
 {

@@ -145,4 +145,5 @@ internal enum MessageCode
     SecondVoterAlone,
     CopiesStale,
     RemovalAwaitsScrub, RemovalWouldLoseVectors, LossAccepted, ConfirmedCopyOutdated,
+    TooFewTakePart, ReplicaTakesNoPart, SourceInCachedRoutes,
 }

@@ -200,9 +200,13 @@ internal static class MoveEvidence
         {
             MoveSteps.AddTarget(draft, shard);
         }
-        else if (isLeader && move.Phase == MovePhase.RemovalDue && MoveObstacle.Find(draft, shard) is null)
+        else if (move.Phase == MovePhase.RemovalDue)
         {
-            MoveSteps.RemoveSource(draft, shard);
+            shard = RouteGrace.Update(draft, shard);
+            if (isLeader && MoveObstacle.Find(draft, shard) is null)
+            {
+                MoveSteps.RemoveSource(draft, shard);
+            }
         }
     }
 }

@@ -23,7 +23,8 @@ public static class MoveObstacle
         { Phase: MovePhase.Starting } move => ObsoleteMoves.FindReason(state, shard) ?? FindAddObstacle(state, shard, move),
         { Phase: MovePhase.Adding } move => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
         { Phase: MovePhase.CatchingUp } move => DescribeCatchUp(move),
-        { Phase: MovePhase.RemovalDue } move => FindRemovalObstacle(state, shard, move),
+        { Phase: MovePhase.RemovalDue } move =>
+            FindRemovalRisk(state, shard, move) ?? RouteGrace.FindObstacle(state, shard, move) ?? FindLeaderObstacle(state, shard),
         { } move => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
     };
 
@@ -55,43 +56,8 @@ public static class MoveObstacle
         return 0;
     }
 
-    private static ulong FindLivenessWitness(IPlacementState state, Shard shard, ulong workerId)
-    {
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            if (replica.WorkerId != workerId && replica.IsLive && replica.LeaderView == workerId)
-            {
-                return replica.WorkerId;
-            }
-        }
-
-        return 0;
-    }
-
-    private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
-    {
-        if (state.FindWorker(move.TargetId) is not { IsServing: true })
-        {
-            return MessageCode.TargetSilent.With(move.TargetId);
-        }
-
-        if (move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0)
-        {
-            return MessageCode.TargetNotRunning.With(move.TargetId);
-        }
-
-        foreach (var replicaId in shard.Replicas)
-        {
-            if (!HasRecentHeartbeat(state, shard, replicaId) || move.GetEvidence(replicaId).RunningSinceUnixMs == 0)
-            {
-                return MessageCode.ReplicaSilent.With(replicaId);
-            }
-        }
-
-        return FindLeaderObstacle(state, shard);
-    }
-
-    private static CodedMessage? FindRemovalObstacle(IPlacementState state, Shard shard, ShardMove move)
+    /// <summary>Explains why removing the source now could cost the shard its majority or its data; null if it is safe.</summary>
+    internal static CodedMessage? FindRemovalRisk(IPlacementState state, Shard shard, ShardMove move)
     {
         var replicas = shard.Replicas;
         if (!replicas.Contains(move.SourceId) || replicas.Length == 1)
@@ -126,34 +92,80 @@ public static class MoveObstacle
             return MessageCode.NoLiveMajority.With(replicas.Length, liveCount);
         }
 
-        if ((CopyRule.FindObstacleToLeaving(state, shard, move) ?? FindStaleMajorityObstacle(state, shard, move)) is { } obstacle)
+        var obstacle = CopyRule.FindObstacleToLeaving(state, shard, move) ?? FindMajorityObstacle(state, shard, move);
+        if (obstacle is not null || !isSourceLive)
         {
             return obstacle;
-        }
-
-        if (!isSourceLive)
-        {
-            return FindLeaderObstacle(state, shard);
         }
 
         var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
         return otherLiveCount < requiredLiveCount
             ? MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount)
-            : FindRecentRestartObstacle(state, shard, move) ?? FindLeaderObstacle(state, shard);
+            : FindRecentRestartObstacle(state, shard, move);
+    }
+
+    private static ulong FindLivenessWitness(IPlacementState state, Shard shard, ulong workerId)
+    {
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            if (replica.WorkerId != workerId && replica.IsLive && replica.LeaderView == workerId)
+            {
+                return replica.WorkerId;
+            }
+        }
+
+        return 0;
+    }
+
+    private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (state.FindWorker(move.TargetId) is not { IsServing: true } target || (target.IsSuspect && state.FeatureLevel >= FeatureLevels.Participation))
+        {
+            return MessageCode.TargetSilent.With(move.TargetId);
+        }
+
+        if (move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0)
+        {
+            return MessageCode.TargetNotRunning.With(move.TargetId);
+        }
+
+        foreach (var replicaId in shard.Replicas)
+        {
+            if (!HasRecentHeartbeat(state, shard, replicaId) || move.GetEvidence(replicaId).RunningSinceUnixMs == 0)
+            {
+                return MessageCode.ReplicaSilent.With(replicaId);
+            }
+
+            // The source is exempt, so that a worker that is cut off from its groups can be drained.
+            if (replicaId != move.SourceId && !IsReliable(state.GetReplica(shard, replicaId)))
+            {
+                return MessageCode.ReplicaTakesNoPart.With(replicaId);
+            }
+        }
+
+        return FindLeaderObstacle(state, shard);
     }
 
     // A member counts as live for half a minute after its death, and a silent source may still vote. So a replica is
-    // removed only after a majority of the remaining members has reported since the removal became due.
-    private static CodedMessage? FindStaleMajorityObstacle(IPlacementState state, Shard shard, ShardMove move)
+    // removed only after a majority of the remaining members takes part, and has said so since the removal became due.
+    private static CodedMessage? FindMajorityObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
         var remainingCount = shard.Replicas.Length - 1;
+        if (state.FeatureLevel >= FeatureLevels.Participation
+            && state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId) is var count && count <= remainingCount / 2)
+        {
+            return MessageCode.TooFewTakePart.With(count, remainingCount, move.SourceId);
+        }
+
         var heardCount = state.GetReplicas(shard).Count(
-            replica => replica.IsLive && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs && move.GetEvidence(replica.WorkerId).RunningSinceUnixMs != 0,
+            replica => IsReliable(replica) && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs && move.GetEvidence(replica.WorkerId).RunningSinceUnixMs != 0,
             exceptId: move.SourceId);
         return heardCount > remainingCount / 2 || state.FeatureLevel < FeatureLevels.ProvenRemovals
             ? null
             : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
     }
+
+    private static bool IsReliable(in Replica replica) => replica.State.FeatureLevel >= FeatureLevels.Participation ? replica.TakesPart : replica.IsLive;
 
     // Before a membership change, also check the time of the worker's last heartbeat. The Healthy flag can be outdated,
     // because a newly elected driver leader may not have noticed yet that the worker is silent.

@@ -75,6 +75,13 @@ public sealed record ShardMove
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public bool? SentVectors { get; init; }
 
+    /// <summary>
+    /// When the source left the routes, by the cluster clock; null while it may be in them. It is set only while nothing but
+    /// cached routes and the shard's leader delay the removal.
+    /// </summary>
+    [SinceLevel(FeatureLevels.Participation)]
+    public long? UnroutedSinceUnixMs { get; init; }
+
     /// <summary>The shard leader to which the driver sent the newest epoch in a heartbeat response; 0 for none.</summary>
     public ulong ServedLeaderId { get; init; }
 
@@ -139,5 +146,6 @@ public sealed record ShardMove
         PhaseSinceUnixMs = unixMs,
         DeadlineUnixMs = unixMs + timeoutMs,
         Attempts = 0,
+        UnroutedSinceUnixMs = null,
     };
 }

@@ -164,6 +164,13 @@ public sealed record ClusterSettings
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public long? SuspectAfterMs { get; init; }
 
+    /// <summary>
+    /// How long a move's source is out of the routes before it leaves its group, in milliseconds; 0 to 600,000. Null means
+    /// <see cref="Moves.RouteGrace.DefaultMs"/>.
+    /// </summary>
+    [SinceLevel(FeatureLevels.Participation)]
+    public long? RouteGraceMs { get; init; }
+
     /// <summary>Two missed heartbeats and a second, or a third of the unhealthy timeout if that is longer.</summary>
     internal long DefaultSuspectAfterMs => Math.Max(11_000, UnhealthyAfterMs / 3);
 

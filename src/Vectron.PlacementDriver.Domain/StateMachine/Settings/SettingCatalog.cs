@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -131,6 +132,11 @@ public static class SettingCatalog
             settings => settings.GetSuspectAfterMs(),
             (settings, value) => settings with { SuspectAfterMs = value == SettingDefinition.FollowDefault ? null : value })
         { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
+        new("route_grace_ms", SettingUnit.Milliseconds, 0, 600_000,
+            "How long a replica is out of the routes before a move removes it; keep it above the gateways' cache time",
+            settings => settings.RouteGraceMs ?? RouteGrace.DefaultMs,
+            (settings, value) => settings with { RouteGraceMs = value == RouteGrace.DefaultMs ? null : value })
+        { SinceFeatureLevel = FeatureLevels.Participation },
     ];
 
     private static readonly ImmutableSortedDictionary<string, SettingDefinition> ByName =

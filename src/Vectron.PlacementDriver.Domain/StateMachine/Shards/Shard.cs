@@ -66,6 +66,14 @@ public sealed record Shard
     /// </summary>
     public ImmutableArray<ulong> LeaderViews { get; init; } = [];
 
+    /// <summary>The members whose last report named no leader, although the shard has had one; null for none.</summary>
+    [SinceLevel(FeatureLevels.Participation)]
+    public ImmutableArray<Outsider>? Outsiders { get; init; }
+
+    /// <summary>True if no member has named a leader for <see cref="LeaderAbsence.LeaderlessAfterMs"/>; otherwise null.</summary>
+    [SinceLevel(FeatureLevels.Participation)]
+    public bool? Leaderless { get; init; }
+
     /// <summary>
     /// The shards whose keys this shard will take over, in order of their key ranges. This shard gets no requests
     /// before the takeover. After the takeover, the list is empty.

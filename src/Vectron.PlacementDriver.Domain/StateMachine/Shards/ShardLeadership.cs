@@ -38,6 +38,29 @@ internal static class ShardLeadership
         }
 
         var view = shard.IndexOfMember(reportedLeaderId) >= 0 ? reportedLeaderId : 0;
+        SetView(draft, shard, position, view);
+        if (view == 0 || shard.Outsiders is not null || shard.Leaderless is not null)
+        {
+            LeaderAbsence.ApplyReport(draft, draft.FindShard(shard.Id)!, reporterId);
+        }
+    }
+
+    /// <summary>Makes room for the view of a replica that is about to be added.</summary>
+    public static Shard AddView(Shard shard) => shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.Add(0) };
+
+    /// <summary>Moves the view of a replica that is about to be removed to the end, where a leaving member's view is.</summary>
+    public static Shard MoveViewToEnd(Shard shard, ulong workerId)
+    {
+        var (views, position) = (shard.LeaderViews, shard.Replicas.IndexOf(workerId));
+        return views.IsEmpty ? shard : shard with { LeaderViews = views.RemoveAt(position).Add(views[position]) };
+    }
+
+    /// <summary>Drops the view of the leaving member.</summary>
+    public static Shard RemoveLeavingView(Shard shard) =>
+        shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.RemoveAt(shard.Replicas.Length) };
+
+    private static void SetView(PlacementDraft draft, Shard shard, int position, ulong view)
+    {
         var views = shard.LeaderViews;
         var previousView = views.IsEmpty ? 0 : views[position];
         if (view == previousView && (view == 0 || view == shard.LeaderId))
@@ -69,20 +92,6 @@ internal static class ShardLeadership
             draft.MarkListsChanged(shard, requiresAction: !shard.Bootstrapped || shard.PreferredLeaderId != 0);
         }
     }
-
-    /// <summary>Makes room for the view of a replica that is about to be added.</summary>
-    public static Shard AddView(Shard shard) => shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.Add(0) };
-
-    /// <summary>Moves the view of a replica that is about to be removed to the end, where a leaving member's view is.</summary>
-    public static Shard MoveViewToEnd(Shard shard, ulong workerId)
-    {
-        var (views, position) = (shard.LeaderViews, shard.Replicas.IndexOf(workerId));
-        return views.IsEmpty ? shard : shard with { LeaderViews = views.RemoveAt(position).Add(views[position]) };
-    }
-
-    /// <summary>Drops the view of the leaving member.</summary>
-    public static Shard RemoveLeavingView(Shard shard) =>
-        shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.RemoveAt(shard.Replicas.Length) };
 
     private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId) =>
         shard.LeaderId == 0

@@ -174,6 +174,12 @@ public static class FeatureLevels
     /// <summary>Each copy has one stored reason against it, or none. A lower replication factor waits for a scrub.</summary>
     public const int CopyReasons = 5;
 
+    /// <summary>
+    /// Membership changes count only the replicas that take part in their group, and the state records since when a member
+    /// has named no leader. A move's source leaves the routes before it leaves the group.
+    /// </summary>
+    public const int Participation = 5;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = FirstPlacement;
 }

@@ -183,7 +183,7 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public bool? Suspected { get; init; }
 
-    /// <summary>Whether the worker still counts as serving, but has probably crashed. This affects only routes.</summary>
+    /// <summary>Whether the worker still counts as serving, but has probably crashed. Its replicas stay live, but take no part.</summary>
     [JsonIgnore]
     public bool IsSuspect => Suspected == true && IsServing;
 

@@ -80,5 +80,6 @@ internal static class CopyDescriptions
         PoorIndex = snapshot.GetReplica(shard, worker).HasPoorIndex,
         Obstacle = WorkerCopies.FindObstacleToComparison(snapshot.GetReplica(shard, worker)) ?? "",
         MayBeStopped = worker.MayBeStoppedForMaintenance,
+        TakesPart = worker.IsSearchOnly || snapshot.GetReplica(shard, worker).TakesPart,
     };
 }

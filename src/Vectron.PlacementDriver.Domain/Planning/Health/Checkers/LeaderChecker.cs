@@ -13,12 +13,12 @@ internal sealed class LeaderChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLeader && !StartingShardChecker.IsStarting(context.Snapshot, tally);
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        tally.Shard.LeaderId == 0
-            ? "no leader yet"
-            : InvariantText.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(snapshot.GetReplica(tally.Shard, tally.Shard.LeaderId).Health)}");
+        tally.Shard.LeaderId == 0 ? "no leader yet"
+        : tally.Shard.Leaderless == true ? "its members name no leader"
+        : InvariantText.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(snapshot.GetReplica(tally.Shard, tally.Shard.LeaderId).Health)}");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
         $"{Wording.FormatShards(shardIds, "has", "have")} no serving leader, so writes fail",
-        "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running");
+        "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running, and they must reach each other at their raft addresses");
 }

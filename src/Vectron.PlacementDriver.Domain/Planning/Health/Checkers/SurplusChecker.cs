@@ -42,14 +42,15 @@ internal sealed class SurplusChecker : ShardChecker
         .OrderBy(shard => shard.Replicas.Length);
 
     // Chooses the replica to remove. In order of preference: a replica that may be empty, one that is not proven
-    // or has a poor index, one that must leave its worker anyway, the replica in the most crowded zone or rack, a
-    // follower, and the replica on the worker with the most replicas.
+    // or has a poor index, one that stays outside its group, one that must leave its worker anyway, the replica in the
+    // most crowded zone or rack, a follower, and the replica on the worker with the most replicas.
     private static ulong ChooseReplicaToRemove(MovePlanning planning, Shard shard)
     {
         var snapshot = planning.Snapshot;
         var rules = snapshot.FindCollection(shard.Collection)?.Placement;
         return shard.Replicas.Select(id => snapshot.Workers[id]).MaxBy(worker => (
             ScrubNeeds.RankForRemoval(snapshot.GetReplica(shard, worker)),
+            snapshot.GetReplica(shard, worker).StaysOutside,
             worker.IsDraining,
             rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),

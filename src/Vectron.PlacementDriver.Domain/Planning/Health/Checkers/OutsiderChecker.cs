@@ -1,0 +1,38 @@
+using Vectron.PlacementDriver.Domain.Answers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports replicas that run, but stay outside a group that has a leader.</summary>
+internal sealed class OutsiderChecker : ShardChecker
+{
+    public override string Name => "replicas-outside-group";
+
+    public override bool DegradesCluster => true;
+
+    // Without a leader, every member names none, and the reports do not show which one is at fault.
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally.Shard.Outsiders is not null
+        && context.Snapshot.GetReplicas(tally.Shard) is var replicas
+        && replicas.Any(replica => replica.StaysOutside)
+        && replicas.Any(replica => replica.TakesPart);
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"{FormatOutsiders(snapshot, [tally.Shard.Id])} outside the group";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Warning,
+        $"{FormatOutsiders(context.Snapshot, shardIds)} outside the group of {Wording.FormatShards(shardIds)}: a replica that names no leader neither votes nor serves",
+        "after a restart, wait until the worker has opened its shards; otherwise check that it and the other workers reach each other at their raft addresses");
+
+    private static string FormatOutsiders(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    {
+        ulong[] workerIds =
+        [
+            .. shardIds.SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]))
+                .Where(replica => replica.StaysOutside)
+                .Select(replica => replica.WorkerId)
+                .Distinct()
+                .Order(),
+        ];
+        return $"{Wording.FormatWorkers(workerIds)} {(workerIds.Length == 1 ? "stays" : "stay")}";
+    }
+}
