@@ -47,6 +47,19 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
+    public void CanStop_TheWorkerWithTheLastCompleteCopy_SaysNoAndAdvisesNoDrain()
+    {
+        var fixture = new SingleShardFixture();
+        fixture.MarkIncomplete(2, 3);
+
+        var forecast = StopForecaster.Forecast(fixture.State, [1]);
+
+        (forecast.CanStop, forecast.ShardsLosingQuorum.Length).Should().Be((false, 0));
+        forecast.Sentences.Should().ContainMatch("*no complete copy left*").And.NotContainMatch("*drain*");
+        StopForecaster.Forecast(fixture.State, [2]).CanStop.Should().BeTrue();
+    }
+
+    [Fact]
     public void Mark_SkipsCopiesThatAreAlreadyMarkedOrDoNotExist()
     {
         var fixture = new SingleShardFixture();

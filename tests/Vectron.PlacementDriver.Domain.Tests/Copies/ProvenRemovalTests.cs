@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
@@ -36,6 +35,14 @@ public sealed class ProvenRemovalTests
         AddReplica(sourceId: 0, targetId: 4, index: 70, configChangeId);
 
         (Replica(4).IsComplete, Replica(4).IsProven).Should().Be((isProbablyComplete, false));
+    }
+
+    [Fact]
+    public void NewReplica_OfAWrittenShard_IsLateEvenIfTheLogIsShort()
+    {
+        AddReplica(sourceId: 0, targetId: 4, index: 70);
+
+        (Replica(4).Reason, Replica(4).IsComplete).Should().Be((CopyReason.Late, false));
     }
 
     [Fact]
@@ -204,20 +211,6 @@ public sealed class ProvenRemovalTests
         DrainedWorkerAdvice().Should().Contain("may be the last copy").And.NotContain("empty");
 
         string DrainedWorkerAdvice() => HealthReport.Of(cluster.Current).Findings.Single(finding => finding.CheckName == "worker-drained").Advice;
-    }
-
-    [Fact]
-    public void CanStop_TheWorkerWithTheLastCompleteCopy_SaysNoAndAdvisesNoDrain()
-    {
-        Report(index: 70, 1, 2, 3);
-        cluster.Apply(new MarkCopies(2, [1]));
-        cluster.Apply(new MarkCopies(3, [1]));
-
-        var forecast = StopForecaster.Forecast(cluster.Current, [1]);
-
-        (forecast.CanStop, forecast.ShardsLosingQuorum.Length).Should().Be((false, 0));
-        forecast.Sentences.Should().ContainMatch("*no complete copy left*").And.NotContainMatch("*drain*");
-        StopForecaster.Forecast(cluster.Current, [2]).CanStop.Should().BeTrue();
     }
 
     [Theory]

@@ -126,6 +126,30 @@ public sealed class ExhaustiveTests(ITestOutputHelper output)
         explorer.FindCounterexamples(start).First().Kind.Should().Be(ViolationKind.MajorityLost);
     }
 
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(3, 0)]
+    [InlineData(2, 1)]
+    public void Explore_BlipsOldReportsAndScrubs_FindsNothing(int depth, int interruptions) =>
+        AssertSafe(new Explorer(depth + ExtraDepth, interruptions) { Filter = ConcernsScrubs }, StartWithScrubRules(FeatureLevels.Newest));
+
+    [Theory]
+    [InlineData(nameof(ViolationKind.RemovedWithoutScrub), "factor 1 during a scrub")]
+    [InlineData(nameof(ViolationKind.LeftOutOfRoute), "repeats an old report")]
+    public void Explore_BlipsOldReportsAndScrubsAtLevel4_FindsViolations(string kind, string cause) =>
+        new Explorer(depth: 1, interruptions: 0) { Filter = ConcernsScrubs }.FindCounterexamples(StartWithScrubRules(Level4))
+            .Should().Contain(found => found.Kind.ToString() == kind && found.Events.Contains(cause, StringComparison.Ordinal));
+
+    private static bool ConcernsScrubs(WorldEvent next) =>
+        next.IsAboutScrubs || next.Name == "factor 1" || next.Name.EndsWith("restarts and misses 120 writes", StringComparison.Ordinal) || next.Name.EndsWith("is confirmed", StringComparison.Ordinal);
+
+    private static World StartWithScrubRules(int featureLevel)
+    {
+        var start = Start(featureLevel, hasFullSnapshots: false, workerCount: 3, replicationFactor: 3, writeCount: 20);
+        start.Rules.ChecksScrubs = true;
+        return start;
+    }
+
     private static bool AffectsTheMajority(WorldEvent next) =>
         next.IsAboutParticipation || IsStopOrFactor3(next) || next.Name == "factor 1" || next.Name.EndsWith("is drained", StringComparison.Ordinal);
 

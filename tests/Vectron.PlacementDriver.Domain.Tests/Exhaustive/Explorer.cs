@@ -20,8 +20,8 @@ internal sealed class Explorer(int depth, int interruptions)
     private readonly HashSet<(UInt128 Hash, int Interruptions)> played = [];
     private readonly Queue<Node> queue = [];
 
-    /// <summary>Chooses the events to try. By default, these are all but those that only affect participation.</summary>
-    public Func<WorldEvent, bool> Filter { get; init; } = next => !next.IsAboutParticipation;
+    /// <summary>Chooses the events to try. By default, these are all but those about participation and scrubs.</summary>
+    public Func<WorldEvent, bool> Filter { get; init; } = next => next is { IsAboutParticipation: false, IsAboutScrubs: false };
 
     /// <summary>The number of distinct states in which the driver's reaction was played.</summary>
     public int StateCount => played.Count;

@@ -40,7 +40,7 @@ internal sealed record ModelGroup
     public ModelWorker? Find(ulong id) => Workers.FirstOrDefault(worker => worker.Id == id && !worker.HasLostDisk);
 
     /// <summary>Whether a worker holds all vectors, or can still get the missing ones from the group.</summary>
-    public bool IsComplete(ulong id) => Find(id) is { HasGap: false } worker && !WouldSkipWrites(worker);
+    public bool IsComplete(ulong id) => Find(id) is { HasGap: false } worker && FindBatchesToSkip(worker) == 0;
 
     /// <summary>Whether a worker has received at least one write.</summary>
     public bool HoldsVectors(ulong id) => !Writes.IsEmpty && Find(id)?.LogIndex >= Writes[0].FirstIndex;
@@ -143,7 +143,7 @@ internal sealed record ModelGroup
 
     private void CatchUp(ModelWorker worker)
     {
-        worker.HasGap |= WouldSkipWrites(worker);
+        worker.SkippedBatches |= FindBatchesToSkip(worker);
         ReceiveEntries(worker, LastIndex);
     }
 
@@ -154,9 +154,9 @@ internal sealed record ModelGroup
         worker.LogIndex = lastIndex;
     }
 
-    private bool WouldSkipWrites(ModelWorker worker) => !HasFullSnapshots
-        && worker.LogIndex + EntriesKept < SnapshotIndex
-        && Writes.Any(batch => batch.LastIndex > worker.LogIndex && batch.FirstIndex <= SnapshotIndex);
+    private uint FindBatchesToSkip(ModelWorker worker) => HasFullSnapshots || worker.LogIndex + EntriesKept >= SnapshotIndex
+        ? 0
+        : Writes.Index().Where(each => each.Item.LastIndex > worker.LogIndex && each.Item.FirstIndex <= SnapshotIndex).Aggregate(0u, (bits, each) => bits | (1u << each.Index));
 
     internal readonly record struct WriteBatch(ulong FirstIndex, ulong LastIndex);
 }

@@ -38,8 +38,16 @@ internal sealed record ModelWorker
     /// <summary>The index of the last write that the process applied; 0 after a restart.</summary>
     public ulong ReportedIndex { get; set; }
 
-    /// <summary>Whether the replica skipped writes by installing a snapshot without vectors. It never gets them.</summary>
-    public bool HasGap { get; set; }
+    /// <summary>A bit for each batch of writes that the replica skipped by installing a snapshot without vectors. It never gets them.</summary>
+    public uint SkippedBatches { get; set; }
+
+    public bool HasGap => SkippedBatches != 0;
+
+    /// <summary>The last index other than 0 that the driver received from this worker.</summary>
+    public ulong HeardIndex { get; set; }
+
+    /// <summary>Whether the driver was shown a gap or told of a mark since the copy was last confirmed.</summary>
+    public bool HasEvidence { get; set; }
 
     /// <summary>A heartbeat that has not reached the driver yet. The worker sends no other until it is answered.</summary>
     public RecordHeartbeat? DelayedHeartbeat { get; set; }

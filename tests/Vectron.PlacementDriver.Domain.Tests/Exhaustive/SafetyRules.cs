@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 
@@ -15,6 +16,29 @@ internal sealed record SafetyRules
 
     /// <summary>The driver's answer to whether a worker may stop; null if these answers are not checked.</summary>
     internal Func<PlacementSnapshot, ulong, bool>? CanStop { get; set; }
+
+    /// <summary>Whether the rules about scrubs and routes are checked. They are for written shards without full snapshots.</summary>
+    public bool ChecksScrubs { get; set; }
+
+    /// <summary>Whether a scrub of all copies has begun since the last change of the factor and the last restart.</summary>
+    public bool HasFreshScrub { get; set; }
+
+    /// <summary>Whether the last scrub missed a loss, or a member has lost vectors unseen since.</summary>
+    public bool HasUnseenLoss { get; set; }
+
+    /// <summary>The differences that scrubs have found. They never end, because nothing refills a copy.</summary>
+    public ImmutableArray<CopyDifference> Findings { get; set; } = [];
+
+    /// <summary>Checks that the route has each initial member that takes part, unless there is evidence against it.</summary>
+    public void CheckRoute(World world)
+    {
+        bool TakesPart(ulong id) => world.Group.Find(id) is { NamedLeader: true, HasEvidence: false } worker && worker.HeardUnixMs == world.UnixMs;
+        if (ChecksScrubs && world.Shard is { Move: null } shard
+            && shard.Replicas.Intersect(shard.BootstrapMembers).Where(TakesPart).Except(ShardRouter.GetRoute(world.State, shard).Targets.Select(worker => worker.Id)).Any())
+        {
+            Violation ??= ViolationKind.LeftOutOfRoute;
+        }
+    }
 
     /// <summary>Asks for each member whether it may stop now.</summary>
     public void CheckStops(World world)
@@ -48,6 +72,16 @@ internal sealed record SafetyRules
         if (HasMajority(before.Replicas, CanVote) && !HasMajority(after.Replicas, id => CanVote(id) || WasHeard(id)))
         {
             Violation ??= ViolationKind.MajorityLost;
+        }
+
+        if (ChecksScrubs && after.Move is { TargetId: 0, IsRollBack: false } move && group.Find(move.SourceId) is not null)
+        {
+            var sufficientCount = after.Replicas.Count(id => !Findings.Contains(new CopyDifference(id, move.SourceId)));
+            Violation ??= !HasFreshScrub ? ViolationKind.RemovedWithoutScrub : sufficientCount < after.ReplicationFactor ? ViolationKind.RemovedAgainstFinding : null;
+            if (HasUnseenLoss)
+            {
+                return;
+            }
         }
 
         // Without full snapshots, the driver cannot tell a complete newcomer from an empty one until an operator confirms

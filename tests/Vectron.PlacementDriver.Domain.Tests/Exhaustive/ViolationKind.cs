@@ -11,4 +11,13 @@ internal enum ViolationKind
 
     /// <summary>The driver approved a stop that would cost a majority that the latest reports showed.</summary>
     UnsafeStopApproved,
+
+    /// <summary>A surplus copy was removed, although no scrub has begun since the factor changed and the last restart.</summary>
+    RemovedWithoutScrub,
+
+    /// <summary>A surplus copy was removed, although a scrub found that the remaining ones lack some of its vectors.</summary>
+    RemovedAgainstFinding,
+
+    /// <summary>A copy that takes part in its group is not in the route, although there is no evidence against it.</summary>
+    LeftOutOfRoute,
 }

@@ -83,7 +83,12 @@ internal sealed class World
     {
         if (worker.HasLostDisk)
         {
-            (worker.HasLostDisk, worker.LogIndex, worker.HasGap) = (false, 0, false);
+            (worker.HasLostDisk, worker.LogIndex, worker.SkippedBatches, worker.HeardIndex) = (false, 0, 0, 0);
+        }
+        else if (Group.Members.Contains(worker.Id))
+        {
+            worker.HasEvidence |= Group.Workers.Any(other => other.HeardIndex > worker.HeardIndex + 50);
+            Rules.HasFreshScrub = false;
         }
 
         worker.Id = Apply(TestCluster.Registration(worker.Number, "", Group.HasFullSnapshots ? [WorkerCapability.FullSnapshots] : []))[0].Id;
@@ -122,6 +127,7 @@ internal sealed class World
         }
 
         Rules.CheckStops(this);
+        Rules.CheckRoute(this);
     }
 
     /// <summary>Delivers one heartbeat of each of the workers to the driver, and the answers to the workers.</summary>
@@ -134,6 +140,7 @@ internal sealed class World
         foreach (var (worker, heartbeat) in senders.Zip(heartbeats))
         {
             (worker.DelayedHeartbeat, worker.HeardUnixMs, worker.NamedLeader) = (null, UnixMs, heartbeat.Leaders is [{ LeaderId: not 0 }]);
+            worker.HeardIndex = heartbeat.Progress is [{ AppliedIndex: > 0 } progress] ? progress.AppliedIndex : worker.HeardIndex;
 
             // Without this shard the list is empty, and workers ignore an empty list.
             if (State.Workers[worker.Id].Shards.Contains(after.Id))

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
@@ -22,14 +22,25 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
     /// <summary>Whether the event changes who takes part in the group, or seems to, in a way that a plain stop does not.</summary>
     public bool IsAboutParticipation { get; private init; }
 
+    /// <summary>Whether the event is one of <see cref="ScrubEvents"/>.</summary>
+    public bool IsAboutScrubs { get; init; }
+
+    /// <summary>Does what <c>placement set</c> does: it changes the factor, and then scrubs if it can.</summary>
     public static WorldEvent SetFactor(int factor) => new($"factor {factor}", world =>
-        world.Apply(new SetCollectionPlacement(World.CollectionName, factor, CollectionPlacement.Anywhere, Forced: true)));
+    {
+        ScrubEvents.RequestFactor(world, factor);
+        if (!world.Group.HasFullSnapshots && world.Shard.Replicas.Length > factor)
+        {
+            ScrubEvents.Scrub(world);
+        }
+    });
 
     /// <summary>Lists the events that can happen next. Of workers in the same situation, only the first is tried.</summary>
     public static IEnumerable<WorldEvent> ListPossible(World world) =>
     [
-        WriteFew, WriteMany, HoldElections, SetFactor(1), SetFactor(3), SetFactor(5),
-        .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker)).SelectMany(worker => ListPossible(world, worker).Concat(ListParticipationEvents(world, worker))),
+        WriteFew, WriteMany, HoldElections, SetFactor(1), SetFactor(3), SetFactor(5), .. ScrubEvents.OfShard,
+        .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker))
+            .SelectMany(worker => ListPossible(world, worker).Concat(ListParticipationEvents(world, worker)).Concat(ScrubEvents.ListPossible(world, worker))),
     ];
 
     private static IEnumerable<WorldEvent> ListParticipationEvents(World world, ModelWorker subject)
@@ -97,7 +108,7 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         if (subject.IsActive && world.Group.Members.Contains(subject.Id) && world.Group.LeaderId != 0 && world.Group.IsComplete(subject.Id))
         {
             yield return Event("is confirmed", (copy, worker) =>
-                copy.Apply(new ConfirmCopies(worker.Id, copy.State.Revision, [new CheckedShard(ModelGroup.ShardId, copy.Shard.Epoch)])));
+                worker.HasEvidence &= !copy.Apply(new ConfirmCopies(worker.Id, copy.State.Revision, [new CheckedShard(ModelGroup.ShardId, copy.Shard.Epoch)]))[0].IsAccepted);
         }
     }
 
@@ -108,7 +119,7 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         worker.Id == world.Shard.Move?.SourceId,
         worker.Id == world.Shard.Move?.TargetId,
         world.Shard.BootstrapMembers.Contains(worker.Id),
-        world.Shard.ProvenCopies?.Contains(worker.Id),
+        world.State.GetReplica(world.Shard, worker.Id).Reason,
         world.State.FindWorker(worker.Id)?.IsDraining,
         world.State.FindWorker(worker.Id)?.RegisteredUnixMs);
 
@@ -118,7 +129,7 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         world.Group.Replicate();
     }
 
-    private static void Restart(World world, ModelWorker worker, params WorldEvent[] missedEvents)
+    public static void Restart(World world, ModelWorker worker, params WorldEvent[] missedEvents)
     {
         Stop(world, worker);
         Array.ForEach(missedEvents, missed => missed.Apply(world));

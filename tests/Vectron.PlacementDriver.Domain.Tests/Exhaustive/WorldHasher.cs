@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
@@ -20,7 +21,7 @@ internal sealed class WorldHasher
     public UInt128 Hash(World world)
     {
         nowUnixMs = world.UnixMs;
-        var content = new { world.Group, world.Rules, world.Shard, Workers = world.State.Workers.Values };
+        var content = new { world.Group, world.Rules, world.Shard, Workers = world.State.Workers.Values, IsScrubFresh = SurplusRule.HasFreshScrub(world.State, world.Shard) };
         return BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(content, options)));
     }
 

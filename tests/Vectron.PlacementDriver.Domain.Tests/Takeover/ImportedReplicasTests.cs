@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -42,6 +43,15 @@ public sealed class ImportedReplicasTests
         cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 3, 7)));
 
         cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("there is no other replica that could hold more data");
+    }
+
+    [Fact]
+    public void Import_ReplicasThatMayHaveBeenAdded_AreLateButNotExpendable()
+    {
+        cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 2, 1, 2, 7)) with { Workers = [Worker(1), Worker(2), Worker(7)] });
+
+        cluster.Current.GetReplicas(cluster.Shard(5)).Select(replica => (replica.Reason, replica.IsNewcomer))
+            .Should().Equal((CopyReason.None, false), (CopyReason.None, false), (CopyReason.Late, false));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Restoring;
@@ -47,6 +48,22 @@ public sealed class CopyReasonUpgradeTests
 
         fixture.Reasons.Should().Equal(None, None, reason);
         fixture.Cluster.Worker(3).HasJustRestarted.Should().BeFalse();
+    }
+
+    [Fact]
+    public void Snapshot_StoresReasonsAndSurplusByName()
+    {
+        var fixture = new SingleShardFixture();
+        fixture.Cluster.SetShard(fixture.Shard with { CopyRecords = [new(3, Stale, 7, HeldMost: true)], Surplus = new(8, AcceptsLoss: true) });
+        using var bytes = new MemoryStream();
+
+        SnapshotCodec.Write(fixture.State, bytes);
+
+        Encoding.UTF8.GetString(bytes.ToArray()).Should().Contain(
+            """
+            "copyRecords":[{"workerId":3,"reason":"stale","revision":7,"heldMost":true}],"surplus":{"revision":8,"acceptsLoss":true}
+            """);
+        SnapshotCodec.Read(new MemoryStream(bytes.ToArray())).Shards[1].Surplus.Should().Be(fixture.Shard.Surplus);
     }
 
     [Theory]

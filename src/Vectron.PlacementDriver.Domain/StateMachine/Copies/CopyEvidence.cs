@@ -67,7 +67,7 @@ internal static class CopyEvidence
         List<ulong>? outdatedShardIds = null;
         foreach (var replica in GetReplicas(draft, worker))
         {
-            if (replica.IsCatchingUp)
+            if (replica is { IsCatchingUp: true, Reason: not CopyReason.None })
             {
                 continue;
             }
@@ -77,6 +77,13 @@ internal static class CopyEvidence
             var wasAway = (!earlier.TakesPart || earlier.IsHung) && !HasStartedInTime(earlier);
             var reason = replica is { IsStopped: true, AppliedIndex: 0 } ? CopyReason.Late : CopyReason.Doubt;
             var shard = WithLag(draft, replica, wasAway ? earlier.AppliedIndex : replica.AppliedIndex, reason);
+
+            // A move is about to give up a copy for its target, without a scrub. Elections compact the log too, so any absence counts.
+            if (wasAway && shard.Move?.TargetId == worker.Id && replica.Reason == CopyReason.None && !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender))
+            {
+                shard = shard.WithReason(draft, worker.Id, CopyReason.Doubt);
+            }
+
             Update(draft, replica.Shard, shard.CopyRecords is null || replica.IsStopped ? shard : CopyProof.ApplyReport(draft.GetReplica(shard, worker)));
             if ((!earlier.TakesPart || replica.AppliedIndex == 0 || shard.NeedsScrub) && IsFarBehind(replica, replica.AppliedIndex))
             {
