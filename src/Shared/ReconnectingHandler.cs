@@ -10,29 +10,41 @@ namespace Vectron.PlacementDriver.Shared;
 /// would otherwise be kept for good, and the name would never be resolved again.
 /// </summary>
 /// <remarks>
-/// Calls in flight finish on the old connection. A fixed connection lifetime would be simpler, but then working
-/// connections would be lost during a DNS outage.
+/// The replacement is opened and tested in the background, and calls use the old connection until then. So a refusal
+/// costs no working connection while DNS is down or a certificate has expired. Calls in flight finish on the old connection.
 /// </remarks>
 internal sealed class ReconnectingHandler : HttpMessageHandler
 {
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
+
     private readonly Func<HttpMessageHandler> createHandler;
     private readonly Func<StatusCode, bool> isSuspicious;
+    private readonly Func<HttpClient, CancellationToken, Task<bool>> probe;
     private readonly TimeSpan minInterval;
     private readonly TimeProvider time;
     private readonly Lock sync = new();
     private Connections current;
+    private Connections? replacement;
+    private long lastAttemptTimestamp;
     private bool isDisposed;
 
     /// <summary>Creates the handler. It connects on first use.</summary>
     /// <param name="createHandler">Creates a handler with connections of its own.</param>
     /// <param name="isSuspicious">Whether a call that is refused with this status may have reached the wrong server.</param>
-    /// <param name="minInterval">The shortest time between two reconnections.</param>
+    /// <param name="probe">Sends a harmless request through a replacement, and returns whether the replacement may be used.</param>
+    /// <param name="minInterval">The shortest time between two attempts to reconnect.</param>
     /// <param name="time">The clock.</param>
-    public ReconnectingHandler(Func<HttpMessageHandler> createHandler, Func<StatusCode, bool> isSuspicious, TimeSpan minInterval, TimeProvider time)
+    public ReconnectingHandler(
+        Func<HttpMessageHandler> createHandler, Func<StatusCode, bool> isSuspicious, Func<HttpClient, CancellationToken, Task<bool>> probe,
+        TimeSpan minInterval, TimeProvider time)
     {
-        (this.createHandler, this.isSuspicious, this.minInterval, this.time) = (createHandler, isSuspicious, minInterval, time);
-        current = new Connections(createHandler(), time.GetTimestamp());
+        (this.createHandler, this.isSuspicious, this.probe, this.minInterval, this.time) = (createHandler, isSuspicious, probe, minInterval, time);
+        current = new Connections(createHandler());
+        lastAttemptTimestamp = time.GetTimestamp();
     }
+
+    /// <summary>Completes when the latest replacement has been tested.</summary>
+    public Task LastProbe { get; private set; } = Task.CompletedTask;
 
     /// <inheritdoc/>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -44,7 +56,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             used.StartingCalls++;
         }
 
-        var isSuspect = false;
+        bool? isSuspect = null;
         try
         {
             var response = await used.SendAsync(request, cancellationToken).ConfigureAwait(false);
@@ -66,6 +78,8 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             {
                 isDisposed = true;
                 current.Dispose();
+                replacement?.Dispose();
+                replacement = null;
             }
         }
 
@@ -78,30 +92,93 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         || (response.Headers.NonValidated.TryGetValues("grpc-status", out var status)
             && int.TryParse(status.ToString(), CultureInfo.InvariantCulture, out var code) && isSuspicious((StatusCode)code));
 
-    // Disposing of a handler fails the calls that are still waiting for a connection, but not those that have response
-    // headers. So the last call to get its headers disposes of a replaced handler.
-    private void Release(Connections used, bool isSuspect)
+    // isSuspect is null if the call got no answer.
+    private void Release(Connections used, bool? isSuspect)
     {
         lock (sync)
         {
-            if (isSuspect && used == current && !isDisposed && time.GetElapsedTime(used.CreatedTimestamp) >= minInterval)
+            used.StartingCalls--;
+            used.IsSuspect = isSuspect ?? used.IsSuspect;
+            if (used != current)
             {
-                current = new Connections(createHandler(), time.GetTimestamp());
+                used.DisposeIfIdle();
             }
-
-            if (--used.StartingCalls == 0 && used != current)
+            else if (replacement is { IsTested: true })
             {
-                used.Dispose();
+                AdoptOrDropReplacement();
+            }
+            else if (isSuspect == true && replacement is null && !isDisposed && time.GetElapsedTime(lastAttemptTimestamp) >= minInterval)
+            {
+                lastAttemptTimestamp = time.GetTimestamp();
+                var candidate = replacement = new Connections(createHandler());
+                LastProbe = Task.Run(() => TestReplacementAsync(candidate));
             }
         }
     }
 
-    /// <summary>One handler with its pool of connections.</summary>
-    private sealed class Connections(HttpMessageHandler handler, long createdTimestamp) : HttpMessageInvoker(handler)
+    private async Task TestReplacementAsync(Connections candidate)
     {
-        public long CreatedTimestamp => createdTimestamp;
+        var isUsable = false;
+        try
+        {
+            using var client = new HttpClient(candidate.Handler, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan };
+            using var timeout = new CancellationTokenSource(ProbeTimeout, time);
+            isUsable = await probe(client, timeout.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is HttpRequestException or RpcException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The old connection stays, and a later refusal causes another attempt.
+        }
+        finally
+        {
+            lock (sync)
+            {
+                candidate.IsTested = isUsable;
+                if (replacement == candidate && (!isUsable || current.StartingCalls == 0))
+                {
+                    AdoptOrDropReplacement();
+                }
+            }
+        }
+    }
+
+    // A connection stays if its server has begun to serve meanwhile. The driver would take its end for a worker's crash.
+    private void AdoptOrDropReplacement()
+    {
+        var unused = replacement!;
+        if (unused.IsTested && current.IsSuspect)
+        {
+            (current, unused) = (unused, current);
+        }
+
+        replacement = null;
+        unused.DisposeIfIdle();
+    }
+
+    /// <summary>One handler with its pool of connections.</summary>
+    private sealed class Connections : HttpMessageInvoker
+    {
+        public Connections(HttpMessageHandler handler)
+            : base(handler) => Handler = handler;
+
+        public HttpMessageHandler Handler { get; }
 
         /// <summary>The number of calls that have no response headers yet.</summary>
         public int StartingCalls { get; set; }
+
+        /// <summary>Whether the latest answer may have come from the wrong server.</summary>
+        public bool IsSuspect { get; set; }
+
+        /// <summary>Whether a probe has succeeded.</summary>
+        public bool IsTested { get; set; }
+
+        // Disposing of a handler fails the calls that are still waiting for a connection, but not those that have response headers.
+        public void DisposeIfIdle()
+        {
+            if (StartingCalls == 0)
+            {
+                Dispose();
+            }
+        }
     }
 }

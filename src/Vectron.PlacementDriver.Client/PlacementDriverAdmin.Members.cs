@@ -4,12 +4,12 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Client;
 
 /// <content>
-/// Calls that manage the driver's own nodes. Only the leader serves these calls. Other nodes respond with a redirect to
-/// the leader's gRPC address, and the client follows the redirect.
+/// Calls that manage the driver's own nodes. A follower forwards them to the leader. If it cannot, it responds with
+/// a redirect to the leader's gRPC address, and the client follows the redirect.
 /// </content>
 public sealed partial class PlacementDriverAdmin
 {
-    /// <summary>Adds a driver node to the cluster. The call is redirected to the leader if necessary.</summary>
+    /// <summary>Adds a driver node to the cluster.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<AddMemberResponse>> AddMemberAsync(
         AddMemberRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -21,7 +21,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Removes a driver node from the cluster. The call is redirected to the leader if necessary.</summary>
+    /// <summary>Removes a driver node from the cluster.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<RemoveMemberResponse>> RemoveMemberAsync(
         RemoveMemberRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -33,9 +33,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>
-    /// Readmits a node that lost its data directory. The call is redirected to the leader if necessary.
-    /// </summary>
+    /// <summary>Readmits a node that lost its data directory.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ReadmitMemberResponse>> ReadmitMemberAsync(
         ReadmitMemberRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

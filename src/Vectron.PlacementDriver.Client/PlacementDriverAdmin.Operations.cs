@@ -51,7 +51,7 @@ public sealed partial class PlacementDriverAdmin
 
     /// <summary>
     /// Shows what a change would do without making it. If the change would fail, this call fails the same way. Dry runs
-    /// of membership changes are redirected to the leader.
+    /// of membership changes run on the leader.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DryRunResponse>> DryRunAsync(

@@ -17,4 +17,7 @@ public enum MemberChangeOutcome
 
     /// <summary>A node cannot be reached or brought up to date. Retry when it is reachable.</summary>
     Unreachable,
+
+    /// <summary>Nothing was changed, because this follower could not pass the request on. Ask the leader directly.</summary>
+    NotForwarded,
 }

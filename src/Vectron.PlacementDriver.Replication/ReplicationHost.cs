@@ -29,6 +29,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly SteadyHeartbeatHandler heartbeats;
     private readonly ReadBarrier barrier;
     private readonly MemberSurvey survey;
+    private readonly MemberChangeRouter memberChanges;
     private readonly Quarantine quarantine;
     private readonly StateComparison comparison;
     private readonly WipedMemberMonitor wipedMemberMonitor;
@@ -62,6 +63,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         statusReporter = new StatusReporter(node, quarantine, unreachableLeader, options.NodeId);
         survey = new MemberSurvey(node, statusReporter, unreachableLeader, options, time);
         Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
+        memberChanges = new MemberChangeRouter(node, Members);
         wipedMemberMonitor = new WipedMemberMonitor(node, survey, Members, time, logger);
         node.Engine.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged(node.Leader is not null);
         placement.ClusterUidCallback = node.Directory.BindToCluster;
@@ -79,6 +81,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         var proposalHandler = new ForwardedProposalHandler(committer, heartbeats);
         node.PeerHandlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
+        node.PeerHandlers.ChangeMembers = memberChanges.HandleForwardedAsync;
         node.PeerHandlers.Describe = survey.Describe;
         node.PeerHandlers.CompareState = quarantine.HandleCompareStateAsync;
         // The witness holds the id and term of the follower that asks.
@@ -113,7 +116,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public HeartbeatBuffer BufferedHeartbeats { get; } = new();
 
     /// <summary>Changes the cluster's members, on the leader.</summary>
-    public MemberAdministration Members { get; }
+    internal MemberAdministration Members { get; }
 
     internal ReplicatedPlacement Placement => placement;
 
@@ -187,6 +190,10 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     /// <inheritdoc/>
     public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
         survey.QueryAllAsync(cancellationToken);
+
+    /// <summary>Changes the cluster's members or its leader. A follower forwards the request.</summary>
+    public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>
+        memberChanges.ChangeAsync(request, cancellationToken);
 
     /// <inheritdoc/>
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer) => placement.Observe(observer);

@@ -96,7 +96,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
         dryRun.ExitCode.Should().Be(0, dryRun.ToString());
         dryRun.Output.Should().Contain("node 2").And.Contain("would be a member").And.Contain("node 1 is the leader: it would transfer leadership");
-        replaced.ExitCode.Should().Be(0, "the CLI is given only the old node's address, and that node redirects it to the new leader: {0}", replaced);
+        replaced.ExitCode.Should().Be(0, "the CLI is given only the old node's address, and that node forwards its calls to the new leader: {0}", replaced);
         using var nodes = JsonDocument.Parse(remainingMembers.Output);
         nodes.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
             .Select(node => node.GetProperty("nodeId").GetInt32()).Should().Equal(2);

@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
+using Google.Protobuf;
 using Grpc.Core;
+using Grpc.Net.Client;
 using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
@@ -34,6 +38,7 @@ public sealed class ReconnectionTests
         {
             var call = () => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
             (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(status);
+            await node.Handler.LastProbe;
         }
 
         connections.Distinct().Should().HaveCount(connectionCount);
@@ -63,9 +68,51 @@ public sealed class ReconnectionTests
         time.Advance(TimeSpan.FromMinutes(1));
 
         await FluentActions.Awaiting(() => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync).Should().ThrowAsync<RpcException>();
+        await node.Handler.LastProbe;
+        await FluentActions.Awaiting(() => node.Placement.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync).Should().ThrowAsync<RpcException>();
         released.SetResult();
 
         (await inFlight).Collections.Should().Equal("docs");
+    }
+
+    [Fact]
+    public async Task Connection_WhoseReplacementCannotConnect_StaysInUse()
+    {
+        await using var server = await StartServerThatRefusesListWorkersAsync();
+        var isDnsDown = false;
+        using var handler = CreateHandler(server, () => isDnsDown ? Task.FromException(new SocketException((int)SocketError.HostNotFound)) : Task.CompletedTask);
+        using var channel = GrpcChannel.ForAddress($"http://{server.Address}", new GrpcChannelOptions { HttpHandler = handler });
+        var client = new PlacementService.PlacementServiceClient(channel);
+        var connection = await GetConnectionAsync(client);
+        isDnsDown = true;
+
+        await CauseProbeAsync(client);
+        await handler.LastProbe;
+        (await GetConnectionAsync(client)).Should().Be(connection);
+
+        isDnsDown = false;
+        await CauseProbeAsync(client);
+        await handler.LastProbe;
+        (await GetConnectionAsync(client)).Should().NotBe(connection);
+    }
+
+    [Fact]
+    public async Task Connection_ThatServesWhileItsReplacementConnects_IsKept()
+    {
+        await using var server = await StartServerThatRefusesListWorkersAsync();
+        var (lookUp, slowLookUp) = (Task.CompletedTask, new TaskCompletionSource());
+        using var handler = CreateHandler(server, () => lookUp);
+        using var channel = GrpcChannel.ForAddress($"http://{server.Address}", new GrpcChannelOptions { HttpHandler = handler });
+        var client = new PlacementService.PlacementServiceClient(channel);
+        var connection = await GetConnectionAsync(client);
+        lookUp = slowLookUp.Task;
+
+        await CauseProbeAsync(client);
+        (await GetConnectionAsync(client)).Should().Be(connection, "calls must not wait for the replacement");
+        slowLookUp.SetResult();
+        await handler.LastProbe;
+
+        (await GetConnectionAsync(client)).Should().Be(connection);
     }
 
     [Fact]
@@ -84,6 +131,36 @@ public sealed class ReconnectionTests
             }
         })));
     }
+
+    private static Task<FakeDriverNode> StartServerThatRefusesListWorkersAsync() => FakeDriverNode.StartAsync((request, context) => request is ListWorkersRequest
+        ? throw new RpcException(new Status(StatusCode.Unavailable, "refused by the test"))
+        : Task.FromResult<IMessage>(new ListCollectionsResponse { Collections = { context.Peer } }));
+
+    private static async Task<string> GetConnectionAsync(PlacementService.PlacementServiceClient client) =>
+        (await client.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddMinutes(1))).Collections.Single();
+
+    private async Task CauseProbeAsync(PlacementService.PlacementServiceClient client)
+    {
+        time.Advance(TimeSpan.FromMinutes(1));
+        await FluentActions.Awaiting(() => client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync).Should().ThrowAsync<RpcException>();
+    }
+
+    private ReconnectingHandler CreateHandler(FakeDriverNode server, Func<Task> lookUp) => new(
+        () => new SocketsHttpHandler
+        {
+            UseProxy = false,
+            ConnectCallback = async (context, cancellationToken) =>
+            {
+                await lookUp();
+                var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+                await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
+                return new NetworkStream(socket, ownsSocket: true);
+            },
+        },
+        status => status == StatusCode.Unavailable,
+        (client, cancellationToken) => DriverNode.AnswersAsync(client, new Uri($"http://{server.Address}"), cancellationToken),
+        TimeSpan.FromSeconds(1),
+        time);
 
     private sealed class ManualTimeProvider : TimeProvider
     {

@@ -83,7 +83,6 @@ public sealed class SecureClusterTests
         string[] readmitCommand = ["readmit", "-grpc-addr", node.Addresses.Grpc];
         string[] unknownIncarnation = ["2", new string('0', 32)];
 
-        // A follower can redirect readmit only after the leader has announced its address.
         _ = await GetLeaderAsync(cluster, node);
 
         (await RunServerCommandAsync(["healthcheck", "-http-addr", node.Addresses.Http, .. certificateArguments])).Should().Be((0, "ready\n"));

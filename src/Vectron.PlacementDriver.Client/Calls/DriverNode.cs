@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -20,12 +21,15 @@ internal sealed class DriverNode : IDisposable
     public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? security, TimeProvider time)
     {
         Address = address;
-        channel = GrpcChannel.ForAddress(NodeAddress.ToUri(address, security is not null), new GrpcChannelOptions
+        var uri = NodeAddress.ToUri(address, security is not null);
+        Handler = new ReconnectingHandler(
+            () => CreateHandler(options, security), MayBeFromWrongServer, (client, token) => AnswersAsync(client, uri, token), MinReconnectInterval, time);
+        channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
         {
             DisposeHttpClient = true,
             // A collection's shards or a worker's assignment list may exceed gRPC's default message size limit.
             MaxReceiveMessageSize = null,
-            HttpHandler = new ReconnectingHandler(() => CreateHandler(options, security), MayBeFromWrongServer, MinReconnectInterval, time),
+            HttpHandler = Handler,
             Credentials = security?.Credentials,
         });
         Placement = new PlacementService.PlacementServiceClient(channel);
@@ -41,6 +45,8 @@ internal sealed class DriverNode : IDisposable
     }
 
     public string Address { get; }
+
+    public ReconnectingHandler Handler { get; }
 
     public PlacementService.PlacementServiceClient Placement { get; }
 
@@ -68,6 +74,14 @@ internal sealed class DriverNode : IDisposable
     // FAILED_PRECONDITION. The other statuses come from an unrelated server.
     private static bool MayBeFromWrongServer(StatusCode status) => status
         is StatusCode.Unavailable or StatusCode.FailedPrecondition or StatusCode.Unimplemented or StatusCode.Unauthenticated or StatusCode.PermissionDenied;
+
+    /// <summary>Tests a connection. Any answer will do: a node sends 404, without checking or logging the caller.</summary>
+    public static async Task<bool> AnswersAsync(HttpClient client, Uri uri, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Head, uri) { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
+        using var response = await client.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
 
     private static SocketsHttpHandler CreateHandler(PlacementDriverClientOptions options, ConnectionSecurity? security)
     {

@@ -66,6 +66,9 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             var startTimestamp = time.GetTimestamp();
             var response = await channel.DescribeAsync(ResponseTimeout, cancellationToken);
             var roundTrip = time.GetElapsedTime(startTimestamp);
+
+            // The survey is the only regular contact between two followers.
+            _ = channel.PrepareForElectionAsync();
             return WithResponse(report, response, time.GetUtcNow() - (roundTrip / 2), roundTrip);
         }
         catch (RpcException failure)

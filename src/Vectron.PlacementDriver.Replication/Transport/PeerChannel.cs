@@ -107,6 +107,26 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     public Task<DescribeResponse> DescribeAsync(TimeSpan deadline, CancellationToken cancellationToken) =>
         CallAsync(options => bulkClient.DescribeAsync(new DescribeRequest(), options), deadline, cancellationToken);
 
+    /// <summary>Opens the connection for votes if it is not open, so that an election needs no DNS. Never fails.</summary>
+    public async Task PrepareForElectionAsync()
+    {
+        try
+        {
+            _ = await CallAsync(options => controlClient.DescribeAsync(new DescribeRequest(), options), timings.ControlCallTimeout, CancellationToken.None);
+        }
+        catch (Exception e) when (e is RpcException or ObjectDisposedException)
+        {
+            // The first vote request tries again.
+        }
+    }
+
+    /// <summary>Passes an operator's request to the leader. There is no deadline, because a new member may take long to catch up.</summary>
+    public async Task<ChangeMembersResponse> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
+    {
+        using var call = bulkClient.ChangeMembersAsync(request, GetCallerMetadata().Metadata, cancellationToken: cancellationToken);
+        return await call.ResponseAsync;
+    }
+
     /// <summary>
     /// Sends a snapshot in chunks. Each chunk has a timeout, but the transfer as a whole does not, because its duration
     /// depends on the size and the network.

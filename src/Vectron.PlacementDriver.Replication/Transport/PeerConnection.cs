@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
@@ -14,9 +15,10 @@ internal static class PeerConnection
     /// <summary>Creates a gRPC channel with the settings for peers.</summary>
     public static GrpcChannel Open(
         ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls,
-        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null) => GrpcChannel.ForAddress(
-        configureTls is null ? $"http://{address}" : $"https://{address}",
-        new GrpcChannelOptions
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null)
+    {
+        var url = configureTls is null ? $"http://{address}" : $"https://{address}";
+        return GrpcChannel.ForAddress(url, new GrpcChannelOptions
         {
             MaxReceiveMessageSize = null,
             MaxSendMessageSize = null,
@@ -25,8 +27,21 @@ internal static class PeerConnection
 
             // Another node refuses the call with FAILED_PRECONDITION, and an unrelated server may use any status.
             HttpHandler = new ReconnectingHandler(
-                () => CreateHandler(nodeId, timings, configureTls, dial), status => status != StatusCode.OK, MinReconnectInterval, TimeProvider.System),
+                () => CreateHandler(nodeId, timings, configureTls, dial),
+                status => status != StatusCode.OK,
+                (client, cancellationToken) => ReachesNodeAsync(client, url, nodeId, cancellationToken),
+                MinReconnectInterval,
+                TimeProvider.System),
         });
+    }
+
+    // Every release answers Hello, even before it serves.
+    private static async Task<bool> ReachesNodeAsync(HttpClient client, string url, ulong nodeId, CancellationToken cancellationToken)
+    {
+        using var channel = GrpcChannel.ForAddress(url, new GrpcChannelOptions { HttpClient = client });
+        var response = await new PeerService.PeerServiceClient(channel).HelloAsync(new HelloRequest(), cancellationToken: cancellationToken);
+        return response.Receiver?.NodeId == nodeId;
+    }
 
     private static SocketsHttpHandler CreateHandler(
         ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial)

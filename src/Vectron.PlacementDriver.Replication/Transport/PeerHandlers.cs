@@ -18,6 +18,9 @@ internal sealed class PeerHandlers
     /// <summary>Handles the Propose call.</summary>
     public Func<ProposeRequest, ServerCallContext, Task<ProposeResponse>>? Propose { get; set; }
 
+    /// <summary>Handles the ChangeMembers call.</summary>
+    public Func<ChangeMembersRequest, CancellationToken, Task<ChangeMembersResponse>>? ChangeMembers { get; set; }
+
     /// <summary>Handles the Describe call.</summary>
     public Func<DescribeResponse>? Describe { get; set; }
 }

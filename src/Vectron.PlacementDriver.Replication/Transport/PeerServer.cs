@@ -162,6 +162,14 @@ internal sealed class PeerServer(
     }
 
     /// <inheritdoc />
+    public override Task<ChangeMembersResponse> ChangeMembers(ChangeMembersRequest request, ServerCallContext context)
+    {
+        RequireServing();
+        _ = guard.RequireMember(context);
+        return (handlers.ChangeMembers ?? throw CreateNotServingError())(request, context.CancellationToken);
+    }
+
+    /// <inheritdoc />
     public override Task<DescribeResponse> Describe(DescribeRequest request, ServerCallContext context)
     {
         guard.RequireExpectedRecipient(context);

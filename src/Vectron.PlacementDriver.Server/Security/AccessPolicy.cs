@@ -117,6 +117,7 @@ internal static class AccessPolicy
                 ("Synchronize", new(Role.Peer)),
                 ("ReadIndex", new(Role.Peer)),
                 ("Propose", new(Role.Peer)),
+                ("ChangeMembers", new(Role.Peer)),
                 ("Describe", new(Role.Peer)),
                 ("CompareState", new(Role.Peer)),
                 ("AskTerm", new(Role.Peer)),

@@ -48,4 +48,33 @@ public sealed class StaleAddressTests
             }
         }
     }
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Connection_ToAFormerLeader_IsKeptWhileItsNameIsUnknownOrWrong(bool leadsToAnotherNode)
+    {
+        await using var cluster = await TestCluster.StartAsync(3);
+        var (caller, wanted, wrong) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        var dialCount = 0;
+        using var channel = PeerConnection.Open(wanted.Options.NodeId, wanted.Options.Address, TestCluster.Timings, configureTls: null, async (_, cancellationToken) =>
+        {
+            var target = Interlocked.Increment(ref dialCount) == 1 ? wanted : leadsToAnotherNode ? wrong : throw new SocketException((int)SocketError.HostNotFound);
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(IPAddress.Loopback, target.Options.Address.Port, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        });
+        var client = new PeerService.PeerServiceClient(channel);
+        wanted.Raft.PeerHandlers.Propose = (_, _) => throw new RpcException(new Status(StatusCode.FailedPrecondition, "not the leader"));
+
+        // A second attempt to reconnect shows that the first one has ended.
+        using var timeout = new CancellationTokenSource(TestWait.Timeout);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (Volatile.Read(ref dialCount) < 3 && await timer.WaitForNextTickAsync(timeout.Token))
+        {
+            var call = () => client.ProposeAsync(new ProposeRequest(), wanted.CreateHeadersFrom(caller)).ResponseAsync;
+            (await call.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be("not the leader");
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Settings;
@@ -13,12 +14,12 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
     /// <inheritdoc/>
     public override async Task<ReadmitMemberResponse> ReadmitMember(ReadmitMemberRequest request, ServerCallContext context)
     {
-        if (request.NodeId == 0 || !Guid.TryParseExact(request.Incarnation, "N", out var incarnation))
+        if (request.NodeId == 0 || !Guid.TryParseExact(request.Incarnation, "N", out _))
         {
             throw RpcStatus.InvalidArgument("node_id must be at least 1, and incarnation must be 32 hexadecimal digits");
         }
 
-        await ChangeMembershipAsync(context, (dryRun, cancellationToken) => replication.Members.ReadmitAsync(request.NodeId, incarnation, dryRun, cancellationToken));
+        await ChangeAsync(new() { Kind = MemberChangeKind.Readmit, NodeId = request.NodeId, Incarnation = request.Incarnation }, context);
         return new ReadmitMemberResponse();
     }
 
@@ -30,38 +31,35 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
             throw RpcStatus.InvalidArgument($"node_id must be at least 1, and raft_address must be {HostPort.FormatDescription}, not a wildcard");
         }
 
-        var message = await ChangeMembershipAsync(
-            context, (dryRun, cancellationToken) => replication.Members.AddAsync(request.NodeId, address.ToString(), dryRun, cancellationToken));
-        return new AddMemberResponse { Message = message };
+        var result = await ChangeAsync(new() { Kind = MemberChangeKind.Add, NodeId = request.NodeId, RaftAddress = address.ToString() }, context);
+        return new AddMemberResponse { Message = result.Message };
     }
 
     /// <inheritdoc/>
     public override async Task<RemoveMemberResponse> RemoveMember(RemoveMemberRequest request, ServerCallContext context)
     {
-        var message = await ChangeMembershipAsync(
-            context, (dryRun, cancellationToken) => replication.Members.RemoveAsync(request.NodeId, dryRun, cancellationToken));
-        return new RemoveMemberResponse { Message = message };
+        var result = await ChangeAsync(new() { Kind = MemberChangeKind.Remove, NodeId = request.NodeId }, context);
+        return new RemoveMemberResponse { Message = result.Message };
     }
 
     /// <inheritdoc/>
     public override async Task<TransferLeadershipResponse> TransferLeadership(
         TransferLeadershipRequest request, ServerCallContext context)
     {
-        await ChangeMembershipAsync(context, (dryRun, cancellationToken) => replication.Members.TransferLeadershipAsync(request.NodeId, dryRun, cancellationToken));
-        return new TransferLeadershipResponse { LeaderNodeId = replication.Status.LeaderNodeId };
+        var result = await ChangeAsync(new() { Kind = MemberChangeKind.TransferLeadership, NodeId = request.NodeId }, context);
+        return new TransferLeadershipResponse { LeaderNodeId = result.LeaderNodeId };
     }
 
-    private async Task<string> ChangeMembershipAsync(
-        ServerCallContext context, Func<bool, CancellationToken, Task<MemberChangeResult>> change)
+    private async Task<MemberChangeResult> ChangeAsync(ChangeMembersRequest change, ServerCallContext context)
     {
-        RequireLeader();
         var dryRunContext = DryRunContext.Of(context);
-        var result = await calls.WithDeadlineAsync(
-            context, cancellationToken => new ValueTask<MemberChangeResult>(change(dryRunContext is not null, cancellationToken)));
+        change.DryRun = dryRunContext is not null;
+        var result = await replication.ChangeMembersAsync(change, calls.GetDeadlineToken(context));
         dryRunContext?.AddMessage(result.Message);
         return result.Outcome switch
         {
-            MemberChangeOutcome.Done => result.Message,
+            MemberChangeOutcome.Done => result,
+            MemberChangeOutcome.NotForwarded => throw CreateRedirectError(result.LeaderNodeId),
             MemberChangeOutcome.UnknownNode => throw RpcStatus.NotFound(result.Message),
 
             // Avoid UNAVAILABLE, because clients would retry until their deadline. The operator should decide whether
@@ -70,14 +68,6 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
                 throw new RpcException(new Status(StatusCode.FailedPrecondition, result.Message)),
             _ => throw RpcStatus.Unavailable(result.Message),
         };
-    }
-
-    private void RequireLeader()
-    {
-        if (replication.Status is { Role: not RaftRole.Leader, LeaderNodeId: var leaderId })
-        {
-            throw CreateRedirectError(leaderId);
-        }
     }
 
     private RpcException CreateRedirectError(ulong leaderId) => replication.Current.Peers.TryGetValue(leaderId, out var peer)

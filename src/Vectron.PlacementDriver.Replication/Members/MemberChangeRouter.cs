@@ -1,0 +1,61 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Members;
+
+/// <summary>
+/// Takes an operator's request to the leader's <see cref="MemberAdministration"/>. A follower forwards it over the Raft
+/// connection, because the operator may be unable to reach the address that the leader advertises.
+/// </summary>
+internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration administration)
+{
+    private static readonly MemberChangeResult NoLeader = new(MemberChangeOutcome.NotLeader, "no leader is known at the moment: try again");
+
+    /// <summary>Carries out a request here or on the leader.</summary>
+    public async Task<MemberChangeResult> ChangeAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
+    {
+        if (node.Leader is not { Channel: { } channel, Identity.NodeId: var leaderId })
+        {
+            return await ChangeLocallyAsync(request, cancellationToken);
+        }
+
+        try
+        {
+            var response = await channel.ChangeMembersAsync(request, cancellationToken);
+            var outcome = Enum.TryParse<MemberChangeOutcome>(response.Outcome, out var known) ? known : MemberChangeOutcome.Refused;
+            return new MemberChangeResult(outcome, response.Message) { LeaderNodeId = response.LeaderNodeId };
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+
+            // A leader of an earlier release lacks the call, and any leader refuses a node that is no longer a member.
+            return failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition || PeerCallFailure.IsUnsent(failure)
+                ? new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId }
+                : new(MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
+        }
+    }
+
+    /// <summary>Handles a follower's request. It is never forwarded again, so that two nodes cannot pass it back and forth.</summary>
+    public async Task<ChangeMembersResponse> HandleForwardedAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
+    {
+        var result = await ChangeLocallyAsync(request, cancellationToken);
+        return new ChangeMembersResponse { Outcome = result.Outcome.ToString(), Message = result.Message, LeaderNodeId = result.LeaderNodeId };
+    }
+
+    private async Task<MemberChangeResult> ChangeLocallyAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
+    {
+        var result = !node.IsLeader ? NoLeader : request.Kind switch
+        {
+            MemberChangeKind.Add when request.NodeId > 0 => await administration.AddAsync(request.NodeId, request.RaftAddress, request.DryRun, cancellationToken),
+            MemberChangeKind.Remove => await administration.RemoveAsync(request.NodeId, request.DryRun, cancellationToken),
+            MemberChangeKind.Readmit when Guid.TryParseExact(request.Incarnation, "N", out var incarnation) =>
+                await administration.ReadmitAsync(request.NodeId, incarnation, request.DryRun, cancellationToken),
+            MemberChangeKind.TransferLeadership => await administration.TransferLeadershipAsync(request.NodeId, request.DryRun, cancellationToken),
+            _ => new(MemberChangeOutcome.Refused, $"the leader does not understand the request {request}"),
+        };
+        return result with { LeaderNodeId = node.Leader?.Identity.NodeId ?? 0 };
+    }
+}
