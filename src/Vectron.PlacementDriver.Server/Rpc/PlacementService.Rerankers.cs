@@ -31,8 +31,8 @@ internal sealed partial class PlacementService
     }
 
     /// <inheritdoc/>
-    public override async Task<ListRerankersResponse> ListRerankers(ListRerankersRequest request, ServerCallContext context) =>
-        RerankerListing.Of(await calls.ReadAsync(context));
+    public override Task<ListRerankersResponse> ListRerankers(ListRerankersRequest request, ServerCallContext context) =>
+        calls.ReadRoutesAsync(context, snapshot => RerankerListing.Of(snapshot));
 
     /// <inheritdoc/>
     public override async Task<GetRerankerResponse> GetReranker(GetRerankerRequest request, ServerCallContext context)

@@ -49,7 +49,7 @@ public sealed class StaleRoutesTests : IAsyncLifetime
         time.Advance(TimeSpan.FromMilliseconds(1));
         (await ReadRoutesAsync()).Should().AllBe("Unavailable");
         using var http = new HttpClient();
-        (await http.GetStringAsync(new Uri(server.Http, "/metrics"))).Should().MatchRegex(@"\nvectron_pd_rpc_stale_answers_total\S* 4\s");
+        (await http.GetStringAsync(new Uri(server.Http, "/metrics"))).Should().MatchRegex(@"\nvectron_pd_rpc_stale_answers_total\S* 5\s");
     }
 
     [Fact]
@@ -96,11 +96,11 @@ public sealed class StaleRoutesTests : IAsyncLifetime
     [Fact]
     public async Task RouteCalls_ForACollectionThatTheStaleStateLacks_NeverSayNotFound()
     {
-        (await ReadRoutesAsync("other")).Should().Equal("NotFound", "NotFound", "NotFound", "current");
+        (await ReadRoutesAsync("other")).Should().Equal("NotFound", "NotFound", "NotFound", "current", "current");
 
         LoseMajority();
 
-        (await ReadRoutesAsync("other")).Should().Equal("Unavailable", "Unavailable", "Unavailable", "stale by 0");
+        (await ReadRoutesAsync("other")).Should().Equal("Unavailable", "Unavailable", "Unavailable", "stale by 0", "stale by 0");
     }
 
     [Fact]
@@ -148,7 +148,8 @@ public sealed class StaleRoutesTests : IAsyncLifetime
         DescribeAsync(Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection }, headers)),
         DescribeAsync(Client.GetWorkerAsync(new GetWorkerRequest { Collection = collection }, headers)),
         DescribeAsync(Client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = collection }, headers)),
-        DescribeAsync(Client.ListCollectionsAsync(new ListCollectionsRequest(), headers)));
+        DescribeAsync(Client.ListCollectionsAsync(new ListCollectionsRequest(), headers)),
+        DescribeAsync(Client.ListRerankersAsync(new ListRerankersRequest(), headers)));
 
     private void LoseMajority(RaftRole role = RaftRole.Candidate)
     {
