@@ -143,6 +143,31 @@ tests:
               description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
               runbook_url: docs/troubleshooting.md#vectronnodedown
 
+  - name: a member is down, leaves service discovery, and is then removed from the cluster
+    interval: 15s
+    input_series:
+      - {series: 'up{job="pods",instance="10.0.0.1:8001"}', values: '1x60'}
+      - {series: 'up{job="pods",instance="10.0.0.2:8001"}', values: '1x60'}
+      - {series: 'up{job="pods",instance="10.0.0.3:8001"}', values: '1x4 0x14 stale'}
+      - {series: 'up{job="pods",instance="10.0.0.9:80"}', values: '1x60'}
+      - {series: 'vectron_pd_build_info{job="pods",instance="10.0.0.1:8001"}', values: '1x60'}
+      - {series: 'vectron_pd_build_info{job="pods",instance="10.0.0.2:8001"}', values: '1x60'}
+      - {series: 'vectron_pd_build_info{job="pods",instance="10.0.0.3:8001"}', values: '1x4 stale'}
+      - {series: 'vectron_pd_peer_reachable{job="pods",instance="10.0.0.1:8001",peer="2"}', values: '1x60'}
+      - {series: 'vectron_pd_peer_reachable{job="pods",instance="10.0.0.1:8001",peer="3"}', values: '1x4 0x34 stale'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: VectronNodeMissing, exp_alerts: []}
+      - {eval_time: 8m, alertname: VectronNodeDown, exp_alerts: []}
+      - eval_time: 8m
+        alertname: VectronNodeMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pods}
+            exp_annotations:
+              summary: "Service discovery lacks 1 of the members of pods"
+              description: "'vectron-pd members' shows which. Start it again on its own data directory, or make Prometheus scrape it."
+              runbook_url: docs/troubleshooting.md#vectronnodemissing
+      - {eval_time: 12m, alertname: VectronNodeMissing, exp_alerts: []}
+
   - name: a total outage under another job name, beside a cluster that runs
     interval: 15s
     input_series:

@@ -33,6 +33,18 @@ groups:
           description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
           runbook_url: docs/troubleshooting.md#vectronnodedown
 
+      # A deleted pod has no "up" series. So compare the leader's count of members with the nodes that Prometheus still knows.
+      - alert: VectronNodeMissing
+        expr: >-
+          max by (job) (count by (job, instance) (vectron_pd_peer_reachable)) + 1
+          - count by (job) (group by (job, instance) (up and on (job, instance) last_over_time(vectron_pd_build_info[1d]))) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Service discovery lacks {{ $value }} of the members of {{ $labels.job }}"
+          description: "'vectron-pd members' shows which. Start it again on its own data directory, or make Prometheus scrape it."
+          runbook_url: docs/troubleshooting.md#vectronnodemissing
+
       - alert: VectronNodeNotServing
         expr: vectron_pd_serving == 0
         for: 1m
