@@ -1,7 +1,7 @@
-# A cluster of three nodes on one machine. Workers and gateways in the same network dial pd1:6001, pd2:6001 or pd3:6001:
-# every node serves every call. From this machine: localhost:6001, :6002 and :6003; the web page: http://localhost:8001,
-# :8002 and :8003. --profile demo adds simulated workers and gateways. --profile monitoring adds Prometheus
-# (http://localhost:9090) and Grafana (http://localhost:3000).
+# A cluster of three nodes on one machine. Workers and gateways dial the proxy: pd:6001 in the same network, localhost:6000
+# from this machine. The nodes themselves are pd1:6001, pd2:6001 and pd3:6001, or localhost:6001, :6002 and :6003; their web
+# page is http://localhost:8001, :8002 and :8003. --profile demo adds simulated workers and gateways. --profile monitoring
+# adds Prometheus (http://localhost:9090) and Grafana (http://localhost:3000).
 x-logging: &logging
   # Docker keeps logs without limit unless told otherwise.
   driver: json-file
@@ -86,6 +86,26 @@ services:
       - 127.0.0.1:6003:6001
       - 127.0.0.1:8003:8001
 
+  # Keeps workers and gateways on a node that works: docs/gateways.md. It does not depend on the nodes, so it stays up without them.
+  pd:
+    image: haproxy:2.6.22
+    restart: unless-stopped
+    # The image's own signal waits for all connections to end, which gRPC's never do.
+    stop_signal: SIGTERM
+    logging: *logging
+    volumes:
+      - ./src/Vectron.PlacementDriver.Server/Packaging/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
+    ports:
+      - 127.0.0.1:6000:6001
+    mem_limit: 256m
+    ulimits:
+      nofile: 20000
+    read_only: true
+    cap_drop:
+      - ALL
+    security_opt:
+      - no-new-privileges:true
+
   # Simulates twelve workers that start shards and elect leaders, and gateways that look up vectors, for one day. The workers
   # send a heartbeat every second, five times as often as real ones, so that changes are quick enough to watch.
   demo:
@@ -94,12 +114,14 @@ services:
     profiles: [demo]
     logging: *logging
     entrypoint: [vectron-simulator]
-    command: [simulate, --address, "pd1:6001,pd2:6001,pd3:6001", --workers, "12", --collections, "6", --gateways, "2", --beat, 1s, --duration, 24h]
+    command: [simulate, --address, "pd:6001", --probe, --workers, "12", --collections, "6", --gateways, "2", --beat, 1s, --duration, 24h]
     depends_on:
       pd1: &ready
         condition: service_healthy
       pd2: *ready
       pd3: *ready
+      pd:
+        condition: service_started
     environment:
       DOTNET_EnableDiagnostics: "0"
     # The image's health check queries a node, but this container does not run one.

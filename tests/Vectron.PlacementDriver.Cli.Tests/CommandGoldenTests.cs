@@ -16,7 +16,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     private static readonly string[] ReadOnlyCommands =
     [
         "status", "members", "leader", "workers", "collections", "shards", "route", "explain", "can-stop", "plan", "moves", "history", "scheduling",
-        "watch", "backup", "backup-check", "backup-list", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion",
+        "watch", "backup", "backup-check", "backup-list", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion", "haproxy-config",
     ];
 
     // The numbers in these outputs depend on elections and on the scheduler.
@@ -89,6 +89,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     {
         await CheckTableAndJsonAsync("leader");
         await CheckJsonAsync("members");
+        await CheckTableAndJsonAsync("haproxy-config", "haproxy-config", "--http-port", string.Join(',', cluster.Nodes.Select(node => node.Addresses.Http.Split(':')[1])));
         await CheckTableAndJsonAsync("explain", "explain", "1");
         await CheckTableAndJsonAsync("can-stop", "can-stop", "1");
         ShouldMatchGolden("watch", await ReadFirstLineAsync("watch", "--collection", "docs"));

@@ -28,7 +28,8 @@ internal static partial class GoldenOutput
         foreach (var node in cluster?.Nodes ?? [])
         {
             text = text.Replace(node.Addresses.Grpc, $"<clients-{node.NodeId}>", StringComparison.Ordinal)
-                .Replace(node.Addresses.Raft, $"<nodes-{node.NodeId}>", StringComparison.Ordinal);
+                .Replace(node.Addresses.Raft, $"<nodes-{node.NodeId}>", StringComparison.Ordinal)
+                .Replace($"port {node.Addresses.Http.Split(':')[1]}", $"port <http-{node.NodeId}>", StringComparison.Ordinal);
         }
 
         text = text.Replace($"{Environment.UserName}@{Environment.MachineName}", "<who>", StringComparison.Ordinal);

@@ -58,6 +58,7 @@ internal static class CommandTree
             StatusCommand.Build(),
             MembersCommand.Build(),
             LeaderCommand.Build(),
+            HaproxyConfigCommand.Build(),
             WorkersCommand.Build(),
             CollectionsCommand.Build(),
             ShardsCommand.Build(),

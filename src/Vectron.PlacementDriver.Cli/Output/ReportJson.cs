@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSerializable(typeof(CollectionsReport))]
 [JsonSerializable(typeof(DoctorReport))]
 [JsonSerializable(typeof(DryRunReport))]
+[JsonSerializable(typeof(HaproxyConfigReport))]
 [JsonSerializable(typeof(HistoryReport))]
 [JsonSerializable(typeof(ImportReport))]
 [JsonSerializable(typeof(MembersReport))]

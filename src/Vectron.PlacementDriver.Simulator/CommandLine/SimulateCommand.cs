@@ -35,6 +35,11 @@ internal sealed class SimulateCommand
     private readonly Option<string?> killWorkerAt = CreateOptionalDurationOption("--kill-worker-at", "When to kill one worker permanently");
     private readonly Option<string?> restartWorkersAt = CreateOptionalDurationOption("--restart-workers-at", "When to restart all workers");
 
+    private readonly Option<bool> probe = new("--probe")
+    {
+        Description = "Choose a node as Vectron's workers and gateways do: one connection each, and probes from the first address without a deadline",
+    };
+
     private readonly Option<string?> scenario = new("--scenario")
     {
         Description = "Play a scenario file in real time; options other than --address, --seed and --output are ignored",
@@ -46,7 +51,7 @@ internal sealed class SimulateCommand
         var command = new Command("simulate", "Run simulated workers and gateways against a driver and check every response")
         {
             address, workers, collections, shards, dimension, duration, seed, heartbeatInterval, gateways, lookups, killWorkerAt, restartWorkersAt,
-            scenario, output,
+            probe, scenario, output,
         };
         command.SetAction(RunAsync);
         return command;
@@ -78,6 +83,7 @@ internal sealed class SimulateCommand
             LookupsPerSecond = parsed.GetValue(lookups),
             Duration = Durations.Parse(parsed.GetValue(duration))!.Value,
             HeartbeatInterval = Durations.Parse(parsed.GetValue(heartbeatInterval))!.Value,
+            Probes = parsed.GetValue(probe),
             KillWorkerAt = Durations.Parse(parsed.GetValue(killWorkerAt)),
             RestartWorkersAt = Durations.Parse(parsed.GetValue(restartWorkersAt)),
         };

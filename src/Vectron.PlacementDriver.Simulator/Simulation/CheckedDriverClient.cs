@@ -2,12 +2,15 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Simulator.Contract;
+using Vectron.PlacementDriver.Simulator.Probing;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>Wraps a driver client. Counts retries and failures, and runs the contract checks on every response.</summary>
+/// <remarks>If there is a <see cref="ProbingClient"/>, it sends the calls in place of the client library.</remarks>
 internal sealed class CheckedDriverClient(
-    string source, PlacementDriverClient client, RunCounters counters, ContractInspector inspector, TimeProvider time)
+    string source, PlacementDriverClient client, RunCounters counters, ContractInspector inspector, TimeProvider time,
+    ProbingClient? probingClient = null)
 {
     private readonly long startTimestamp = time.GetTimestamp();
 
@@ -55,10 +58,14 @@ internal sealed class CheckedDriverClient(
         var callStartTimestamp = time.GetTimestamp();
         try
         {
-            var result = await call(request, null, cancellationToken);
+            var (result, isStale) = probingClient is null
+                ? (await call(request, null, cancellationToken), false)
+                : await probingClient.CallAsync<TResponse>(method, request, cancellationToken);
             var latency = time.GetElapsedTime(callStartTimestamp);
             counters.CountAttempts(result.Attempts);
-            if (beforeCheck is not null && !await beforeCheck(result.Value))
+
+            // The checks hold only for up-to-date answers.
+            if (isStale || (beforeCheck is not null && !await beforeCheck(result.Value)))
             {
                 return (null, StatusCode.Unknown, latency);
             }
@@ -79,12 +86,21 @@ internal sealed class CheckedDriverClient(
         catch (PlacementDriverException failure)
         {
             counters.CountAttempts(failure.Attempts);
-            if (failure.StatusCode != allowedStatus)
+            return RecordFailure(failure.StatusCode);
+        }
+        catch (RpcException failure)
+        {
+            return RecordFailure(failure.StatusCode);
+        }
+
+        (TResponse?, StatusCode, TimeSpan) RecordFailure(StatusCode status)
+        {
+            if (status != allowedStatus)
             {
-                counters.CountError(method, failure.StatusCode);
+                counters.CountError(method, status);
             }
 
-            return (null, failure.StatusCode, time.GetElapsedTime(callStartTimestamp));
+            return (null, status, time.GetElapsedTime(callStartTimestamp));
         }
     }
 }

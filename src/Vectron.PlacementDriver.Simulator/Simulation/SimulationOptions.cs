@@ -36,6 +36,9 @@ internal sealed record SimulationOptions
     /// <summary>The total lookups per second across all gateways.</summary>
     public int LookupsPerSecond { get; init; } = 50;
 
+    /// <summary>Whether each worker and gateway chooses its node as Vectron's do, instead of using the client library.</summary>
+    public bool Probes { get; init; }
+
     /// <summary>When one worker is killed permanently; null for never.</summary>
     public TimeSpan? KillWorkerAt { get; init; }
 

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Groups;
+using Vectron.PlacementDriver.Simulator.Probing;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
@@ -17,6 +18,7 @@ internal sealed class SimulationRun : IAsyncDisposable
     private readonly long startTimestamp;
     private readonly ImmutableArray<PlacementDriverClient> clients;
     private readonly ImmutableArray<SimulatedWorker> workers;
+    private readonly ImmutableArray<ProbingClient> probingGateways;
     private readonly ShardGroups groups;
     private readonly KnownRoutes routes = new();
     private readonly ContractInspector inspector = new(ContractChecks.ForConcurrentCallsWithDeletions());
@@ -41,6 +43,7 @@ internal sealed class SimulationRun : IAsyncDisposable
                 },
                 time)),
         ];
+        probingGateways = [.. Enumerable.Range(0, options.Probes ? options.Gateways : 0).Select(_ => ProbingClient.ForGateway(options.Addresses, time))];
         workers =
         [
             .. Enumerable.Range(1, options.Workers).Select(number => new SimulatedWorker(
@@ -107,6 +110,11 @@ internal sealed class SimulationRun : IAsyncDisposable
             await client.DisposeAsync();
         }
 
+        foreach (var gateway in probingGateways)
+        {
+            gateway.Dispose();
+        }
+
         processLifetime.Dispose();
     }
 
@@ -150,7 +158,8 @@ internal sealed class SimulationRun : IAsyncDisposable
 
     private async Task RunWorkerAsync(SimulatedWorker worker, int workerIndex, CancellationToken stopToken)
     {
-        var driver = CreateCheckedClient(worker.Profile.RaftAddress, workerIndex);
+        using var probingClient = options.Probes ? ProbingClient.ForWorker(options.Addresses, time) : null;
+        var driver = CreateCheckedClient(worker.Profile.RaftAddress, workerIndex, probingClient);
         var loop = new WorkerLoop(worker, driver, options, Counters, inspector, CreateCollectionVerifier(driver), time);
         // Stagger the starts over one heartbeat interval, so that heartbeats are not in sync.
         var delay = options.HeartbeatInterval * workerIndex / options.Workers;
@@ -164,6 +173,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         {
             using var process = CancellationTokenSource.CreateLinkedTokenSource(workerLifetime.Token, processLifetime.Token);
             await loop.RunAsync(delay, process.Token);
+            probingClient?.Disconnect();
         }
     }
 
@@ -179,7 +189,7 @@ internal sealed class SimulationRun : IAsyncDisposable
     private async Task RunGatewaysAsync(CancellationToken stopToken)
     {
         var gateways = Enumerable.Range(0, options.Gateways)
-            .Select(number => CreateCheckedClient($"gateway-{number + 1}", number))
+            .Select(number => CreateCheckedClient($"gateway-{number + 1}", number, probingGateways.ElementAtOrDefault(number)))
             .Select(driver => new GatewayLoop(driver, options, routes, groups, Counters, inspector, CreateCollectionVerifier(driver), time))
             .ToArray();
         await WaitForWorkersAsync(stopToken);
@@ -226,6 +236,6 @@ internal sealed class SimulationRun : IAsyncDisposable
 
     private CollectionVerifier CreateCollectionVerifier(CheckedDriverClient driver) => new(driver, inspector, groups);
 
-    private CheckedDriverClient CreateCheckedClient(string source, int number) =>
-        new(source, clients[number % clients.Length], Counters, inspector, time);
+    private CheckedDriverClient CreateCheckedClient(string source, int number, ProbingClient? probingClient = null) =>
+        new(source, clients[number % clients.Length], Counters, inspector, time, probingClient);
 }

@@ -17,6 +17,7 @@ public sealed class CodeBlockTests
             ("hosts.md", "echo NODE=1"),
             ("hosts.md", "kubectl apply"),
             ("hosts.md", "/eviction"),
+            ("hosts.md", "initContainers"),
         ],
         ["needs root and systemd"] =
         [

@@ -13,6 +13,11 @@ container_settings() {
 start_container() {
   if [ "$1" = demo ]; then
     as=demo vectron-simulator $(sed -n 's/^ *command: \[\(simulate.*\)\]/\1/p' "$REPOSITORY/docker-compose.yml" | sed 's/, / /g; s/"//g') >>demo.log &
+  elif [ "$1" = pd ]; then
+    # The session has no DNS, and the nodes have the same port.
+    sed 's/bind 0\.0\.0\.0/bind pd/' "$([ -f haproxy.cfg ] && echo . || echo "$REPOSITORY/src/Vectron.PlacementDriver.Server/Packaging")/haproxy.cfg" >pd.cfg
+    haproxy -db -f pd.cfg >>pd.log 2>&1 &
+    echo $! >pd.pid
   else
     as=$1 env $(container_settings "$1") vectron-placementdriver >>"$1.log" &
   fi
@@ -21,8 +26,8 @@ start_container() {
 
 docker() {
   local argument services=() service
-  for argument; do [[ ! $argument =~ ^(pd[123]|demo)$ ]] || services+=("$argument"); done
-  [ ${#services[@]} -gt 0 ] || services=(pd1 pd2 pd3)
+  for argument; do [[ ! $argument =~ ^(pd[123]?|demo)$ ]] || services+=("$argument"); done
+  [ ${#services[@]} -gt 0 ] || services=(pd1 pd2 pd3 pd)
   case "$1 $2" in
     'compose exec')
       while [ "$1" != "${services[0]}" ]; do shift; done

@@ -8,7 +8,7 @@ public sealed partial class DeploymentManualTests
 {
     [Theory]
     [InlineData(0, "pd{0}.example.com", "pd{0}.example.com")]
-    [InlineData(1, "vectron-pd-{0}.vectron-pd", "vectron-pd-{0}.vectron-pd.search.svc")]
+    [InlineData(1, "vectron-pd-{0}.vectron-pd", "vectron-pd-{0}.vectron-pd.search.svc.cluster.local")]
     public void Settings_OfEachNode_AreReadWithoutErrorOrWarning(int yamlBlockIndex, string raftHostFormat, string grpcHostFormat)
     {
         var yaml = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docs", "hosts.md")).Split("```yaml")[yamlBlockIndex + 1];
@@ -36,7 +36,7 @@ public sealed partial class DeploymentManualTests
     {
         var manual = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docs", "hosts.md"));
 
-        manual.Split("```yaml")[2].Split("```")[0].Should().ContainAll("updateStrategy: {type: OnDelete}", "kind: PodDisruptionBudget", "maxUnavailable: 1");
+        manual.Split("```yaml")[2].Split("```")[0].Should().ContainAll("updateStrategy: {type: OnDelete}", "kind: PodDisruptionBudget", "maxUnavailable: 1", "unhealthyPodEvictionPolicy: AlwaysAllow");
         manual.Should().Contain("/eviction").And.NotContain("kubectl rollout", "that command needs a rolling update");
     }
 

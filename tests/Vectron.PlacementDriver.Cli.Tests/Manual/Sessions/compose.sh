@@ -1,7 +1,9 @@
 # The tour of the compose cluster.
+needs haproxy
 unset VECTRON_PD_UNHEALTHY_AFTER
 docker compose up
 await_ready pd{1,2,3}:8001
+await prints ^pd vectron-pd leader --address pd:6001
 docker compose up demo
 await_leaders demo 96
 example compose.md 'export COMPOSE_PROFILES'
@@ -12,6 +14,8 @@ pd scheduling pause rebalance
 pd settings set max_moves_per_leader=16 max_moves_per_worker=100
 example roughly compose.md 'worker drain 4'
 pd explain 97
+example gateways.md 'haproxy-config --address'
+haproxy -c -f haproxy.cfg
 pd leader transfer 2
 
 # A person needs longer to type the next command than the nodes need for an election.

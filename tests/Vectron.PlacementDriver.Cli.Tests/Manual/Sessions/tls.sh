@@ -1,5 +1,5 @@
 # Certificates, tokens and the audit log.
-needs openssl
+needs openssl haproxy
 example security.md '>> tokens'
 example security.md 'mkdir -p tls'
 
@@ -13,6 +13,7 @@ stop service KILL
 example security.md 'docker-compose.override.yml' >started.log
 grep -q '"stateHash"' started.log
 await vectron-placementdriver healthcheck -tls-ca tls/ca.pem
+await vectron-pd leader --address pd:6001 --ca tls/ca.pem --token-file tls/tom.token
 
 # call METHOD MESSAGE OPTION...: sends a gRPC message, which is given with its length prefix.
 call() {

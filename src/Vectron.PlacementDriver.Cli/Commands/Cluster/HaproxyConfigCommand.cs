@@ -1,0 +1,94 @@
+using System.CommandLine;
+using System.Globalization;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Proxying;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
+
+/// <summary><c>haproxy-config</c>: prints the configuration of a proxy that keeps workers and gateways on a working node.</summary>
+internal static class HaproxyConfigCommand
+{
+    /// <summary>Builds the command. It works without a leader, so that a proxy can be set up during an outage.</summary>
+    public static Command Build()
+    {
+        var httpPorts = new Option<string>("--http-port")
+        {
+            Description = "The port of the nodes' -http-addr, or one port for each member in the order of their ids",
+            DefaultValueFactory = _ => "8001",
+            HelpName = "port,...",
+        };
+        var listen = new Option<string>("--listen")
+        {
+            Description = "The address at which HAProxy accepts clients",
+            DefaultValueFactory = _ => "127.0.0.1:6000",
+            HelpName = "host:port",
+        };
+        return new Command("haproxy-config", "Prints a configuration of HAProxy, through which workers and gateways should dial the nodes") { httpPorts, listen }
+            .WithReport((session, cancellationToken) => RunAsync(session, ParsePorts(session.Get(httpPorts)!), session.Get(listen)!, cancellationToken));
+    }
+
+    /// <summary>Pairs each member with its health port.</summary>
+    /// <exception cref="UsageException">The ports do not fit the members.</exception>
+    /// <exception cref="RefusedException">A member or its address is not known.</exception>
+    internal static ProxyTarget[] GetTargets(GetClusterStatusResponse status, int[] httpPorts)
+    {
+        var members = status.GetMembers();
+        if (members.Length == 0)
+        {
+            throw new RefusedException($"node {status.AnsweringNodeId} does not know the members yet: ask another node, or retry once the cluster has formed");
+        }
+
+        if (httpPorts.Length != 1 && httpPorts.Length != members.Length)
+        {
+            throw new UsageException($"--http-port has {httpPorts.Length} ports for {Plural.Of(members.Length, "member")}: give one port, or one for each member");
+        }
+
+        var targets = members.OrderBy(member => member.NodeId).Select((member, i) => TrySplit(member.GrpcAddress) is var (host, port)
+            ? new ProxyTarget(member.NodeId, host, port, httpPorts[i % httpPorts.Length])
+            : throw new RefusedException($"node {member.NodeId} has not announced a usable gRPC address: start it and retry, or remove it")).ToArray();
+        return targets.GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort)).FirstOrDefault(group => group.Count() > 1)?.ToArray() is [var first, var second, ..]
+            ? throw new UsageException(
+                $"nodes {first.NodeId} and {second.NodeId} both run on {first.Host}, so port {first.HttpPort} cannot check both: "
+                + "give --http-port one port for each member, for example 8001,8002,8003")
+            : targets;
+    }
+
+    private static async Task<Report> RunAsync(Session session, int[] httpPorts, string listenAddress, CancellationToken cancellationToken)
+    {
+        var (listenHost, listenPort) = TrySplit(listenAddress.StartsWith(':') && listenAddress.LastIndexOf(':') == 0 ? $"0.0.0.0{listenAddress}" : listenAddress)
+            ?? throw new UsageException($"--listen is '{listenAddress}', must be host:port, for example 127.0.0.1:6000");
+        var status = (await session.Admin.GetClusterStatusAsync(new PlacementCallOptions { Consistency = Consistency.Local }, cancellationToken)).Value;
+        var results = await Task.WhenAll(GetTargets(status, httpPorts).Select(target => ProxyTargetCheck.RunAsync(target, cancellationToken)));
+        if (status.LeaderNodeId == 0)
+        {
+            CommandOutput.WriteNote($"warning: node {status.AnsweringNodeId} knows no leader, so its list of members may be out of date");
+        }
+
+        foreach (var warning in results.SelectMany(result => result.Warnings))
+        {
+            CommandOutput.WriteNote($"warning: {warning}");
+        }
+
+        var usesTls = GlobalOptions.GetSecurity(session.ParseResult) is not null;
+        return new HaproxyConfigReport(HaproxyConfig.Write([.. results.Select(result => result.Target)], $"{listenHost}:{listenPort}", usesTls));
+    }
+
+    private static int[] ParsePorts(string text) =>
+    [
+        .. text.Split(',', StringSplitOptions.TrimEntries).Select(part => ushort.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
+            ? (int)port
+            : throw new UsageException($"--http-port is '{text}', must be one or more ports from 1 to 65535, separated by commas")),
+    ];
+
+    // The host becomes part of a configuration file, so it may have no character that means something there.
+    private static (string Host, int Port)? TrySplit(string address) =>
+        AddressParser.Split(address) is (var written, > 0 and var port) && written.Trim('[', ']') is { Length: > 0 } host
+        && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_' or ':')
+            ? (host, port)
+            : null;
+}

@@ -1,0 +1,76 @@
+namespace Vectron.PlacementDriver.Cli.Proxying;
+
+/// <summary>Writes a configuration for HAProxy 2.6 and later. Its comments give the reason for each setting.</summary>
+internal static class HaproxyConfig
+{
+    private const string Resolvers = """
+
+        # Follows changed IP addresses. While DNS fails, the last address stays in use; 24 days is the longest time allowed.
+        resolvers dns
+            parse-resolv-conf
+            timeout resolve 1s
+            hold valid 1s
+            hold nx 24d
+            hold refused 24d
+            hold timeout 24d
+            hold other 24d
+
+        """;
+
+    // allow-dup-ip is needed because a backend lists each node twice.
+    private const string FollowDns = " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip";
+
+    /// <summary>Returns the text of the configuration file.</summary>
+    /// <param name="targets">The members, in the order in which HAProxy tries them.</param>
+    /// <param name="listenAddress">The host:port that clients dial.</param>
+    /// <param name="usesTls">Whether the nodes serve TLS.</param>
+    public static string Write(IReadOnlyList<ProxyTarget> targets, string listenAddress, bool usesTls)
+    {
+        var servers = targets.Select(target => new Server($"pd{target.NodeId}", target, target.HasDnsName))
+            .Concat(targets.Where(target => target.IsUnknownToDns).Select(target => new Server($"pd{target.NodeId}-fixed", target, FollowsDns: false)))
+            .ToArray();
+
+        // Clients verify the nodes themselves. If the checks did too, replacing the authority would close every connection.
+        var tls = usesTls ? " check-ssl verify none" : "";
+        return $"""
+            # Written by 'vectron-pd haproxy-config'. Write it again when the members change.
+            global
+                maxconn 4000
+            {(targets.Any(target => target.HasDnsName) ? Resolvers : "")}
+            defaults
+                # Each client connection is one connection to a node, so the node notices a worker's crash. TLS passes through.
+                mode tcp
+                timeout connect 1s
+                retries 3
+                option redispatch 1
+                # Nodes ping idle clients every 30 s.
+                timeout client 5m
+                timeout server 5m
+                timeout client-fin 5s
+                timeout server-fin 5s
+                # Start even if a name does not resolve.
+                default-server init-addr libc,none inter 500ms rise 2
+
+            listen vectron-pd
+                bind {listenAddress}
+                balance first
+                option httpchk GET /readyz
+                # Five failed checks outlast an election. Then the node's connections are closed, because clients would wait on them.
+            {Lines(server => $"{server.Declare(server.Name)} check port {server.Target.HttpPort}{tls} fall 5 on-marked-down shutdown-sessions on-marked-up shutdown-backup-sessions")}
+                # While no node is ready, a running one can serve -stale-routes. Its connections are closed when a node becomes ready.
+            {Lines(server => $"{server.Declare($"{server.Name}-stale")} backup track running/{server.Name} on-marked-down shutdown-sessions")}
+
+            backend running
+                option httpchk GET /healthz
+            {Lines(server => $"{server.Declare(server.Name)} check port {server.Target.HttpPort}{tls} fall 3")}
+
+            """;
+
+        string Lines(Func<Server, string> describe) => string.Join('\n', servers.Select(server => $"    {describe(server)}"));
+    }
+
+    private sealed record Server(string Name, ProxyTarget Target, bool FollowsDns)
+    {
+        public string Declare(string name) => $"server {name} {Target.Host}:{Target.GrpcPort}{(FollowsDns ? FollowDns : "")}";
+    }
+}

@@ -1,0 +1,58 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Vectron.PlacementDriver.Cli.Proxying;
+
+/// <summary>Tries a node's name and health port from this machine, to find what would keep HAProxy from using the node.</summary>
+internal static class ProxyTargetCheck
+{
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>Returns the target with what was found out, and a warning for each problem.</summary>
+    public static async Task<(ProxyTarget Target, List<string> Warnings)> RunAsync(ProxyTarget target, CancellationToken cancellationToken)
+    {
+        var warnings = new List<string>();
+        if (!await SucceedsAsync(token => ConnectAsync(target, token), cancellationToken))
+        {
+            warnings.Add(
+                $"node {target.NodeId} cannot be reached at {target.Host}, port {target.HttpPort}, from this machine. HAProxy uses a node only while "
+                + "it can check it there: if the node is running, see --http-port and the node's -http-addr");
+        }
+
+        // A final dot makes the system ask DNS for exactly this name, as HAProxy does.
+        if (target.HasDnsName
+            && await SucceedsAsync(token => Dns.GetHostAddressesAsync(target.Host, token), cancellationToken)
+            && !await SucceedsAsync(token => Dns.GetHostAddressesAsync($"{target.Host.TrimEnd('.')}.", token), cancellationToken))
+        {
+            target = target with { IsUnknownToDns = true };
+            warnings.Add(
+                $"{target.Host} resolves only through a hosts file or a search domain, so HAProxy notices a new IP address only when it is reloaded. "
+                + $"To avoid that, give node {target.NodeId} its full DNS name in -advertise-grpc-addr");
+        }
+
+        return (target, warnings);
+    }
+
+    private static async Task ConnectAsync(ProxyTarget target, CancellationToken cancellationToken)
+    {
+        using var client = new TcpClient();
+        await client.ConnectAsync(target.Host, target.HttpPort, cancellationToken);
+    }
+
+    private static async Task<bool> SucceedsAsync(Func<CancellationToken, Task> attempt, CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(TimeLimit);
+        try
+        {
+            // The system's resolver cannot always be cancelled.
+            await attempt(timeout.Token).WaitAsync(timeout.Token);
+            return true;
+        }
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Google.Protobuf;
+using Grpc.Core;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Simulator.Probing;
+
+/// <summary>
+/// Chooses a node as Vectron's Go programs do, faults included. It stays with one node until a call fails. Then it probes
+/// its addresses from the first, under a lock that all calls need, and repeats the call once. Every failed call probes.
+/// </summary>
+public sealed class ProbingClient : IDisposable
+{
+    private static readonly TimeSpan GatewayCallTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WorkerStartTimeout = TimeSpan.FromSeconds(5);
+
+    // Probes have no deadline. This is how long gRPC for Go waits for a server that does not answer.
+    private static readonly TimeSpan SilentAddressTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly ImmutableArray<string> addresses;
+    private readonly bool isWorker;
+    private readonly TimeProvider time;
+    private readonly SemaphoreSlim probeLock = new(1);
+    private readonly ConcurrentDictionary<string, NodeConnection> connections = new(StringComparer.Ordinal);
+    private NodeConnection? current;
+    private int connectionCount;
+
+    private ProbingClient(IEnumerable<string> addresses, bool isWorker, TimeProvider time) => (this.addresses, this.isWorker, this.time) = ([.. addresses], isWorker, time);
+
+    /// <summary>The number of TCP connections opened so far.</summary>
+    public int ConnectionCount => Volatile.Read(ref connectionCount);
+
+    /// <summary>Creates a gateway's client. It probes with <c>ListCollections</c>, over the connections that it already has.</summary>
+    public static ProbingClient ForGateway(IEnumerable<string> addresses, TimeProvider time) => new(addresses, isWorker: false, time);
+
+    /// <summary>
+    /// Creates a worker's client. It probes with <c>ListWorkers</c> over new connections, and its calls have no deadline. At its
+    /// start, all addresses together get five seconds.
+    /// </summary>
+    public static ProbingClient ForWorker(IEnumerable<string> addresses, TimeProvider time) => new(addresses, isWorker: true, time);
+
+    /// <summary>Calls a method of the placement service.</summary>
+    /// <returns>The answer, and whether it came from a node without a leader.</returns>
+    /// <exception cref="RpcException">The call failed, or no address passed its probe.</exception>
+    public async Task<(PlacementAnswer<TResponse> Answer, bool IsStale)> CallAsync<TResponse>(string method, IMessage request, CancellationToken cancellationToken)
+        where TResponse : class, IMessage
+    {
+        DateTime? deadline = isWorker ? null : GetDeadline(GatewayCallTimeout);
+        var node = await GetNodeAsync(shouldProbe: false, cancellationToken);
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var (response, isStale) = await node.CallAsync(method, request, deadline, cancellationToken);
+                return (new PlacementAnswer<TResponse>((TResponse)response, node.Address, attempt), isStale);
+            }
+            catch (RpcException failure) when (attempt == 1
+                && (failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal || request is HeartbeatRequest or RegisterWorkerRequest))
+            {
+                node = await GetNodeAsync(shouldProbe: true, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Closes all connections, as the end of a process does. The next call starts anew.</summary>
+    public void Disconnect()
+    {
+        current = null;
+        foreach (var address in connections.Keys)
+        {
+            if (connections.TryRemove(address, out var connection))
+            {
+                connection.Dispose();
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Disconnect();
+        probeLock.Dispose();
+    }
+
+    private async Task<NodeConnection> GetNodeAsync(bool shouldProbe, CancellationToken cancellationToken)
+    {
+        await probeLock.WaitAsync(cancellationToken);
+        try
+        {
+            return current = shouldProbe || current is null ? await ProbeAsync(cancellationToken) : current;
+        }
+        finally
+        {
+            probeLock.Release();
+        }
+    }
+
+    private async Task<NodeConnection> ProbeAsync(CancellationToken cancellationToken)
+    {
+        DateTime? startDeadline = isWorker && current is null ? GetDeadline(WorkerStartTimeout) : null;
+        foreach (var address in addresses)
+        {
+            var deadline = startDeadline ?? GetDeadline(SilentAddressTimeout);
+            var node = isWorker ? await ProbeAsWorkerAsync(address, deadline, cancellationToken) : await ProbeAsGatewayAsync(address, deadline, cancellationToken);
+            if (node is not null)
+            {
+                return node;
+            }
+        }
+
+        throw new RpcException(new Status(StatusCode.Unavailable, "no address passed its probe"));
+    }
+
+    private async Task<NodeConnection?> ProbeAsGatewayAsync(string address, DateTime deadline, CancellationToken cancellationToken)
+    {
+        var node = connections.GetOrAdd(address, Connect);
+        return await node.AnswersAsync("ListCollections", new ListCollectionsRequest(), deadline, cancellationToken) ? node : null;
+    }
+
+    private async Task<NodeConnection?> ProbeAsWorkerAsync(string address, DateTime deadline, CancellationToken cancellationToken)
+    {
+        var node = Connect(address);
+        try
+        {
+            if (!await node.AnswersAsync("ListWorkers", new ListWorkersRequest(), deadline, cancellationToken))
+            {
+                return null;
+            }
+
+            Disconnect();
+            return connections[address] = node;
+        }
+        finally
+        {
+            if (connections.GetValueOrDefault(address) != node)
+            {
+                node.Dispose();
+            }
+        }
+    }
+
+    private NodeConnection Connect(string address) => new(address, () => Interlocked.Increment(ref connectionCount));
+
+    private DateTime GetDeadline(TimeSpan timeout) => (time.GetUtcNow() + timeout).UtcDateTime;
+}

@@ -1,0 +1,147 @@
+using Vectron.PlacementDriver.Benchmarks.Load;
+using Vectron.PlacementDriver.Benchmarks.Results;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Cluster.Tests.Faults;
+using Vectron.PlacementDriver.Cluster.Tests.Proxying;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
+
+/// <summary>
+/// Fails nodes that run with <c>-stale-routes</c>, while a simulated gateway calls the first one through HAProxy. Needs root,
+/// because each node has its own network namespace.
+/// </summary>
+internal sealed class NodeOutageScenario() : Scenario("node-outage", "how long a gateway's calls fail or are stale when a node fails, with and without HAProxy")
+{
+    private const string Collection = "docs";
+    private const double FrozenGoal = 5;
+    private const double Goal = 3.5;
+
+    private static readonly TimeSpan Window = TimeSpan.FromSeconds(7);
+    private static readonly TimeSpan WindowWithoutProxy = TimeSpan.FromSeconds(60);
+
+    /// <inheritdoc/>
+    public override async Task RunAsync(ScenarioRun run)
+    {
+        if ((HaproxyProcess.SkipReason ?? await TestNetwork.GetSkipReasonAsync()) is { } reason)
+        {
+            run.AddNote($"not measured: {reason}");
+            return;
+        }
+
+        await using var cluster = await FaultTestCluster.CreateAsync(asRoot: true, "-stale-routes", "10m");
+        await ProcessCluster.EnrollWorkerViaAsync(cluster.Nodes[0].Process);
+        await cluster.Nodes[0].Process.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = Collection, Dimension = 4 });
+        await using var proxy = await HaproxyProcess.StartAsync([.. cluster.Nodes.Select(node => node.Process)]);
+        foreach (var outage in ListOutages(cluster))
+        {
+            var results = new List<(double Failing, double Stale, bool IsReconnected)>();
+            while (results.Count < run.Rounds)
+            {
+                results.Add(await MeasureAsync(cluster, proxy, outage, [proxy.Address], Window, run));
+            }
+
+            run.Record(new Figure($"{outage.Name}: calls fail or wait", [.. results.Select(result => result.Failing)], "s") { AtMost = outage.LastsUntilRepair ? Goal : null });
+            if (!outage.LastsUntilRepair)
+            {
+                run.Record(new Figure($"{outage.Name}: calls are stale", [.. results.Select(result => result.Stale)], "s"));
+                run.Record(new Figure($"{outage.Name}: both together", [.. results.Select(result => result.Failing + result.Stale)], "s") { AtMost = outage.Goal });
+            }
+
+            run.AddNote($"{outage.Name}: the connection was replaced in {results.Count(result => result.IsReconnected)} of {results.Count} rounds");
+        }
+
+        var frozen = ListOutages(cluster).First();
+        var direct = await MeasureAsync(cluster, proxy, frozen, [.. cluster.Nodes.Select(node => node.Process.Addresses.Grpc)], WindowWithoutProxy, run);
+        run.Record(new Figure($"without the proxy, {frozen.Name}: calls fail or wait, of {WindowWithoutProxy.TotalSeconds} s", [direct.Failing], "s") { AtLeast = 50 });
+    }
+
+    private static IEnumerable<Outage> ListOutages(FaultTestCluster cluster)
+    {
+        var (first, others) = (cluster.Nodes[0].Process, cluster.Nodes[1..].Select(node => node.Process).ToArray());
+        foreach (var (role, leaderId) in new[] { ("follower", 2UL), ("leader", 1UL) })
+        {
+            yield return new($"its node freezes as {role}", leaderId, () => Task.Run(() => first.SendSignal(Signals.Stop)), FrozenGoal);
+            yield return new($"its node is killed as {role}", leaderId, first.KillAsync, Goal);
+            yield return new($"its node is cut off as {role}", leaderId, CutOffFirstAsync, Goal);
+        }
+
+        yield return new("another node is killed as leader", 2, others[0].KillAsync, Goal);
+        yield return new("the majority dies, with its node", 2, () => Task.WhenAll(first.KillAsync(), others[0].KillAsync()), Goal) { LastsUntilRepair = true };
+        yield return new("the majority returns without its node", 2, ReturnAsync, Goal) { Prepare = () => Task.WhenAll(others.Select(node => node.KillAsync())) };
+
+        Task CutOffFirstAsync() => cluster.Network!.PartitionAsync([1], [2, 3]);
+
+        // The measurement begins when the returning nodes have a leader.
+        async Task ReturnAsync()
+        {
+            await CutOffFirstAsync();
+            await Task.WhenAll(others.Select(node => node.StartAndWaitUntilRespondingAsync()));
+            await Eventually.ResultAsync(others[0].GetStateAsync, state => state.GetProperty("leaderNodeId").GetUInt64() != 0);
+        }
+    }
+
+    private static async Task<(double Failing, double Stale, bool IsReconnected)> MeasureAsync(
+        FaultTestCluster cluster, HaproxyProcess proxy, Outage outage, string[] addresses, TimeSpan window, ScenarioRun run)
+    {
+        await MakeLeaderAsync(cluster, outage.LeaderId);
+        await proxy.WaitUntilUpAsync("pd1", "pd2", "pd3", "pd1-stale", "pd2-stale", "pd3-stale");
+        using var gateway = new RouteWatcher(addresses, Collection);
+
+        // The random part moves the fault against the proxy's checks.
+        _ = await gateway.WatchAsync(TimeSpan.FromSeconds(1 + Random.Shared.NextDouble()), run.Cancellation);
+        if (outage.Prepare is { } prepare)
+        {
+            await prepare();
+            _ = await gateway.WatchAsync(Window, run.Cancellation);
+        }
+
+        var connectionCount = gateway.ConnectionCount;
+        await outage.Begin();
+        var (failing, stale) = await gateway.WatchAsync(window, run.Cancellation);
+        run.ReportProgress(FormattableString.Invariant($"{outage.Name}: failing {failing:F2} s, stale {stale:F2} s"));
+
+        if (cluster.Nodes[0].Process.IsRunning)
+        {
+            cluster.Nodes[0].Process.SendSignal(Signals.Continue);
+        }
+
+        await cluster.Network!.HealAsync();
+        await cluster.RestartStoppedNodesAsync();
+        return (failing, stale, gateway.ConnectionCount > connectionCount);
+    }
+
+    private static async Task MakeLeaderAsync(FaultTestCluster cluster, ulong nodeId)
+    {
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [cluster.Nodes[0].Process.Addresses.Grpc] });
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                try
+                {
+                    return (await client.Admin.TransferLeadershipAsync(new TransferLeadershipRequest { NodeId = nodeId })).Value.LeaderNodeId == nodeId;
+                }
+                catch (PlacementDriverException)
+                {
+                    return false; // The node is still catching up after the previous outage.
+                }
+            },
+            () => $"node {nodeId} should lead");
+    }
+
+    /// <summary>One kind of failure.</summary>
+    /// <param name="Name">What happens, from the gateway's view.</param>
+    /// <param name="LeaderId">The node that leads beforehand.</param>
+    /// <param name="Begin">Causes the event that is measured.</param>
+    /// <param name="Goal">The seconds after which answers should be up to date again.</param>
+    private sealed record Outage(string Name, ulong LeaderId, Func<Task> Begin, double Goal)
+    {
+        /// <summary>Causes an earlier event, which is not measured.</summary>
+        public Func<Task>? Prepare { get; init; }
+
+        /// <summary>Whether answers stay stale until the nodes are back.</summary>
+        public bool LastsUntilRepair { get; init; }
+    }
+}
