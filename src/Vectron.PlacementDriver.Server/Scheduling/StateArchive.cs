@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Watching;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -9,15 +10,15 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </summary>
 internal sealed class StateArchive(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
+    private const int MinStates = 2;
     private const int MaxStates = 200;
 
-    // Limits memory use: in the worst case, each state has its own copy of every worker and shard.
-    private const int MaxWorkersAndShards = 1_000_000;
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock sync = new();
-    private readonly Queue<PlacementSnapshot> states = [];
+    private readonly Queue<(PlacementSnapshot State, long Bytes)> states = [];
     private PlacementSnapshot? lastArchived;
+    private long bytes;
     private long lastCheckTimestamp;
 
     /// <summary>
@@ -49,7 +50,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
 
         lock (sync)
         {
-            return states.LastOrDefault(state => state.Revision <= revision);
+            return states.LastOrDefault(archived => archived.State.Revision <= revision).State;
         }
     }
 
@@ -58,7 +59,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
     {
         lock (sync)
         {
-            return states.TryPeek(out var oldest) ? oldest.Revision : current.Revision;
+            return states.TryPeek(out var oldest) ? oldest.State.Revision : current.Revision;
         }
     }
 
@@ -72,14 +73,15 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
             return;
         }
 
+        var addedBytes = lastArchived is null ? 0 : RetainedMemory.Estimate(StateChanges.Between(lastArchived, state));
         lastArchived = state;
         lock (sync)
         {
-            states.Enqueue(state);
-            var capacity = Math.Clamp(MaxWorkersAndShards / Math.Max(1, state.Workers.Count + state.Shards.Count), 4, MaxStates);
-            while (states.Count > capacity)
+            states.Enqueue((state, addedBytes));
+            bytes += addedBytes;
+            while (states.Count > MaxStates || (states.Count > MinStates && bytes > RetainedMemory.GetBudgetBytes(state)))
             {
-                states.Dequeue();
+                bytes -= states.Dequeue().Bytes;
             }
         }
     }

@@ -7,36 +7,27 @@ namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
 /// The latest changes of the state, in order, shared by all watchers. The changes made by one log entry form a step.
-/// A step is kept only if at least one of its changes is visible to watchers. The feed holds a limited number of
-/// changes. A watcher that needs a change that was already dropped must receive a full snapshot instead.
+/// A step is kept only if at least one of its changes is visible to watchers. The feed is limited in
+/// memory. A watcher that needs a change that was already dropped must receive a full snapshot instead.
 /// </summary>
 internal sealed class WatchFeed
 {
-    /// <summary>Maximum number of changes kept.</summary>
-    public const int MaxChanges = 50_000;
-
     private const int MaxStepsPerLookup = 256;
 
-    private readonly int maxChanges;
+    private readonly long? maxBytes;
     private readonly Lock sync = new();
     private readonly LinkedList<WatchedStep> steps = [];
     private PlacementSnapshot latestState = PlacementSnapshot.Empty;
     private TaskCompletionSource changeSignal = CreateSignal();
     private long oldestRevision;
-    private int changeCount;
-
-    /// <summary>Subscribes to this node's state changes, keeping up to <see cref="MaxChanges"/> changes.</summary>
-    public WatchFeed(IReplicationHost replication)
-        : this(replication, MaxChanges)
-    {
-    }
+    private long bytes;
 
     /// <summary>Subscribes to this node's state changes.</summary>
     /// <param name="replication">The source of the state changes.</param>
-    /// <param name="maxChanges">Maximum number of changes kept; the newest step is always kept.</param>
-    public WatchFeed(IReplicationHost replication, int maxChanges)
+    /// <param name="maxBytes">The memory for changes; null for <see cref="RetainedMemory.GetBudgetBytes"/>. The newest step is always kept.</param>
+    public WatchFeed(IReplicationHost replication, long? maxBytes = null)
     {
-        this.maxChanges = maxChanges;
+        this.maxBytes = maxBytes;
         replication.Observe(Record);
     }
 
@@ -98,12 +89,12 @@ internal sealed class WatchFeed
             {
                 // The whole state was replaced: the changes in between are not known.
                 steps.Clear();
-                (changeCount, oldestRevision) = (0, snapshot.Revision);
+                (bytes, oldestRevision) = (0, snapshot.Revision);
                 (signal, changeSignal) = (changeSignal, CreateSignal());
             }
-            else if (step.Count > 0)
+            else if (step.Changes.Count > 0 || !step.ChangedRoutes.IsEmpty)
             {
-                AppendStep(step);
+                AppendStep(step, maxBytes ?? RetainedMemory.GetBudgetBytes(snapshot));
                 (signal, changeSignal) = (changeSignal, CreateSignal());
             }
 
@@ -113,14 +104,14 @@ internal sealed class WatchFeed
         signal?.SetResult();
     }
 
-    private void AppendStep(WatchedStep step)
+    private void AppendStep(WatchedStep step, long budgetBytes)
     {
         steps.AddLast(step);
-        changeCount += step.Count;
-        while (changeCount > maxChanges && steps.Count > 1)
+        bytes += step.Bytes;
+        while (bytes > budgetBytes && steps.Count > 1)
         {
             var oldest = steps.First!.Value;
-            changeCount -= oldest.Count;
+            bytes -= oldest.Bytes;
             oldestRevision = oldest.Changes.Revision;
             steps.RemoveFirst();
         }

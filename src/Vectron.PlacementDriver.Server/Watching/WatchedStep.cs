@@ -10,6 +10,8 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// </summary>
 internal sealed class WatchedStep
 {
+    private const long BytesPerRoute = 256;
+
     private readonly Lazy<StateView?> fullViewChanges;
     private readonly Lazy<StateView?> routeViewChanges;
 
@@ -20,6 +22,10 @@ internal sealed class WatchedStep
         (Changes, ChangedRoutes) = (changes, changedRoutes);
         fullViewChanges = new(() => new WatchView(WatchKind.Everything).GetChanges(this));
         routeViewChanges = new(() => new WatchView(WatchKind.Routes).GetChanges(this));
+
+        // A route also keeps its workers alive, as they were at this step.
+        var routedWorkers = changedRoutes.SelectMany(change => (change.After ?? change.Before)!.Targets).DistinctBy(worker => worker.Id);
+        Bytes = RetainedMemory.Estimate(changes) + (BytesPerRoute * changedRoutes.Length) + routedWorkers.Sum(RetainedMemory.Estimate);
     }
 
     /// <summary>What the entry changed.</summary>
@@ -28,8 +34,8 @@ internal sealed class WatchedStep
     /// <summary>The shards whose routes this entry changed.</summary>
     public ImmutableArray<EntityChange<ShardStatus>> ChangedRoutes { get; }
 
-    /// <summary>The largest number of changes that any watcher receives for this step.</summary>
-    public int Count => Math.Max(Changes.Count, ChangedRoutes.Length);
+    /// <summary>The approximate memory that this step keeps alive.</summary>
+    public long Bytes { get; }
 
     /// <summary>Returns the changes that are visible in a view; null if there are none.</summary>
     public StateView? GetChangesFor(WatchView view) => view switch

@@ -124,7 +124,7 @@ public sealed class WatchSessionTests
     private static Task StartSession(InMemoryReplicationHost replication, WatchView view, StallableStreamWriter writer, CancellationToken cancellationToken)
     {
         var progressConfirmer = new ProgressConfirmer(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
-        var feed = new WatchFeed(replication, FeedCapacity);
+        var feed = new WatchFeed(replication, maxBytes: FeedCapacity * 1_000);
         return Task.Run(() => new WatchSession(feed, view, progressConfirmer, 1, writer).RunAsync(null, cancellationToken), CancellationToken.None);
     }
 

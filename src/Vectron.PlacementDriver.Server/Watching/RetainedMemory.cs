@@ -1,0 +1,30 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Server.Watching;
+
+/// <summary>
+/// Estimates the memory that a node spends on its past. States share their unchanged parts, so an earlier state keeps
+/// only the records alive that have changed since.
+/// </summary>
+internal static class RetainedMemory
+{
+    private const long MinBudgetBytes = 8 << 20;
+    private const int BudgetBytesPerRecord = 128;
+
+    // A record with its small arrays, and the tree nodes that lead to it.
+    private const int BytesPerRecord = 768;
+
+    // Each version of a worker has its own arrays of indexes, loads and stopped shards.
+    private const int BytesPerReplica = 48;
+
+    /// <summary>How many bytes one holder of the past may keep. It grows with the state, never with time.</summary>
+    public static long GetBudgetBytes(PlacementSnapshot state) => MinBudgetBytes + ((long)BudgetBytesPerRecord * (state.Workers.Count + state.Shards.Count));
+
+    /// <summary>The bytes of the records that a change has replaced.</summary>
+    public static long Estimate(StateChanges changes) =>
+        ((long)BytesPerRecord * (1 + changes.Count - changes.Workers.Length)) + changes.Workers.Sum(change => Estimate((change.Before ?? change.After)!));
+
+    /// <summary>The bytes of one version of a worker.</summary>
+    public static long Estimate(Worker worker) => BytesPerRecord + ((long)BytesPerReplica * worker.Shards.Count);
+}
