@@ -97,6 +97,7 @@ public sealed class LowerFactorTests
         fixture.Scrub(differences: [new(1, 3), new(2, 3)]);
 
         WaitsFor.Should().Be(MessageCode.RemovalWouldLoseVectors);
+        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("might lose vectors").And.Contain("--accept-loss");
         RunMoves().Should().HaveCount(3);
     }
 

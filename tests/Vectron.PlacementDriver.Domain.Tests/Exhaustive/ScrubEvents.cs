@@ -12,6 +12,7 @@ internal static class ScrubEvents
     [
         Event("a scrub", world => Scrub(world)),
         Event("a scrub that finds nothing new", world => Scrub(world, findsLosses: false)),
+        Event("a scrub that marks nothing", world => Scrub(world, marks: false)),
         Event("a scrub by an old command line", world => world.Apply(new RecordScrub([new(ModelGroup.ShardId, world.Shard.Epoch, world.Shard.Replicas, [])]))),
         Event("factor 1 during a scrub", world => Scrub(world, meanwhile: () => RequestFactor(world, 1))),
     ];
@@ -39,8 +40,9 @@ internal static class ScrubEvents
     /// <summary>Compares the copies, if all of them answer. Like the real scrub, it reads known differences again.</summary>
     /// <param name="world">The world.</param>
     /// <param name="findsLosses">Whether the sample has a vector of each loss.</param>
+    /// <param name="marks">Whether it blames the copies that lack vectors, or only reports the differences.</param>
     /// <param name="meanwhile">What happens after the copies were read, and before the result is recorded.</param>
-    public static void Scrub(World world, bool findsLosses = true, Action? meanwhile = null)
+    public static void Scrub(World world, bool findsLosses = true, bool marks = true, Action? meanwhile = null)
     {
         var (state, shard, rules) = (world.State, world.Shard, world.Rules);
         ModelWorker[] copies = [.. shard.Replicas.Select(world.Group.Find).OfType<ModelWorker>()];
@@ -52,7 +54,7 @@ internal static class ScrubEvents
 
         CopyDifference[] losses = [.. from copy in copies from holder in copies where (copy.SkippedBatches & ~holder.SkippedBatches) != 0 select new CopyDifference(copy.Id, holder.Id)];
         ImmutableArray<CopyDifference> found = [.. losses.Where(loss => findsLosses || rules.Findings.Contains(loss))];
-        ImmutableArray<ulong> lackingIds = [.. found.Where(loss => WorkerCopies.IsProvenComplete(state, shard, state.Workers[loss.HolderId])).Select(loss => loss.WorkerId).Distinct()];
+        ImmutableArray<ulong> lackingIds = [.. found.Where(loss => marks && WorkerCopies.IsProvenComplete(state, shard, state.Workers[loss.HolderId])).Select(loss => loss.WorkerId).Distinct()];
         (rules.Findings, rules.HasFreshScrub, rules.HasUnseenLoss) = (found, true, found.Length < losses.Length);
         meanwhile?.Invoke();
         foreach (var id in lackingIds)
@@ -67,7 +69,8 @@ internal static class ScrubEvents
 
     private static WorldEvent Event(string name, Action<World> apply) => new(name, apply) { IsAboutScrubs = true };
 
-    // The member is back before its next heartbeat, and then reports the same index as the others.
+    // The member is back before its next heartbeat, and then reports the same index as the others. It also wins an
+    // election, because a lower factor prefers to keep the leader.
     private static void Blip(World world, ModelWorker worker)
     {
         worker.IsCutOff = true;
@@ -76,6 +79,10 @@ internal static class ScrubEvents
         worker.IsCutOff = false;
         world.Group.Replicate();
         world.Rules.HasUnseenLoss = true;
+        while (world.Group.LeaderId != 0 && world.Group.LeaderId != worker.Id && world.Group.Members.Contains(worker.Id))
+        {
+            world.Group.HoldElections(1);
+        }
     }
 
     // The worker's driver node hangs until the worker counts as silent. The worker misses nothing, and sends its heartbeat to another node.

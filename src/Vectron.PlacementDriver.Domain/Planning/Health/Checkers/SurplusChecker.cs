@@ -26,11 +26,18 @@ internal sealed class SurplusChecker : ShardChecker
     {
         var snapshot = context.Snapshot;
         var problem = $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor";
-        var unscrubbed = shardIds.Select(id => snapshot.Shards[id])
-            .FirstOrDefault(shard => SurplusRule.NeedsScrub(snapshot, shard) && !SurplusRule.HasFreshScrub(snapshot, shard));
-        return unscrubbed is null
-            ? new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas")
-            : new(Severity.Warning, problem + ", and the removal waits for a scrub", $"run 'vectron-pd scrub' for collection {QuotedText.Of(unscrubbed.Collection)} while all its workers are up");
+        var shards = shardIds.Select(id => snapshot.Shards[id]).Where(shard => SurplusRule.NeedsScrub(snapshot, shard));
+        if (shards.FirstOrDefault(shard => !SurplusRule.HasFreshScrub(snapshot, shard)) is { } unscrubbed)
+        {
+            return new(Severity.Warning, problem + ", and the removal waits for a scrub", $"run 'vectron-pd scrub' for collection {QuotedText.Of(unscrubbed.Collection)} while all its workers are up");
+        }
+
+        return shards.FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null) is { } kept
+            ? new(
+                Severity.Warning,
+                problem + ", and the removal waits because it might lose vectors",
+                $"refill and confirm the workers that should keep collection {QuotedText.Of(kept.Collection)}, or repeat 'vectron-pd placement set' with --accept-loss")
+            : new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas");
     }
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard) => planning.CheckIdleAndFullyLive(shard) ?? planning.TryRemove(
