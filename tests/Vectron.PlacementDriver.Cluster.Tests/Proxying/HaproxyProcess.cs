@@ -94,11 +94,17 @@ internal sealed class HaproxyProcess : IAsyncDisposable
         directory.Delete(recursive: true);
     }
 
+    // A copy beside these tests would lack the libraries that ASP.NET Core provides to the tests but not to the CLI.
+    private static string GetBuiltCliPath()
+    {
+        var output = new DirectoryInfo(AppContext.BaseDirectory);
+        return Path.Combine(output.FullName, "../../../../../src/Vectron.PlacementDriver.Cli/bin", output.Parent!.Name, output.Name, "vectron-pd.dll");
+    }
+
     private static async Task<(int ExitCode, string Output, string Errors)> RunCliAsync(string[] arguments)
     {
-        // A test project that uses ASP.NET Core gets no copies of the libraries that it shares with the CLI.
-        string[] runtime = TestedPrograms.Folder is null ? ["exec", "--runtimeconfig", Path.ChangeExtension(TestedPrograms.JitServer, "runtimeconfig.json")] : [];
-        using var cli = Process.Start(new ProcessStartInfo(TestedPrograms.GetLauncher(TestedPrograms.Cli), [.. runtime, TestedPrograms.Cli, .. arguments])
+        var program = TestedPrograms.Folder is null ? GetBuiltCliPath() : TestedPrograms.Cli;
+        using var cli = Process.Start(new ProcessStartInfo(TestedPrograms.GetLauncher(program), [program, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
