@@ -13,8 +13,9 @@ public sealed record ClientSecurity
     public required string CaFile { get; init; }
 
     /// <summary>
-    /// The PEM file with the client's certificate, or null to connect without one. The client's cluster and role
-    /// come from a URI in the certificate's Subject Alternative Name. Set this together with <see cref="KeyFile"/>.
+    /// The PEM file with the client's certificate, followed by any intermediate certificates, or null to connect without
+    /// one. The client's cluster and role come from a URI in the certificate's Subject Alternative Name.
+    /// Set this together with <see cref="KeyFile"/>.
     /// </summary>
     public string? CertificateFile { get; init; }
 

@@ -14,9 +14,9 @@ public sealed class TestAuthority : IAsyncDisposable
     private readonly ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly X509Certificate2 certificate;
 
-    private TestAuthority(DateTimeOffset notAfter)
+    private TestAuthority(DateTimeOffset notAfter, TestAuthority? parent = null)
     {
-        certificate = SelfSign(key, new X500DistinguishedName($"CN=authority {Guid.NewGuid():N}"), notAfter);
+        certificate = Sign(key, new X500DistinguishedName($"CN=authority {Guid.NewGuid():N}"), notAfter, parent);
         Directory = System.IO.Directory.CreateTempSubdirectory("vectron-tls-").FullName;
         CertificatePath = WriteFile("ca.pem", certificate.ExportCertificatePem());
     }
@@ -37,7 +37,7 @@ public sealed class TestAuthority : IAsyncDisposable
     /// <summary>Returns a renewed CA certificate as PEM, with the same name and key but a new expiry time.</summary>
     public string Renew(DateTimeOffset notAfter)
     {
-        using var renewed = SelfSign(key, certificate.SubjectName, notAfter);
+        using var renewed = Sign(key, certificate.SubjectName, notAfter, parent: null);
         return renewed.ExportCertificatePem();
     }
 
@@ -81,6 +81,18 @@ public sealed class TestAuthority : IAsyncDisposable
         return (WriteFile(name + ".pem", signed.ExportCertificatePem()), key);
     }
 
+    /// <summary>
+    /// Like <see cref="IssueCertificateFiles"/>, but signs with a new intermediate authority. Its certificate follows in
+    /// the same file, as cert-manager and Vault write it.
+    /// </summary>
+    public async Task<(string Certificate, string Key)> IssueChainFilesAsync(string name, string uri, DateTimeOffset? intermediateNotAfter = null)
+    {
+        await using var intermediate = new TestAuthority(intermediateNotAfter ?? DateTimeOffset.UtcNow.AddDays(20), this);
+        using var signed = intermediate.IssueCertificate(uri);
+        var keyPath = WriteFile(name + ".key", signed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        return (WriteFile(name + ".pem", $"{signed.ExportCertificatePem()}\n{intermediate.CertificatePem}\n"), keyPath);
+    }
+
     /// <summary>Writes a file, replacing it atomically.</summary>
     public string WriteFile(string name, string text)
     {
@@ -119,11 +131,14 @@ public sealed class TestAuthority : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    private static X509Certificate2 SelfSign(ECDsa key, X500DistinguishedName name, DateTimeOffset notAfter)
+    private static X509Certificate2 Sign(ECDsa key, X500DistinguishedName name, DateTimeOffset notAfter, TestAuthority? parent)
     {
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
-        return request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-30), notAfter);
+        var notBefore = DateTimeOffset.UtcNow.AddDays(-30);
+        return parent is null
+            ? request.CreateSelfSigned(notBefore, notAfter)
+            : request.Create(parent.certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(parent.key), notBefore, notAfter, [1, .. RandomNumberGenerator.GetBytes(15)]);
     }
 }

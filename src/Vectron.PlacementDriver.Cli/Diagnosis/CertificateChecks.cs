@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// <summary>Checks the operator's own certificate, which no node keeps track of.</summary>
 internal static class CertificateChecks
 {
-    /// <summary>Reports a certificate that will expire soon. The file name is null if the operator uses no certificate.</summary>
+    /// <summary>Reports a certificate that will expire soon, or whose chain will. The file name is null if the operator uses no certificate.</summary>
     public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs) =>
         certificateFile is not null && TryReadExpiry(certificateFile) is { } expiry
             ? Findings.OfCheck(
@@ -21,8 +21,9 @@ internal static class CertificateChecks
     {
         try
         {
-            using var certificate = X509CertificateLoader.LoadCertificateFromFile(file);
-            return new DateTimeOffset(certificate.NotAfter).ToUnixTimeMilliseconds();
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPemFile(file);
+            return chain.Min(certificate => (long?)new DateTimeOffset(certificate.NotAfter).ToUnixTimeMilliseconds());
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
         {

@@ -3,6 +3,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
@@ -15,7 +16,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
     private static readonly TimeSpan TokenCacheDuration = TimeSpan.FromSeconds(5);
 
     private readonly Lock sync = new();
-    private X509Certificate2? certificate;
+    private SslStreamCertificateContext? certificate;
     private string token = "";
     private long tokenReadTimestamp;
 
@@ -29,13 +30,12 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         }));
 
     /// <summary>Configures a handler to present the client's certificate and verify the driver's certificate.</summary>
-    public void ConfigureTls(SocketsHttpHandler handler) => handler.SslOptions = new SslClientAuthenticationOptions
+    public void ConfigureTls(SocketsHttpHandler handler) => TlsConnector.Attach(handler, (stream, options, cancellationToken) =>
     {
-        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        LocalCertificateSelectionCallback = security.CertificateFile is null ? null : (_, _, _, _, _) => LoadCertificate()!,
-        RemoteCertificateValidationCallback = (_, presented, chain, errors) => VerifyDriverCertificate(presented, chain, errors),
-    };
+        options.ClientCertificateContext = LoadCertificate();
+        options.RemoteCertificateValidationCallback = (_, presented, chain, errors) => VerifyDriverCertificate(presented, chain, errors);
+        return stream.AuthenticateAsClientAsync(options, cancellationToken);
+    });
 
     /// <summary>Reads all files once, so that errors are reported before the first call.</summary>
     /// <exception cref="ArgumentException">A file cannot be used. The message names the file.</exception>
@@ -45,6 +45,11 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         if (chain.ChainPolicy.CustomTrustStore.Count == 0)
         {
             throw new ArgumentException($"{security.CaFile} holds no certificate in PEM form");
+        }
+
+        if (!chain.ChainPolicy.CustomTrustStore.Any(authority => authority.SubjectName.RawData.AsSpan().SequenceEqual(authority.IssuerName.RawData)))
+        {
+            throw new ArgumentException($"{security.CaFile} holds no self-signed certificate: add the root authority to it");
         }
 
         _ = ReadOrThrow(LoadCertificate, $"{security.KeyFile} does not hold the unencrypted private key of {security.CertificateFile}");
@@ -85,7 +90,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         }
     }
 
-    private X509Certificate2? LoadCertificate()
+    private SslStreamCertificateContext? LoadCertificate()
     {
         if (security.CertificateFile is null)
         {
@@ -96,9 +101,12 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         {
             try
             {
-                certificate = X509Certificate2.CreateFromPemFile(security.CertificateFile, security.KeyFile);
+                var issuers = new X509Certificate2Collection();
+                issuers.ImportFromPemFile(security.CertificateFile);
+                issuers.ImportFromPemFile(security.CaFile);
+                certificate = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(security.CertificateFile, security.KeyFile), issuers, offline: true);
             }
-            catch (Exception exception) when (certificate is not null && exception is IOException or CryptographicException)
+            catch (Exception exception) when (certificate is not null && exception is IOException or CryptographicException or ArgumentException)
             {
                 // The certificate and key files may be in the middle of being replaced. Keep the old certificate; the
                 // next connection reads the files again.
@@ -134,12 +142,9 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
 
     private X509Chain CreateTrustChain()
     {
-        var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
         chain.ChainPolicy.CustomTrustStore.ImportFromPemFile(security.CaFile);
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.1"));
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
         return chain;
     }
 }

@@ -1,5 +1,5 @@
+using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 
@@ -39,7 +39,7 @@ internal static class HealthProbe
         var host = httpAddress.IsWildcard ? httpAddress with { Host = "localhost" } : httpAddress;
         try
         {
-            using var certificate = caFile is null ? null : TryLoadCertificate(reader);
+            var certificate = caFile is null ? null : TryLoadCertificate(reader);
             using var handler = ClientTls.CreateHandler(caFile, clusterId, certificate);
             return await CallReadyzAsync(new Uri(ClientTls.BuildUrl(caFile, $"{host}/readyz")), handler, output, error);
         }
@@ -66,12 +66,12 @@ internal static class HealthProbe
 
     // Only authenticated callers are told why a node is not ready. So the probe presents the node's own
     // certificate if that file is readable, and calls anonymously otherwise.
-    private static X509Certificate2? TryLoadCertificate(SettingReader reader)
+    private static SslStreamCertificateContext? TryLoadCertificate(SettingReader reader)
     {
         try
         {
             return reader.ReadOptionalPath(NodeSettings.TlsCert) is { } certificate && reader.ReadOptionalPath(NodeSettings.TlsKey) is { } key
-                ? TlsMaterial.ReadCertificateWithKey(certificate, key)
+                ? TlsMaterial.ReadContext(certificate, key, otherIssuers: [])
                 : null;
         }
         catch (CredentialException)

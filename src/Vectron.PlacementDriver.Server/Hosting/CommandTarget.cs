@@ -52,7 +52,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     public GrpcChannel Connect(string address)
     {
         var certificate = TokenFile is null && CertificateFile is not null && KeyFile is not null
-            ? TlsMaterial.ReadCertificateWithKey(CertificateFile, KeyFile)
+            ? TlsMaterial.ReadContext(CertificateFile, KeyFile, otherIssuers: [])
             : null;
         return GrpcChannel.ForAddress(
             ClientTls.BuildUrl(CaFile, address),

@@ -18,6 +18,9 @@ internal sealed record AuthenticationResult
     /// <summary>Why authentication failed.</summary>
     public string FailureReason { get; private init; } = "";
 
+    /// <summary>When the caller's certificate or one of its issuers expires, whichever is first.</summary>
+    public DateTimeOffset NotAfter { get; init; } = DateTimeOffset.MaxValue;
+
     /// <summary>Creates a successful result.</summary>
     public static AuthenticationResult Success(Identity identity) => new() { Identity = identity };
 

@@ -5,5 +5,5 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 /// <param name="AuthenticationResult">The client's identity, or the reason why authentication failed.</param>
 /// <param name="Credentials">The credentials that the certificate was checked against.</param>
-/// <param name="NotAfter">When the certificate expires.</param>
+/// <param name="NotAfter">Until when the connection may be used with this identity.</param>
 internal sealed record CallerFeature(AuthenticationResult AuthenticationResult, CredentialSet Credentials, DateTimeOffset NotAfter);

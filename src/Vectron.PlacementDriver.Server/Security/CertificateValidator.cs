@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -20,27 +21,20 @@ internal static class CertificateValidator
 
     /// <summary>Checks a certificate.</summary>
     /// <param name="certificate">The certificate that the other side presented.</param>
-    /// <param name="presentedChain">The chain that was sent with the certificate; null for none.</param>
+    /// <param name="presentedChain">The intermediate certificates that came with the certificate; null for none.</param>
     /// <param name="trustedAuthorities">The authorities that this node trusts.</param>
     /// <param name="clusterId">This cluster's number.</param>
     /// <param name="purpose"><see cref="ClientAuthentication"/> or <see cref="ServerAuthentication"/>.</param>
     public static AuthenticationResult Validate(
-        X509Certificate2 certificate, X509Chain? presentedChain, TrustedAuthorities trustedAuthorities, ulong clusterId, Oid purpose)
+        X509Certificate2 certificate, X509Certificate2Collection? presentedChain, TrustedAuthorities trustedAuthorities, ulong clusterId, Oid purpose)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        using var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
         chain.ChainPolicy.CustomTrustStore.AddRange(trustedAuthorities.Roots);
         chain.ChainPolicy.ExtraStore.AddRange(trustedAuthorities.Intermediates);
-        if (presentedChain is not null)
-        {
-            chain.ChainPolicy.ExtraStore.AddRange(presentedChain.ChainPolicy.ExtraStore);
-        }
-
+        chain.ChainPolicy.ExtraStore.AddRange(presentedChain ?? []);
         chain.ChainPolicy.ApplicationPolicy.Add(purpose);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
         return chain.Build(certificate)
-            ? ReadIdentity(certificate, clusterId)
+            ? ReadIdentity(certificate, clusterId) with { NotAfter = chain.ChainElements.Min(element => element.Certificate.NotAfter) }
             : AuthenticationResult.Failure($"{Describe(certificate)} {ExplainFailure(chain, certificate)}");
     }
 
@@ -71,16 +65,22 @@ internal static class CertificateValidator
     private static string ExplainFailure(X509Chain chain, X509Certificate2 certificate)
     {
         var flags = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
-        if (flags.HasFlag(X509ChainStatusFlags.UntrustedRoot) || flags.HasFlag(X509ChainStatusFlags.PartialChain))
+        if (flags.HasFlag(X509ChainStatusFlags.UntrustedRoot))
         {
             return "is not signed by an authority that this cluster trusts";
         }
 
-        if (flags.HasFlag(X509ChainStatusFlags.NotTimeValid))
+        if (flags.HasFlag(X509ChainStatusFlags.PartialChain))
+        {
+            return $"is not signed by an authority that this cluster trusts: its issuer {QuotedText.Of(chain.ChainElements[^1].Certificate.Issuer)} is unknown. "
+                + "If that is an intermediate authority, append its certificate to the certificate's file";
+        }
+
+        if (chain.ChainElements.FirstOrDefault(element => element.ChainElementStatus.Any(status => status.Status == X509ChainStatusFlags.NotTimeValid))?.Certificate is { } outdated)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"is valid from {certificate.NotBefore.ToUniversalTime():u} to {certificate.NotAfter.ToUniversalTime():u} only");
+                $"{(outdated.Equals(certificate) ? "" : $"depends on {Describe(outdated)}, which ")}is valid from {outdated.NotBefore.ToUniversalTime():u} to {outdated.NotAfter.ToUniversalTime():u} only");
         }
 
         return flags.HasFlag(X509ChainStatusFlags.NotValidForUsage)

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -15,9 +16,9 @@ internal static class ClientTls
     /// <summary>Creates an HTTP handler for connections to a node.</summary>
     /// <param name="authoritiesFile">The file of trusted certificate authorities; null to connect without TLS.</param>
     /// <param name="clusterId">The cluster that the node must belong to.</param>
-    /// <param name="certificate">The client certificate to present; null for none.</param>
+    /// <param name="certificate">The client certificate to present, with its chain; null for none.</param>
     /// <exception cref="CredentialException">The authorities file is unreadable or invalid.</exception>
-    public static SocketsHttpHandler CreateHandler(string? authoritiesFile, ulong clusterId, X509Certificate2? certificate)
+    public static SocketsHttpHandler CreateHandler(string? authoritiesFile, ulong clusterId, SslStreamCertificateContext? certificate)
     {
         var handler = new SocketsHttpHandler { UseProxy = false };
         if (authoritiesFile is not null)
@@ -25,9 +26,9 @@ internal static class ClientTls
             var trustedAuthorities = TrustedAuthorities.Load(authoritiesFile);
             handler.SslOptions = new SslClientAuthenticationOptions
             {
-                EnabledSslProtocols = TlsListener.Protocols,
-                CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-                ClientCertificates = certificate is null ? null : [certificate],
+                EnabledSslProtocols = TlsConnector.Protocols,
+                CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
+                ClientCertificateContext = certificate,
                 RemoteCertificateValidationCallback = (_, presented, chain, _) => ValidateNodeCertificate(presented, chain, trustedAuthorities, clusterId),
             };
         }
@@ -57,7 +58,7 @@ internal static class ClientTls
     private static bool ValidateNodeCertificate(X509Certificate? certificate, X509Chain? chain, TrustedAuthorities trustedAuthorities, ulong clusterId)
     {
         var result = certificate is X509Certificate2 presented
-            ? CertificateValidator.Validate(presented, chain, trustedAuthorities, clusterId, CertificateValidator.ServerAuthentication)
+            ? CertificateValidator.Validate(presented, chain?.ChainPolicy.ExtraStore, trustedAuthorities, clusterId, CertificateValidator.ServerAuthentication)
             : AuthenticationResult.Failure("it presents no certificate");
         return result.Identity switch
         {

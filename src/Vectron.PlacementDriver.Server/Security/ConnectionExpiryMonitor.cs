@@ -18,11 +18,7 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
     /// <summary>Monitors a connection until it closes.</summary>
     /// <param name="connection">The connection, after its handshake.</param>
     /// <param name="notAfter">When the client's certificate expires.</param>
-    /// <param name="shouldAbortStreams">
-    /// Whether to abort open streams too. False for connections between nodes, so that those connections stay open
-    /// and the cluster keeps its majority even after the certificates expire.
-    /// </param>
-    public async Task MonitorAsync(ConnectionContext connection, DateTimeOffset notAfter, bool shouldAbortStreams)
+    public async Task MonitorAsync(ConnectionContext connection, DateTimeOffset notAfter)
     {
         try
         {
@@ -31,11 +27,8 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
             var hasTimeToRenew = notAfter - time.GetUtcNow() > 2 * Margin;
             await WaitUntilAsync(hasTimeToRenew ? notAfter - Margin : notAfter, connection.ConnectionClosed);
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
-            if (shouldAbortStreams)
-            {
-                await WaitUntilAsync(notAfter + Margin, connection.ConnectionClosed);
-                connection.Abort(new ConnectionAbortedException("the client's certificate has expired"));
-            }
+            await WaitUntilAsync(notAfter + Margin, connection.ConnectionClosed);
+            connection.Abort(new ConnectionAbortedException("the client's certificate has expired"));
         }
         catch (OperationCanceledException)
         {

@@ -66,7 +66,7 @@ internal sealed class Credentials
     private CredentialSet Load(TlsMaterial? previous)
     {
         var tls = TlsMaterial.Load(files);
-        var result = CertificateValidator.Validate(tls.Certificate, presentedChain: null, tls.Authorities, clusterId, CertificateValidator.ServerAuthentication);
+        var result = CertificateValidator.Validate(tls.Certificate, [.. tls.Context.IntermediateCertificates], tls.Authorities, clusterId, CertificateValidator.ServerAuthentication);
         var expected = new Identity(Role.Peer, $"{nodeId}");
         if (result.Identity != expected)
         {
@@ -101,7 +101,7 @@ internal sealed class Credentials
     }
 
     private string? ValidateClientUsage(TlsMaterial tls) =>
-        CertificateValidator.Validate(tls.Certificate, presentedChain: null, tls.Authorities, clusterId, CertificateValidator.ClientAuthentication) is { Identity: null } refused
+        CertificateValidator.Validate(tls.Certificate, [.. tls.Context.IntermediateCertificates], tls.Authorities, clusterId, CertificateValidator.ClientAuthentication) is { Identity: null } refused
             ? refused.FailureReason
             : null;
 

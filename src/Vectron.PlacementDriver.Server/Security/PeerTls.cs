@@ -1,7 +1,7 @@
 using System.Globalization;
-using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -16,32 +16,29 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusalLog)
     /// <summary>Configures a handler to accept only the certificate of one node.</summary>
     /// <param name="handler">A handler that has not sent a request yet.</param>
     /// <param name="nodeId">The node to connect to.</param>
-    public void ConfigureHandler(SocketsHttpHandler handler, ulong nodeId)
+    public void ConfigureHandler(SocketsHttpHandler handler, ulong nodeId) => TlsConnector.Attach(handler, async (stream, options, cancellationToken) =>
     {
-        handler.SslOptions = new SslClientAuthenticationOptions
-        {
-            EnabledSslProtocols = TlsListener.Protocols,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-            AllowTlsResume = false,
-            AllowRenegotiation = false,
-            LocalCertificateSelectionCallback = (_, _, _, _, _) => credentials.Current.Tls.Certificate,
-            // Accept any certificate here, and check it right after the handshake, before any data is sent. If the
-            // certificate were rejected here, the other side would never receive our certificate, and so could not log
-            // what is wrong.
-            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
-        };
-        handler.PlaintextStreamFilter = (context, _) =>
-        {
-            VerifyNodeIdentity(context.PlaintextStream as SslStream, nodeId);
-            return ValueTask.FromResult(context.PlaintextStream);
-        };
-    }
+        var tls = credentials.Current.Tls;
+        var result = AuthenticationResult.Failure("it presents no certificate");
+        options.ClientCertificateContext = tls.Context;
 
-    private void VerifyNodeIdentity(SslStream? stream, ulong nodeId)
+        // Refuse a certificate only after the handshake, before any data is sent. Otherwise the other side would never
+        // receive our certificate, and so could not log what is wrong.
+        options.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+        {
+            if (certificate is X509Certificate2 presented)
+            {
+                result = CertificateValidator.Validate(presented, chain?.ChainPolicy.ExtraStore, tls.Authorities, credentials.ClusterId, CertificateValidator.ServerAuthentication);
+            }
+
+            return certificate is not null;
+        };
+        await stream.AuthenticateAsClientAsync(options, cancellationToken);
+        RequireNode(result, nodeId);
+    });
+
+    private void RequireNode(AuthenticationResult result, ulong nodeId)
     {
-        var result = stream?.RemoteCertificate is X509Certificate2 certificate
-            ? CertificateValidator.Validate(certificate, presentedChain: null, credentials.Current.Tls.Authorities, credentials.ClusterId, CertificateValidator.ServerAuthentication)
-            : AuthenticationResult.Failure("it presents no certificate");
         var expected = new Identity(Role.Peer, nodeId.ToString(CultureInfo.InvariantCulture));
         if (result.Identity == expected)
         {

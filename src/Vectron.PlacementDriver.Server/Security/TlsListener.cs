@@ -1,11 +1,11 @@
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -16,9 +16,6 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal sealed class TlsListener(Credentials credentials, ListenerKind kind, RefusalLog refusalLog, TimeProvider time)
 {
-    /// <summary>TLS 1.2 and 1.3.</summary>
-    public const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
-
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
 
@@ -34,9 +31,9 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         listener.Use(next => connection =>
         {
             _ = AbortWhenSupersededAsync(connection);
-            if (connection.Features.Get<CallerFeature>() is { AuthenticationResult.Identity: not null } caller)
+            if (kind != ListenerKind.Peers && connection.Features.Get<CallerFeature>() is { AuthenticationResult.Identity: not null } caller)
             {
-                _ = new ConnectionExpiryMonitor(time).MonitorAsync(connection, caller.NotAfter, shouldAbortStreams: kind != ListenerKind.Peers);
+                _ = new ConnectionExpiryMonitor(time).MonitorAsync(connection, caller.NotAfter);
             }
 
             return next(connection);
@@ -65,11 +62,11 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         var credentialSet = credentials.Current;
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = credentialSet.Tls.ServerContext,
-            EnabledSslProtocols = Protocols,
+            ServerCertificateContext = credentialSet.Tls.Context,
+            EnabledSslProtocols = TlsConnector.Protocols,
             // This only requests a certificate. The callback decides whether the certificate is mandatory.
             ClientCertificateRequired = true,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+            CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
             // A resumed session would carry an identity that was checked against old credentials.
             AllowTlsResume = false,
             AllowRenegotiation = false,
@@ -82,8 +79,10 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     {
         var result = certificate is null
             ? AuthenticationResult.Anonymous
-            : CertificateValidator.Validate(certificate, chain, credentialSet.Tls.Authorities, credentials.ClusterId, CertificateValidator.ClientAuthentication);
-        var notAfter = certificate is null ? DateTimeOffset.MaxValue : new DateTimeOffset(certificate.NotAfter);
+            : CertificateValidator.Validate(certificate, chain?.ChainPolicy.ExtraStore, credentialSet.Tls.Authorities, credentials.ClusterId, CertificateValidator.ClientAuthentication);
+
+        // Connections between nodes outlive their certificates, so that a missed renewal does not cost the majority.
+        var notAfter = kind == ListenerKind.Peers ? DateTimeOffset.MaxValue : result.NotAfter;
         connection.Features.Set(new CallerFeature(result, credentialSet, notAfter));
         if (kind != ListenerKind.Peers)
         {

@@ -7,23 +7,21 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>A certificate, its private key and the trusted certificate authorities, loaded from PEM files.</summary>
 internal sealed class TlsMaterial
 {
-    private TlsMaterial(X509Certificate2 certificate, X509Certificate2Collection chain, TrustedAuthorities authorities)
+    private TlsMaterial(SslStreamCertificateContext context, TrustedAuthorities authorities)
     {
-        Certificate = certificate;
-        // Build the chain offline, so that a URL in a certificate cannot trigger a download.
-        ServerContext = SslStreamCertificateContext.Create(certificate, chain, offline: true);
+        Context = context;
         Authorities = authorities;
-        CertificateExpiry = FindChainExpiry(certificate, [.. chain, .. authorities.Intermediates, .. authorities.Roots]);
+        CertificateExpiry = FindChainExpiry(Certificate, [.. context.IntermediateCertificates, .. authorities.Intermediates, .. authorities.Roots]);
     }
 
     /// <summary>The node's certificate, with its private key.</summary>
-    public X509Certificate2 Certificate { get; }
+    public X509Certificate2 Certificate => Context.TargetCertificate;
 
     /// <summary>When the certificate or one of its issuers expires, whichever is first.</summary>
     public DateTimeOffset CertificateExpiry { get; }
 
-    /// <summary>The certificate chain that the node presents to clients.</summary>
-    public SslStreamCertificateContext ServerContext { get; }
+    /// <summary>The certificate chain that the node presents, as a server and as a client.</summary>
+    public SslStreamCertificateContext Context { get; }
 
     /// <summary>The trusted authorities.</summary>
     public TrustedAuthorities Authorities { get; }
@@ -34,10 +32,20 @@ internal sealed class TlsMaterial
     /// </exception>
     public static TlsMaterial Load(TlsFiles files)
     {
-        var chain = TrustedAuthorities.ReadCertificates(files.Certificate);
-        var certificate = ReadCertificateWithKey(files.Certificate, files.Key);
-        chain.RemoveAt(0);
-        return new TlsMaterial(certificate, chain, TrustedAuthorities.Load(files.Authorities));
+        var authorities = TrustedAuthorities.Load(files.Authorities);
+        return new TlsMaterial(ReadContext(files.Certificate, files.Key, authorities.Intermediates), authorities);
+    }
+
+    /// <summary>Reads a certificate, its key, and the intermediate certificates that follow it in its file.</summary>
+    /// <exception cref="CredentialException">
+    /// A file cannot be read, or the key does not match the certificate.
+    /// </exception>
+    public static SslStreamCertificateContext ReadContext(string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
+    {
+        X509Certificate2Collection issuers = [.. TrustedAuthorities.ReadCertificates(certificatePath).Skip(1), .. otherIssuers];
+
+        // Build the chain offline, so that a URL in a certificate cannot trigger a download.
+        return SslStreamCertificateContext.Create(ReadCertificateWithKey(certificatePath, keyPath), issuers, offline: true);
     }
 
     // A renewed authority may be listed with both its old and its new certificate, so use the later expiry.
@@ -58,11 +66,7 @@ internal sealed class TlsMaterial
         return new DateTimeOffset(expiry);
     }
 
-    /// <summary>Reads a certificate and its key.</summary>
-    /// <exception cref="CredentialException">
-    /// A file cannot be read, or the key does not match the certificate.
-    /// </exception>
-    public static X509Certificate2 ReadCertificateWithKey(string certificatePath, string keyPath)
+    private static X509Certificate2 ReadCertificateWithKey(string certificatePath, string keyPath)
     {
         try
         {

@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -25,30 +25,23 @@ internal static class TrialHandshake
         var errors = await Task.WhenAll(
             RunSideAsync(toClient, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
             {
-                ServerCertificateContext = tls.ServerContext,
-                EnabledSslProtocols = TlsListener.Protocols,
+                ServerCertificateContext = tls.Context,
+                EnabledSslProtocols = TlsConnector.Protocols,
                 ClientCertificateRequired = true,
                 AllowTlsResume = false,
-                CertificateChainPolicy = CreateOfflinePolicy(),
+                CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
             })),
             RunSideAsync(toServer, () => client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
             {
-                EnabledSslProtocols = TlsListener.Protocols,
-                ClientCertificateContext = tls.ServerContext,
+                EnabledSslProtocols = TlsConnector.Protocols,
+                ClientCertificateContext = tls.Context,
                 AllowTlsResume = false,
-                CertificateChainPolicy = CreateOfflinePolicy(),
+                CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
             }))).ConfigureAwait(false);
         return errors[0] ?? errors[1];
     }
-
-    private static X509ChainPolicy CreateOfflinePolicy() => new()
-    {
-        TrustMode = X509ChainTrustMode.CustomRootTrust,
-        RevocationMode = X509RevocationMode.NoCheck,
-        DisableCertificateDownloads = true,
-    };
 
     // A side that fails closes its pipe, so that the other side does not wait forever.
     private static async Task<string?> RunSideAsync(Pipe output, Func<Task> handshake)

@@ -18,7 +18,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [Theory]
     [InlineData("none", "neither a client certificate nor a bearer token was presented")]
     [InlineData("unknown token", "the bearer token is not known to this node")]
-    [InlineData("wrong authority", "* is not signed by an authority that this cluster trusts")]
+    [InlineData("wrong authority", "* is not signed by an authority that this cluster trusts: its issuer *")]
     [InlineData("expired", "* is valid from * to * only")]
     [InlineData("server only", "* may not be used for this side of a TLS connection (extended key usage)")]
     [InlineData("no name", "* has 0 subject alternative names of the form vectron://CLUSTER_ID/ROLE/NAME *, but must have exactly one")]
