@@ -36,6 +36,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly UnreachableLeaderMonitor unreachableLeader;
     private readonly LeaderMonitor leaderMonitor;
     private readonly ReplicationGauges gauges;
+    private readonly Action<string>? addOperatorNotice;
     private readonly TimeProvider time;
     private readonly TimeSpan transferTimeout;
     private readonly TimeSpan maxElectionTime;
@@ -48,6 +49,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     {
         this.placement = placement;
         this.time = time;
+        addOperatorNotice = options.AddOperatorNotice;
 
         // At shutdown, wait for the leadership transfer only long enough for one election. If the whole cluster is
         // stopping, no node will take over.
@@ -141,7 +143,9 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         ReplicationMetrics.PublishInitialValues();
         await node.StartAsync(cancellationToken);
         batcher.Start();
-        backgroundLoops = Task.WhenAll(comparison.RunAsync(node.Lifetime), wipedMemberMonitor.RunAsync(node.Lifetime), unreachableLeader.RunAsync(node.Lifetime));
+        backgroundLoops = Task.WhenAll(
+            comparison.RunAsync(node.Lifetime), wipedMemberMonitor.RunAsync(node.Lifetime), unreachableLeader.RunAsync(node.Lifetime),
+            node.Files.RunAsync(() => statusReporter.BlockedReason.Length == 0, addOperatorNotice, node.Lifetime));
     }
 
     /// <summary>Prepares a stop: after the delay, reads and writes that still wait for a leader fail.</summary>
@@ -208,6 +212,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         }
 
         await batcher.DisposeAsync();
+        await node.StopAsync(CancellationToken.None);
+        await backgroundLoops.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await node.DisposeAsync();
         leaderMonitor.Dispose();
         gauges.Dispose();

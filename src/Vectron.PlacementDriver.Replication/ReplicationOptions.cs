@@ -18,8 +18,8 @@ public sealed record ReplicationOptions
     public required ulong ClusterNumber { get; init; }
 
     /// <summary>
-    /// One, three or five nodes, including this one. This list is used only when the node first starts. After that, the
-    /// members come from the log.
+    /// One, three or five nodes, including this one. After the node's first start, the members come from the log, and
+    /// this list only says where to look for one that has moved.
     /// </summary>
     public required ImmutableArray<InitialMember> InitialMembers { get; init; }
 
@@ -57,6 +57,9 @@ public sealed record ReplicationOptions
 
     /// <summary>Optional. Returns recent problems on this node that an operator has to fix.</summary>
     public Func<ImmutableArray<string>>? GetOperatorNotices { get; init; }
+
+    /// <summary>Optional. Adds a problem to those that <see cref="GetOperatorNotices"/> returns.</summary>
+    public Action<string>? AddOperatorNotice { get; init; }
 
     /// <summary>How often the leader compares the nodes' states.</summary>
     internal TimeSpan StateComparisonInterval { get; init; } = TimeSpan.FromSeconds(5);

@@ -145,6 +145,30 @@ public sealed class OfflineTests
         (await DriverProgram.RunAsync("inspect")).Code.Should().Be(2);
     }
 
+    // A dangling link cannot be read even by root, who could read a lost+found.
+    [Fact]
+    public async Task InspectAndSalvage_WithForeignFilesInTheDirectory_ReadTheStateAndWriteNothing()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
+        await CreateCollectionsAsync(cluster, collectionCount: 1);
+        await cluster.Nodes[0].KillAsync();
+        var directory = cluster.GetDataDirectory(cluster.Nodes[0]);
+        File.Delete(Path.Combine(directory, "lock.pid"));
+        foreach (var folder in (string[])["", "log", "snapshots"])
+        {
+            var foreign = Directory.CreateDirectory(Path.Combine(directory, folder, "lost+found")).FullName;
+            File.CreateSymbolicLink(Path.Combine(foreign, "#12"), "missing");
+            File.CreateSymbolicLink(Path.Combine(directory, folder, "notes.json"), "missing");
+        }
+
+        var inspect = await DriverProgram.RunAsync("inspect", directory);
+        var salvage = await DriverProgram.RunAsync("salvage", directory, Path.Combine(directory, "..", "salvaged.jsonl"), "--accept-loss");
+
+        (inspect.Code, salvage.Code).Should().Be((0, 0), inspect.Error + salvage.Error);
+        JsonDocument.Parse(inspect.Output).RootElement.GetProperty("collections").GetInt32().Should().Be(1);
+        File.Exists(Path.Combine(directory, "lock.pid")).Should().BeFalse("the directory may be mounted read-only");
+    }
+
     // Returns the node's state after the first collection was created, and after the last one was created.
     private static async Task<(JsonElement First, JsonElement Last)> CreateCollectionsAsync(ProcessCluster cluster, int collectionCount)
     {

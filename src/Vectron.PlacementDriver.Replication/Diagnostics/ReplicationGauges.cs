@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
@@ -52,9 +53,9 @@ internal sealed class ReplicationGauges : IDisposable
         return Peers.Select(peer => new Measurement<long>(Math.Max(0, lastIndex - peer.MatchIndex), CreatePeerTag(peer)));
     }
 
-    private long GetFreeDiskBytes() => new DriveInfo(directory).AvailableFreeSpace;
+    private long GetFreeDiskBytes() => new Volume(directory).FreeBytes;
 
-    private long GetTotalDiskBytes() => new DriveInfo(directory).TotalSize;
+    private long GetTotalDiskBytes() => new Volume(directory).TotalBytes;
 
     private static KeyValuePair<string, object?> CreatePeerTag(PeerMember peer) =>
         ReplicationMetrics.Tag("peer", peer.Identity.NodeId.ToString(CultureInfo.InvariantCulture));

@@ -38,7 +38,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
 
     private string AddressMismatchHint => node.Local.FormerAddress is { } formerAddress
         ? $"; the other nodes expect this node at {formerAddress}, but it runs at {node.Local.Identity.Address}: restart it at the old address, "
-            + "or remove it and add it again at the new address with 'vectron-pd members'"
+            + "or list the current address of every member in -initial-members on all nodes and restart them. That needs no leader"
         : "";
 
     /// <summary>The reason to give a caller whose request timed out.</summary>

@@ -3,6 +3,21 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <summary>Flushes the log, and protects it against a power failure while entries are being replaced.</summary>
 internal sealed partial class DurableLog
 {
+    private bool hasStoredEntries;
+
+    /// <inheritdoc/>
+    public string? FindLostFile()
+    {
+        var hasEntries = LogFiles.HasEntries(location);
+        hasStoredEntries |= hasEntries;
+        string[] files = [Path.Combine(location, LogFiles.CheckpointFileName), Path.Combine(location, LogFiles.NodeStateFileName), sealPath];
+        return hasStoredEntries && !hasEntries ? location : Array.Find(files, file => !File.Exists(file)) ?? findLostSnapshot();
+    }
+
+    /// <inheritdoc/>
+    public Task RestoreLostFilesAsync() =>
+        FindLostFile() is null ? Task.CompletedTask : throw new IOException("the log still has the format of feature level 1");
+
     // Detects failures: WaitForApplyAsync throws as soon as a flush or the state machine has failed.
     private async Task MonitorFailuresAsync()
     {

@@ -37,14 +37,17 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly LogSeal seal;
     private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly string location;
+    private readonly string sealPath;
+    private readonly Func<string?> findLostSnapshot;
     private long lastTerm;
 
     private DurableLog(
-        Options options, DotNextStateMachineAdapter stateMachine, LogSeal seal, DiskMonitor disk, Func<CancellationToken, Task>? beforeFlush)
+        Options options, DotNextStateMachineAdapter stateMachine, LogSeal seal, string sealPath, Func<string?> findLostSnapshot, DiskMonitor disk,
+        Func<CancellationToken, Task>? beforeFlush)
         : base(options, stateMachine)
     {
         this.stateMachine = stateMachine;
-        this.seal = seal;
+        (this.seal, this.sealPath, this.findLostSnapshot) = (seal, sealPath, findLostSnapshot);
         Disk = disk;
         location = options.Location;
         freeSpace = new FreeSpaceGuard(location);
@@ -82,7 +85,9 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         try
         {
             LogCheck.Run(directory.LegacyLogPath, seal.Current, logger);
-            return new DurableLog(CreateOptions(directory.LegacyLogPath, pageSize), new DotNextStateMachineAdapter(machine, seal, isReadOnly), seal, disk, beforeFlush);
+            return new DurableLog(
+                CreateOptions(directory.LegacyLogPath, pageSize), new DotNextStateMachineAdapter(machine, seal, isReadOnly), seal, directory.SealPath,
+                machine.FindLostSnapshot, disk, beforeFlush);
         }
         catch
         {

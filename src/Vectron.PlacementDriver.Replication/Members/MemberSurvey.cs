@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Members;
@@ -13,7 +14,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly DriveInfo disk = new(Path.GetFullPath(options.DataDirectory));
+    private readonly Volume disk = new(options.DataDirectory);
 
     /// <summary>Returns every member's report, ordered by node id; takes a second at most.</summary>
     public async Task<ImmutableArray<MemberReport>> QueryAllAsync(CancellationToken cancellationToken)
@@ -38,8 +39,8 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             SnapshotIndex = node.SnapshotIndex,
             WaitingFor = localStatus.WaitingFor,
             UnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
-            DiskFreeBytes = disk.AvailableFreeSpace,
-            DiskTotalBytes = disk.TotalSize,
+            DiskFreeBytes = disk.FreeBytes,
+            DiskTotalBytes = disk.TotalBytes,
             CertificateEndUnixMs = options.GetCertificateExpiry?.Invoke().ToUnixTimeMilliseconds() ?? 0,
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
             SlowDisk = node.Disk.SlowWritesMessage,
@@ -56,7 +57,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             return WithResponse(report, Describe(), time.GetUtcNow(), TimeSpan.Zero);
         }
 
-        if (node.Engine.Members.FirstOrDefault(known => known.Identity == member)?.Channel is not { } channel)
+        if (node.Engine.Members.FirstOrDefault(known => known.Identity.MemberId == member.MemberId)?.Channel is not { } channel)
         {
             return report with { Problem = "this node has no connection to it yet", ProblemKind = MemberProblem.Silent };
         }

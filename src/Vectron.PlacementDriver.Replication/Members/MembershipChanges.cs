@@ -25,11 +25,11 @@ internal sealed class MembershipChanges(
     private readonly SemaphoreSlim changeLock = new(1);
 
     /// <summary>Whether <see cref="PublishListAsync"/> has anything to write.</summary>
-    public bool NeedsPublishing => members.Current.Version == 0 || local.FormerAddress is not null;
+    public bool NeedsPublishing => members.Current.Version == 0 || members.Current.SortedMembers.Any(member => local.Locate(member) != member);
 
     /// <summary>
     /// Writes the member list to the log if no entry contains the current list yet. This happens in two cases: for
-    /// the initial list, which some members may not have, and after this leader's address has changed.
+    /// the initial list, which some members may not have, and after a member's address has changed.
     /// </summary>
     public async Task PublishListAsync(CancellationToken cancellationToken)
     {
@@ -44,8 +44,7 @@ internal sealed class MembershipChanges(
                 await CommitEmptyEntryAsync(linkedCancellation.Token);
                 if (NeedsPublishing && !await IsReachableAtFormerAddressAsync(linkedCancellation.Token))
                 {
-                    var list = new MemberConfiguration(members.Current.SortedMembers.Select(
-                        member => member.MemberId == local.Identity.MemberId ? local.Identity : member));
+                    var list = new MemberConfiguration(members.Current.SortedMembers.Select(local.Locate));
                     await engine.ReplicateAsync(new MembersEntry(list, engine.LeadershipTerm), linkedCancellation.Token);
                 }
             }

@@ -33,7 +33,7 @@ public static class OfflineDirectory
         var copyPath = DataDirectory.GetNodePath(tempDirectory, identity.NodeId);
         try
         {
-            using (DirectoryLock.Acquire(directory))
+            using (DirectoryLock.AcquireForReading(directory))
             {
                 await Task.Run(() => CopyDirectory(directory, copyPath, cancellationToken), cancellationToken);
             }
@@ -89,17 +89,13 @@ public static class OfflineDirectory
 
     private static void CopyDirectory(string sourceDirectory, string targetDirectory, CancellationToken cancellationToken)
     {
-        foreach (var file in Directory.EnumerateFiles(sourceDirectory, "*", SearchOption.AllDirectories))
+        foreach (var file in NodeFiles.GetAll(sourceDirectory))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var relative = Path.GetRelativePath(sourceDirectory, file);
-            var targetFile = Path.Combine(targetDirectory, relative);
-            if (!Path.GetFileName(file).StartsWith("lock", StringComparison.Ordinal)
-                && !relative.StartsWith(DataDirectoryBackups.FolderName + Path.DirectorySeparatorChar, StringComparison.Ordinal))
-            {
-                _ = Directory.CreateDirectory(Path.GetDirectoryName(targetFile)!);
-                File.Copy(file, targetFile);
-            }
+            var targetFile = Path.Combine(targetDirectory, Path.GetRelativePath(sourceDirectory, file));
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(targetFile)!);
+            File.Copy(file, targetFile);
+            File.SetAttributes(targetFile, FileAttributes.Normal); // The original may be read-only.
         }
     }
 

@@ -22,6 +22,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
 
     private Action<string>? clusterUidCallback;
     private bool isClusterUidReported;
+    private long lastTerm;
 
     /// <summary>Creates an empty state.</summary>
     /// <param name="digests">If not null, this object is notified of every applied entry.</param>
@@ -60,6 +61,12 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     {
         var startTimestamp = Stopwatch.GetTimestamp();
         var batch = CommandBatchCodec.Read(entry.Payload);
+        if (entry.Term != lastTerm)
+        {
+            lastTerm = entry.Term;
+            stateMachine.Restore(stateMachine.Current with { LeaderSinceUnixMs = batch.UnixMs });
+        }
+
         var before = stateMachine.Current;
         var outcomes = stateMachine.Apply(batch, entry.Index);
         ThrowIfFeatureLevelUnsupported(stateMachine.Current);
@@ -82,6 +89,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
             ThrowIfFeatureLevelUnsupported(restored);
             verifySnapshot?.Invoke();
             stateMachine.Restore(restored);
+            lastTerm = term;
             Publish();
             ReportClusterUidOnce();
         }

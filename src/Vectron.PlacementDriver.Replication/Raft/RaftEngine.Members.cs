@@ -110,10 +110,11 @@ internal sealed partial class RaftEngine
 
     private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
+        local.ForgetPublishedMoves(list);
         var wasMember = TryGetMember(local.Identity.MemberId) is not null;
         await using (var scope = await ChangeConfigurationAsync(cancellationToken))
         {
-            var membersToAdd = list.SortedMembers.ToDictionary(member => member.MemberId);
+            var membersToAdd = list.SortedMembers.Select(local.Locate).ToDictionary(member => member.MemberId);
             foreach (var (id, member) in scope.Members)
             {
                 // A member whose address has changed is replaced, so that it gets a new connection.

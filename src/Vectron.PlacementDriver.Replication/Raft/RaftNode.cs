@@ -37,6 +37,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     private readonly SnapshotReceiver snapshotReceiver;
     private readonly ElectionControl elections;
     private readonly RemovalCheck removalCheck;
+    private readonly MovedMemberFinder movedMembers;
     private readonly EntryWriter writer;
     private readonly LeadershipProof proof;
     private readonly Watchdog watchdog;
@@ -51,7 +52,6 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         Directory = DataDirectory.Open(options.DataDirectory, options.ClusterNumber, options.NodeId);
         if (Directory.UnusedSiblingNames.Length > 0)
         {
-            // Warn about data directories next to this one: the node id or the volume may be wrong.
             StorageLog.NeighboursFound(logger, Directory.Path, Directory.UnusedSiblingNames);
         }
 
@@ -85,15 +85,20 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         HelloClient = new PeerHelloClient(Local, options.Timings, time);
         FirstStart = new FirstStart(options, Local, members, HelloClient, time, logger);
         removalCheck = new RemovalCheck(Engine, Local, HelloClient, options.Timings, time);
+        movedMembers = new MovedMemberFinder(this, options, time, logger);
         Membership = new MembershipChanges(Engine, Local, members, HelloClient, logger);
         proof = new LeadershipProof(Engine, options.NodeId, time);
         writer = new EntryWriter(Engine);
         LeadershipTransfer = new LeadershipTransfer(Engine, Local, elections, writer.Gate, logger);
+        Files = new LostFileMonitor(Directory, log, members, time, logger);
         watchdog = new Watchdog(Engine, log, time, options.NodeId, logger);
     }
 
     /// <summary>The data directory.</summary>
     public DataDirectory Directory { get; }
+
+    /// <summary>Writes the data directory's files again if they are deleted.</summary>
+    public LostFileMonitor Files { get; }
 
     /// <summary>The snapshots.</summary>
     public SnapshotStore Snapshots { get; }
@@ -179,6 +184,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         backgroundTasks = Task.WhenAll(
             watchdog.RunAsync(Lifetime),
             IgnoreCancellationAsync(FirstStart.RunAsync(Lifetime)),
+            IgnoreCancellationAsync(movedMembers.RunAsync(Lifetime)),
             IgnoreCancellationAsync(removalCheck.RunAsync(Lifetime)));
     }
 
@@ -210,9 +216,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         proof.GetReadIndexAsync(witness, cancellationToken);
 
     /// <summary>Completes when the entry at an index has been applied to the state.</summary>
-    /// <exception cref="NodeFailedException">
-    /// The node has failed or stopped, so the entry will never be applied.
-    /// </exception>
+    /// <exception cref="NodeFailedException">The node has failed or stopped, so the entry will never be applied.</exception>
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => AppliedIndex >= index && !Failure.IsCompleted
         ? ValueTask.CompletedTask
         : WaitForApplySlowAsync(index, cancellationToken);
@@ -229,9 +233,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Records on disk that this node's state differs from the majority's, and steps down permanently.
-    /// </summary>
+    /// <summary>Records on disk that this node's state differs from the majority's, and steps down permanently.</summary>
     public async Task QuarantineAsync(StateMismatch mismatch, CancellationToken cancellationToken)
     {
         try
@@ -287,7 +289,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     // no up-to-date follower, this node stays the leader.
     private void StartLeadershipTransfer() => _ = Task.Run(() => IgnoreCancellationAsync(LeadershipTransfer.TransferAsync(Lifetime)));
 
-    private void PublishMembersIfNeeded()
+    /// <summary>On the leader, writes the member list to the log if it is new or a member has moved.</summary>
+    public void PublishMembersIfNeeded()
     {
         if (Engine.Leader is { IsRemote: false } && Membership.NeedsPublishing)
         {

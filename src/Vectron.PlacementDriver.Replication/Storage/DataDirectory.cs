@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <summary>
 /// A node's data directory. Once opened, the directory is locked, writable and complete, and belongs to this node.
 /// </summary>
-internal sealed class DataDirectory : IDisposable
+internal sealed partial class DataDirectory : IDisposable
 {
     /// <summary>The file that keeps a node whose state differs from the majority's from starting.</summary>
     public const string QuarantineFileName = "verdict.json";
@@ -22,7 +22,7 @@ internal sealed class DataDirectory : IDisposable
     private const string ClusterUidKind = "vectron-cluster";
     private const string QuarantineKind = "vectron-verdict";
 
-    private readonly DirectoryLock directoryLock;
+    private DirectoryLock directoryLock;
 
     private DataDirectory(string path, DirectoryLock directoryLock)
     {

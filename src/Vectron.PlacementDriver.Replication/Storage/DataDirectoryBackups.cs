@@ -65,20 +65,16 @@ internal static class DataDirectoryBackups
     private static void CopyFiles(string target, DataDirectory directory, SnapshotStore snapshots)
     {
         var space = new FreeSpaceGuard(directory.Path);
-        string[] metadataFiles = [.. Directory.GetFiles(directory.Path, "*.json"), directory.SealPath, Path.Combine(directory.LogPath, LogEndMarker.FileName)];
-        foreach (var file in metadataFiles.Where(File.Exists))
+        foreach (var file in NodeFiles.GetMetadataFiles(directory.Path))
         {
             Copy(file, PrepareDestination(file), space);
         }
 
         // Link the newest segment first, because old ones may be deleted meanwhile and the backup must have no gap.
         _ = LogSegments.GetSegmentFiles(directory.LogPath).Reverse().All(segment => TryLinkOrCopy(segment, PrepareDestination(segment), space));
-        if (Directory.Exists(directory.LegacyLogPath))
+        foreach (var file in NodeFiles.GetLegacyLogFiles(directory.Path))
         {
-            foreach (var file in Directory.GetFiles(directory.LegacyLogPath, "*", SearchOption.AllDirectories).OrderBy(file => file.Length))
-            {
-                Copy(file, PrepareDestination(file), space);
-            }
+            Copy(file, PrepareDestination(file), space);
         }
 
         if (snapshots.Current is { } snapshot && !TryLinkOrCopy(snapshot.Path, PrepareDestination(snapshot.Path), space))

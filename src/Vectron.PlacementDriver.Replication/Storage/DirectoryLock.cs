@@ -19,6 +19,9 @@ internal sealed class DirectoryLock : IDisposable
 
     private DirectoryLock(FileStream file) => this.file = file;
 
+    /// <summary>The path of the locked file.</summary>
+    public string FilePath => file.Name;
+
     /// <summary>Takes the lock.</summary>
     /// <exception cref="DataDirectoryException">Another process holds it, or the directory cannot be written.</exception>
     public static DirectoryLock Acquire(string directory)
@@ -39,6 +42,24 @@ internal sealed class DirectoryLock : IDisposable
         {
             file?.Dispose();
             throw new DataDirectoryException($"data directory {directory} cannot be written: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Takes the lock without changing the directory, which may be read-only. Returns null if it was never locked.</summary>
+    /// <exception cref="DataDirectoryException">Another process holds the lock.</exception>
+    public static DirectoryLock? AcquireForReading(string directory)
+    {
+        try
+        {
+            return new DirectoryLock(new FileStream(Path.Combine(directory, LockFileName), FileMode.Open, FileAccess.Read, FileShare.None));
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+        catch (IOException e) when (IsLockConflict(e))
+        {
+            throw new DataDirectoryException(FormatConflictMessage(directory, Path.Combine(directory, HolderFileName), e), e);
         }
     }
 

@@ -36,8 +36,8 @@ internal sealed class FreeSpaceGuard
     {
         this.time = time ?? TimeProvider.System;
         this.directory = directory;
-        var disk = new DriveInfo(Path.GetFullPath(directory));
-        this.getFreeBytes = getFreeBytes ?? (() => disk.AvailableFreeSpace);
+        var disk = new Volume(directory);
+        this.getFreeBytes = getFreeBytes ?? (() => disk.FreeBytes);
     }
 
     /// <summary>Whether enough free space would remain after writing a file of this size.</summary>

@@ -41,6 +41,13 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// <exception cref="OperationCanceledException">The call was canceled, or the log is being closed.</exception>
     ValueTask<bool> TryCopyEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken);
 
+    /// <summary>Returns the path of a file of the log or its snapshot that was deleted or emptied; null if there is none.</summary>
+    string? FindLostFile();
+
+    /// <summary>Writes the log and its snapshot again from memory, if a file of theirs is lost.</summary>
+    /// <exception cref="IOException">The files cannot be written. The log still works as before.</exception>
+    Task RestoreLostFilesAsync();
+
     /// <summary>Whether a term or a vote is being written.</summary>
     bool IsWritingVote => false;
 

@@ -64,6 +64,26 @@ internal sealed class MemberListStore : IClusterConfigurationStorage<PeerIdentit
         return new((members, Math.Max(members.Version, 0)));
     }
 
+    /// <summary>Returns the path of the list's file if it was deleted or emptied; otherwise null.</summary>
+    public string? FindLostFile() => current.Version != NoVersion && DataDirectory.IsLost(directory.MembersPath) ? directory.MembersPath : null;
+
+    /// <summary>Writes the list's file again if it is lost.</summary>
+    public async Task RestoreLostFileAsync()
+    {
+        await saveLock.WaitAsync();
+        try
+        {
+            if (FindLostFile() is not null)
+            {
+                Write(current);
+            }
+        }
+        finally
+        {
+            _ = saveLock.Release();
+        }
+    }
+
     /// <inheritdoc />
     public void Dispose() => saveLock.Dispose();
 
@@ -77,8 +97,7 @@ internal sealed class MemberListStore : IClusterConfigurationStorage<PeerIdentit
                 return false;
             }
 
-            var content = new FileContent(members.Version, [.. members.SortedMembers]);
-            ChecksummedFile.Write(directory.MembersPath, FormatName, FileVersion, content, StorageJson.Default.FileContent);
+            Write(members);
             directory.UpdateMarker(hasMembers: true);
             current = members;
             StorageLog.MembersChanged(logger, members.Version, members.ToString());
@@ -95,6 +114,9 @@ internal sealed class MemberListStore : IClusterConfigurationStorage<PeerIdentit
 
         return true;
     }
+
+    private void Write(MemberConfiguration members) => ChecksummedFile.Write(
+        directory.MembersPath, FormatName, FileVersion, new FileContent(members.Version, [.. members.SortedMembers]), StorageJson.Default.FileContent);
 
     private static MemberConfiguration Read(string path)
     {

@@ -112,6 +112,23 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>Requests a snapshot after the next entry, regardless of the snapshot interval.</summary>
     public void RequestSnapshot() => isSnapshotRequested = true;
 
+    /// <inheritdoc cref="SnapshotStore.FindLostFile"/>
+    public string? FindLostSnapshot() => snapshots.FindLostFile();
+
+    /// <summary>Writes a snapshot of the current state, and waits for it. No entry may be applied meanwhile.</summary>
+    /// <param name="term">The term of the last applied entry.</param>
+    /// <exception cref="IOException">The snapshot cannot be written.</exception>
+    public async Task SaveSnapshotAsync(long term)
+    {
+        await pendingSnapshot;
+        if (isStateAheadOfLog)
+        {
+            throw new IOException("the leader's snapshot has not been installed completely");
+        }
+
+        snapshots.Save(state.Capture(), appliedIndex, term);
+    }
+
     /// <summary>Applies a committed entry, or installs a leader's snapshot.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="index">The index of the entry. An entry that the state already contains is skipped.</param>

@@ -51,6 +51,9 @@ internal sealed class SnapshotStore
         Directory.Exists(directory)
         && Directory.EnumerateFiles(directory).Any(path => SnapshotFile.TryParseFileName(path, out _, out _));
 
+    /// <summary>Returns the path of the current snapshot if it was deleted or emptied; otherwise null.</summary>
+    public string? FindLostFile() => current is { SizeBytes: 0 } snapshot && snapshot == current ? snapshot.Path : null;
+
     /// <summary>Returns a new path for an unfinished snapshot.</summary>
     public string CreateUnfinishedPath() =>
         Path.Combine(directory, Guid.NewGuid().ToString("N") + DurableFile.TempSuffix);
@@ -82,7 +85,7 @@ internal sealed class SnapshotStore
     {
         lock (publishLock)
         {
-            if (current is { } existing && existing.Index >= index)
+            if (current is { } existing && (existing.Index > index || (existing.Index == index && FindLostFile() is null)))
             {
                 File.Delete(unfinishedPath);
                 return;

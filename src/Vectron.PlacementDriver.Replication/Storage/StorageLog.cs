@@ -56,4 +56,14 @@ internal static partial class StorageLog
 
     [LoggerMessage(2113, LogLevel.Error, "A file that the log no longer needs could not be deleted; deletion will be retried after the next snapshot: {Reason}")]
     public static partial void NotDeleted(ILogger logger, string reason);
+
+    [LoggerMessage(2114, LogLevel.Error,
+        "{Path} was deleted or emptied while this node was running. The node has written its data again from memory, and nothing is lost. " +
+        "Stop the job that changes the data directory: its *.log files hold the cluster's state")]
+    public static partial void FilesRestored(ILogger logger, string path);
+
+    [LoggerMessage(2115, LogLevel.Critical,
+        "{Path} was deleted or emptied while this node was running, and cannot be written again: {Reason}. This node cannot start again. " +
+        "Run 'vectron-pd backup FILE' now, before any node stops")]
+    public static partial void FilesNotRestored(ILogger logger, string path, string reason);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -11,6 +12,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
 {
     /// <summary>The version of the peer protocol that this program implements.</summary>
     public const uint ProtocolVersion = 1;
+
+    private readonly ConcurrentDictionary<ulong, (PeerIdentity Listed, PeerAddress Address)> movedMembers = new();
 
     /// <summary>This node's id, incarnation and address.</summary>
     public PeerIdentity Identity { get; } = new(options.NodeId, directory.Identity.Incarnation, options.Address);
@@ -47,6 +50,24 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
 
     /// <summary>The ids of the initial members.</summary>
     public ImmutableSortedSet<ulong> InitialMemberIds { get; } = [.. options.InitialMembers.Select(member => member.NodeId)];
+
+    /// <summary>Returns a listed member with the address at which it runs now, as far as this node knows.</summary>
+    public PeerIdentity Locate(PeerIdentity member) =>
+        member.MemberId == Identity.MemberId ? Identity
+        : movedMembers.TryGetValue(member.NodeId, out var move) && move.Listed == member ? member with { Address = move.Address }
+        : member;
+
+    /// <summary>Records that a member answers at another address than the listed one.</summary>
+    public void RecordMove(PeerIdentity member, PeerAddress address) => movedMembers[member.NodeId] = (member, address);
+
+    /// <summary>Forgets the moves of members whose entries in the list have changed since.</summary>
+    public void ForgetPublishedMoves(MemberConfiguration list)
+    {
+        foreach (var move in movedMembers.Where(move => list.Find(move.Key) != move.Value.Listed))
+        {
+            _ = movedMembers.TryRemove(move);
+        }
+    }
 
     /// <summary>Opens a connection to a node.</summary>
     public GrpcChannel Connect(ulong nodeId, PeerAddress address) =>

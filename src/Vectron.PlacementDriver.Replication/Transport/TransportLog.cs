@@ -50,8 +50,11 @@ internal static partial class TransportLog
 
     [LoggerMessage(2012, LogLevel.Warning,
         "-initial-members {Given} differs from the members of this node's cluster, {Members}. Once a cluster exists, the setting " +
-        "only supplies this node's address: correct the setting, and change members with 'vectron-pd members'")]
+        "only supplies the addresses of members that have moved. Unless they have, correct the setting, and change members with 'vectron-pd members'")]
     public static partial void InitialMembersIgnored(ILogger logger, string given, string members);
+
+    [LoggerMessage(2020, LogLevel.Information, "Node {NodeId} has moved: it now answers at {Address}")]
+    public static partial void MemberFound(ILogger logger, ulong nodeId, PeerAddress address);
 
     // This node refused the leader's snapshot, for example because its disk is full.
     [LoggerMessage(2013, LogLevel.Error, "The leader's snapshot of index {Index} cannot be received: {Reason}")]

@@ -55,7 +55,7 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
         }
     }
 
-    /// <summary>Runs a snapshot installation while no entry is being applied.</summary>
+    /// <summary>Installs or writes a snapshot while no entry is being applied.</summary>
     public async ValueTask InstallAsync(Func<ValueTask> install, CancellationToken cancellationToken)
     {
         await applyLock.WaitAsync(cancellationToken);

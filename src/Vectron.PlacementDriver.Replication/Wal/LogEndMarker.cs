@@ -19,7 +19,7 @@ internal sealed class LogEndMarker : IDisposable
 
     private readonly Lock sync = new();
     private readonly string path;
-    private readonly SafeFileHandle file;
+    private SafeFileHandle file;
 
     /// <summary>Opens the file, or creates it.</summary>
     public LogEndMarker(string path)
@@ -59,6 +59,20 @@ internal sealed class LogEndMarker : IDisposable
             BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(long)..], CommitIndex);
             BinaryPrimitives.WriteUInt64LittleEndian(bytes[(2 * sizeof(long))..], ComputeHash(bytes));
             RandomAccess.Write(file, bytes, 0);
+        }
+    }
+
+    /// <summary>Returns the file's path if it was deleted or emptied; otherwise null.</summary>
+    public string? FindLostFile() => DataDirectory.IsLost(path) ? path : null;
+
+    /// <summary>Writes the file again, with a later position.</summary>
+    public void Recreate(long position)
+    {
+        lock (sync)
+        {
+            Interlocked.Exchange(ref file, File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read)).Dispose();
+            Advance(position, CommitIndex);
+            FlushToDisk();
         }
     }
 

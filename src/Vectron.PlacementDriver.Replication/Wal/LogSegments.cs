@@ -22,7 +22,7 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// therefore replaced with a fresh copy if it extends past the position that <see cref="LogEndMarker"/> recorded.
 /// </para>
 /// </remarks>
-internal sealed class LogSegments : IDisposable
+internal sealed partial class LogSegments : IDisposable
 {
     private const string Extension = ".log";
     private const int NameDigits = 20;
@@ -102,6 +102,7 @@ internal sealed class LogSegments : IDisposable
         var frame = LogFrame.Create();
         LogRecords.Write(frame, start);
         file?.Dispose();
+        _ = Directory.CreateDirectory(folder); // If the folder was just deleted, the node must survive until it has noticed.
         file = OpenForAppending(path, FileMode.Create);
         lock (sync)
         {

@@ -18,7 +18,8 @@ internal static class ReplicationWiring
         builder.Services
             .AddReplication(ToReplicationOptions(options), (services, replicationOptions) =>
             {
-                replicationOptions = replicationOptions with { GetOperatorNotices = services.GetRequiredService<OperatorNotices>().GetRecent };
+                var notices = services.GetRequiredService<OperatorNotices>();
+                replicationOptions = replicationOptions with { GetOperatorNotices = notices.GetRecent, AddOperatorNotice = text => notices.Add(text) };
                 return services.GetService<PeerTls>() is { } tls
                     ? replicationOptions with { ConfigureTls = tls.ConfigureHandler, GetCertificateExpiry = () => tls.CertificateExpiry }
                     : replicationOptions;

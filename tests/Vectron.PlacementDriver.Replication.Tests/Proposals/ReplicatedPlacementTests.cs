@@ -57,4 +57,20 @@ public sealed class ReplicatedPlacementTests
             problem.Should().Match(expectedPattern);
         }
     }
+
+    [Fact]
+    public void Apply_FirstEntryOfATerm_RecordsWhenItsLeaderBegan()
+    {
+        var placement = new ReplicatedPlacement();
+
+        long Apply(long index, long term, long unixMs)
+        {
+            var entry = new ArrayBufferWriter<byte>();
+            CommandBatchCodec.Write(new CommandBatch(unixMs, [new Proposal(Guid.Empty, new RaiseFeatureLevel(2))]), FeatureLevels.First, entry);
+            placement.Apply(new AppliedEntry(index, term, new ReadOnlySequence<byte>(entry.WrittenMemory), null));
+            return placement.Current.LeaderSinceUnixMs;
+        }
+
+        new[] { Apply(1, 1, 1_000), Apply(2, 1, 2_000), Apply(3, 2, 3_000), Apply(4, 2, 4_000) }.Should().Equal(1_000, 1_000, 3_000, 3_000);
+    }
 }

@@ -68,4 +68,33 @@ public sealed class MovedNodeTests
         cluster.Leader.Should().NotBe(moved, "a new leader must be able to reach the moved node");
         moved.State.Values.Should().HaveCount(3);
     }
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Start_OfAllNodesAtNewAddresses_FormsTheClusterAgain(bool swapsAddresses)
+    {
+        await using var cluster = await TestCluster.StartAsync(3);
+        await cluster.PutKeysAsync(3);
+        await cluster.WaitUntilInSyncAsync();
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StopAsync()));
+        var listed = cluster.Nodes[0].Options.InitialMembers;
+        var moved = swapsAddresses ? [.. listed.Select((member, i) => member with { Address = listed[(i + 1) % 3].Address })] : TestCluster.CreateMembers(3);
+        foreach (var node in cluster.Nodes)
+        {
+            node.Options = node.Options with { InitialMembers = moved };
+        }
+
+        // The third node starts late, so that a leader has to find it.
+        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => node.StartAsync()));
+        await cluster.WaitForLeaderAsync();
+        await cluster.Nodes[2].StartAsync();
+
+        await TestWait.UntilAsync(() => cluster.Nodes.All(node => node.Raft.Local.Members.SortedMembers.SequenceEqual(cluster.Nodes.Select(other => other.Raft.Local.Identity))));
+        await cluster.WaitForLeaderAsync();
+        await cluster.PutKeysAsync(2, "moved");
+        await cluster.WaitUntilInSyncAsync();
+        cluster.Nodes.Should().OnlyContain(node => node.State.Values.Count == 5);
+    }
 }

@@ -34,6 +34,12 @@ public sealed record PlacementSnapshot : IPlacementState
     /// </summary>
     public long ClockUnixMs { get; init; }
 
+    /// <summary>
+    /// When the driver's current leader wrote its first entry; 0 if this node does not know. It is not stored and may
+    /// differ between nodes, so only explanations may read it.
+    /// </summary>
+    public long LeaderSinceUnixMs { get; init; }
+
     /// <summary>The feature level that all nodes of the cluster support. See <see cref="FeatureLevels"/>.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.First;
 

@@ -1,0 +1,53 @@
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>Writes the directory's own files again if they are deleted while the node runs.</summary>
+internal sealed partial class DataDirectory
+{
+    /// <summary>Returns the path of a missing file; null if there is none.</summary>
+    public string? FindLostFile() =>
+        IsLost(IdentityPath) ? IdentityPath
+        : IsLost(MarkerPath) ? MarkerPath
+        : BoundClusterUid is not null && IsLost(ClusterUidPath) ? ClusterUidPath
+        : !File.Exists(directoryLock.FilePath) ? directoryLock.FilePath
+        : null;
+
+    /// <summary>Creates the folders again, and takes the lock again if its file is gone.</summary>
+    /// <exception cref="DataDirectoryException">Another process or node has taken over the directory.</exception>
+    public void RestoreFoldersAndLock()
+    {
+        if (!IsLost(IdentityPath) && ReadIdentity(Path) != Identity)
+        {
+            throw new DataDirectoryException($"data directory {Path} now holds the data of another node");
+        }
+
+        _ = Directory.CreateDirectory(SnapshotPath);
+        DurableFile.SynchronizeDirectory(System.IO.Path.GetDirectoryName(Path)!);
+        if (!File.Exists(directoryLock.FilePath))
+        {
+            Interlocked.Exchange(ref directoryLock, DirectoryLock.Acquire(Path)).Dispose();
+        }
+    }
+
+    /// <summary>Writes the missing files. The log and the member list must be on disk.</summary>
+    public void RestoreLostFiles()
+    {
+        if (BoundClusterUid is { } uid && IsLost(ClusterUidPath))
+        {
+            ChecksummedFile.Write(ClusterUidPath, ClusterUidKind, FileVersion, new ClusterUid(uid), StorageJson.Default.ClusterUid);
+        }
+
+        if (IsLost(MarkerPath))
+        {
+            File.Delete(MarkerPath);
+            UpdateMarker(hasMembers: File.Exists(MembersPath));
+        }
+
+        if (IsLost(IdentityPath))
+        {
+            ChecksummedFile.Write(IdentityPath, IdentityKind, FileVersion, Identity, StorageJson.Default.DirectoryIdentity);
+        }
+    }
+
+    /// <summary>Whether a file that is never empty is missing or empty.</summary>
+    public static bool IsLost(string path) => new FileInfo(path) is not { Exists: true, Length: > 0 };
+}

@@ -1,0 +1,38 @@
+using Vectron.PlacementDriver.Replication.LegacyLog;
+using Vectron.PlacementDriver.Replication.Wal;
+
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>
+/// Lists the files that a node reads when it starts. Copies of a data directory take only these, because anything else
+/// in it may be unreadable, huge or a named pipe.
+/// </summary>
+internal static class NodeFiles
+{
+    private static readonly string[] MetadataNames =
+    [
+        "identity.json", "marker.json", "cluster.json", "members.json", "conflict.json", DataDirectory.QuarantineFileName, "log.seal",
+        Path.Combine("log", LogEndMarker.FileName),
+    ];
+
+    /// <summary>The existing small files, including those that record where the log ends.</summary>
+    public static IEnumerable<string> GetMetadataFiles(string directory) => MetadataNames.Select(name => Path.Combine(directory, name)).Where(File.Exists);
+
+    /// <summary>The files of a log in the format of the first release, with its checkpoint first.</summary>
+    public static IEnumerable<string> GetLegacyLogFiles(string directory)
+    {
+        var folder = Path.Combine(directory, "wal");
+        return ((string[])[LogFiles.CheckpointFileName, LogFiles.NodeStateFileName]).Select(name => Path.Combine(folder, name)).Where(File.Exists)
+            .Concat(((string[])["data", "metadata"]).SelectMany(name => GetFiles(Path.Combine(folder, name))).Where(page => Path.GetFileName(page).All(char.IsAsciiDigit)));
+    }
+
+    /// <summary>All files of a node that is not running.</summary>
+    public static IEnumerable<string> GetAll(string directory) => GetMetadataFiles(directory)
+        .Concat(LogSegments.GetSegmentFiles(Path.Combine(directory, "log")))
+        .Concat(GetLegacyLogFiles(directory))
+        .Concat(GetFiles(Path.Combine(directory, "snapshots")).OrderByDescending(GetSnapshotIndex).Where(path => GetSnapshotIndex(path) >= 0).Take(1));
+
+    private static string[] GetFiles(string folder) => Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
+
+    private static long GetSnapshotIndex(string path) => SnapshotFile.TryParseFileName(path, out var index, out _) ? index : -1;
+}

@@ -1,0 +1,86 @@
+using Vectron.PlacementDriver.Replication.Storage;
+
+namespace Vectron.PlacementDriver.Replication.Wal;
+
+/// <summary>Finds and replaces segments that were deleted, moved or emptied while the log was open.</summary>
+internal sealed partial class LogSegments
+{
+    /// <summary>Returns the path of a lost segment; null if there is none. Only reliable while nothing is written.</summary>
+    public string? FindLostFile()
+    {
+        long[] bounds;
+        lock (sync)
+        {
+            bounds = [.. segments.Select(segment => segment.Position), EndPosition];
+        }
+
+        return bounds.Zip(bounds.Skip(1)).Where(range => !IsIntact(range.First, range.Second)).Select(range => GetSegmentPath(range.First)).FirstOrDefault();
+    }
+
+    /// <summary>Replaces all segments with one that holds these entries. If the write fails, the old ones stay in use.</summary>
+    /// <param name="start">What precedes the entries. A snapshot at that index must be on disk.</param>
+    /// <param name="entries">The entries. Their payloads must be in memory.</param>
+    public void ReplaceAll(SegmentStart start, LogEntry[] entries)
+    {
+        var (position, startFrame, entryFrame) = (EndPosition, LogFrame.Create(), LogFrame.Create());
+        LogRecords.Write(startFrame, start);
+        var offsets = new int[entries.Length];
+        for (var i = 0; i < entries.Length; i++)
+        {
+            LogRecords.Write(entryFrame, start.BaseIndex + 1 + i, entries[i]);
+            offsets[i] = EmptySegmentBytes + entryFrame.WrittenCount - entries[i].Length;
+        }
+
+        byte[] bytes = [.. startFrame.WrittenSpan, .. entries.Length == 0 ? [] : entryFrame.WrittenSpan];
+        LogFrame.WriteHeader(bytes.AsSpan(0, EmptySegmentBytes), position);
+        if (entries.Length > 0)
+        {
+            LogFrame.WriteHeader(bytes.AsSpan(EmptySegmentBytes), position + EmptySegmentBytes);
+        }
+
+        var path = GetSegmentPath(position);
+        _ = Directory.CreateDirectory(folder);
+        DurableFile.SynchronizeDirectory(Path.GetDirectoryName(folder)!);
+        DurableFile.Write(path, bytes);
+        Interlocked.Exchange(ref file, OpenForAppending(path, FileMode.Open))?.Dispose();
+        for (var i = 0; i < entries.Length; i++)
+        {
+            entries[i].Position = position + offsets[i];
+        }
+
+        lock (sync)
+        {
+            segments.Clear();
+            segments.Add(new Segment(position, start.BaseIndex));
+            EndPosition = position + bytes.Length;
+            CloseCachedReadHandle();
+        }
+
+        foreach (var oldPath in GetSegmentFiles(folder).Where(other => other != path && Path.GetFileNameWithoutExtension(other).Length == NameDigits))
+        {
+            File.Delete(oldPath);
+        }
+
+        DurableFile.SynchronizeDirectory(folder);
+    }
+
+    // A write to a file that was emptied restores its length, but leaves zeros where its first frame was.
+    private bool IsIntact(long position, long endPosition)
+    {
+        try
+        {
+            using var segment = File.OpenHandle(GetSegmentPath(position), share: FileShare.ReadWrite);
+            Span<byte> header = stackalloc byte[LogFrame.HeaderSize];
+            return RandomAccess.GetLength(segment) >= endPosition - position && RandomAccess.Read(segment, header, 0) == header.Length && header.ContainsAnyExcept((byte)0);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The process may be out of file descriptors, which says nothing about the file.
+            return true;
+        }
+    }
+}

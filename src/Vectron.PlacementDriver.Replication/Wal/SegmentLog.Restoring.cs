@@ -1,0 +1,80 @@
+namespace Vectron.PlacementDriver.Replication.Wal;
+
+/// <summary>
+/// Writes the log again after its files were lost. A new snapshot replaces the applied entries, and all later entries
+/// are still in memory.
+/// </summary>
+internal sealed partial class SegmentLog
+{
+    /// <inheritdoc/>
+    public string? FindLostFile()
+    {
+        // A write in progress can make a segment look lost, so confirm it under the lock.
+        if (segments.FindLostFile() is not null)
+        {
+            lock (writeLock)
+            {
+                if (!applier.IsStopped && segments.FindLostFile() is { } path)
+                {
+                    return path;
+                }
+            }
+        }
+
+        return endMarker.FindLostFile() ?? stateMachine.FindLostSnapshot();
+    }
+
+    /// <inheritdoc/>
+    public async Task RestoreLostFilesAsync()
+    {
+        if (FindLostFile() is not null)
+        {
+            await applier.InstallAsync(RewriteAsync, CancellationToken.None);
+        }
+    }
+
+    private async ValueTask RewriteAsync()
+    {
+        applier.ThrowIfStopped();
+        var index = applier.AppliedIndex;
+        long term;
+        lock (sync)
+        {
+            term = content.GetTerm(index);
+        }
+
+        if (index > 0)
+        {
+            await stateMachine.SaveSnapshotAsync(term);
+        }
+
+        lock (writeLock)
+        {
+            RewriteSegments(index, term);
+            endMarker.Recreate(segments.EndPosition);
+        }
+
+        // Wakes the callers that wait for the records which were pending.
+        WriteToDiskIgnoringErrors();
+    }
+
+    // The new segment must hold exactly what the old ones held, so pending records are written to the old ones first.
+    private void RewriteSegments(long index, long term)
+    {
+        while (true)
+        {
+            BeginWriting();
+            WritePending();
+            isWriting = false;
+            lock (sync)
+            {
+                if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
+                {
+                    content.RemoveUpTo(index);
+                    segments.ReplaceAll(new SegmentStart(index, term, content.Vote), content.GetRange(index + 1, content.LastIndex));
+                    return;
+                }
+            }
+        }
+    }
+}
