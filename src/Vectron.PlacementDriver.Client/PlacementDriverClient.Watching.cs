@@ -29,6 +29,16 @@ public sealed partial class PlacementDriverClient
         WatchRequest request, CancellationToken cancellationToken = default) =>
         PictureUpdate.FromResponsesAsync(WatchAsync(request, cancellationToken), cancellationToken);
 
+    /// <summary>Watches the cluster like the other overload, and reports why the watch has to resume on another node.</summary>
+    /// <param name="request">What to watch.</param>
+    /// <param name="onNodeFailed">Called each time a node fails or cannot be reached. The watch continues.</param>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
+    public IAsyncEnumerable<PictureUpdate> WatchPicturesAsync(
+        WatchRequest request, Action<PlacementDriverException> onNodeFailed, CancellationToken cancellationToken) =>
+        PictureUpdate.FromResponsesAsync(
+            new WatchStream(runner.Nodes, options, Time) { OnNodeFailed = onNodeFailed }.RunAsync(request, cancellationToken), cancellationToken);
+
     /// <summary>Returns one snapshot of the cluster, including every write acknowledged before the call.</summary>
     /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
     /// <exception cref="PlacementDriverException">The driver refused the call, or no snapshot arrived before the timeout.</exception>

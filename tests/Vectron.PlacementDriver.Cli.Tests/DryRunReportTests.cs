@@ -1,6 +1,7 @@
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
@@ -26,5 +27,21 @@ public sealed class DryRunReportTests
             "The plan would be: Nothing more begins now.",
             "Not counted: 8 moves on the way already.",
             "dry run: nothing was changed");
+    }
+
+    [Fact]
+    public void Render_OneReasonForSeveralWaits_WritesItOnce()
+    {
+        const string Reason = "Worker 2 is silent. Unless it returns, repair starts in";
+        var response = new DryRunResponse
+        {
+            Plan = { $"Shards have too few replicas. Shard 1 is waiting. {Reason} 20 s.", $"The drain would have to wait. Shard 3 is waiting. {Reason} 20 s." },
+            Warnings = { $"Moves cannot fix this yet. Shard 3 is waiting. {Reason} 19 s.", "Shard 4 is waiting. Worker 5 is silent." },
+        };
+        using var writer = new StringWriter();
+
+        DryRunReport.Of([response], []).Render(Terminal.Create(writer, isRedirected: true));
+
+        writer.ToString().Should().Contain(Reason, Exactly.Once()).And.Contain("The reason is the same as above.", Exactly.Twice()).And.Contain("Worker 5 is silent.");
     }
 }

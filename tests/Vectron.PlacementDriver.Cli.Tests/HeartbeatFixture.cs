@@ -25,6 +25,9 @@ internal sealed class HeartbeatFixture(ProcessCluster cluster) : IAsyncDisposabl
     /// <summary>What the node has logged.</summary>
     public string Log => cluster.Nodes[0].Output;
 
+    /// <summary>The node's gRPC address.</summary>
+    public string GrpcAddress => cluster.Nodes[0].Addresses.Grpc;
+
     /// <summary>The node's HTTP address.</summary>
     public Uri HttpAddress => new($"http://{cluster.Nodes[0].Addresses.Http}");
 

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 using static Vectron.PlacementDriver.Cli.Tests.DoctorSamples;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
@@ -85,6 +86,30 @@ public sealed class StatusReportTests
         CreateReport(health: null).FeatureLevel.Should().Be(1);
         MembersReport.Of(CreateClusterStatus()).Nodes[0].MaxFeatureLevel.Should().BeNull();
     }
+
+    [Theory]
+    [InlineData("degraded", 0, true, "shards-no-majority node-down worker-down advertised")]
+    [InlineData("degraded", 1, false, "shards-no-majority node-down worker-down advertised")]
+    [InlineData("unavailable", 0, false, "node-down shards-no-majority worker-down advertised")]
+    public void Report_WithDeadWorkers_PutsTheWorstFirstAndKeepsTheReleasedStatus(string status, int fullShards, bool servesNoShard, string order)
+    {
+        static HealthFinding Error(string check) => new() { Check = check, Severity = "error", Degrades = true };
+
+        var report = CreateReport(new ClusterHealth
+        {
+            Status = status,
+            Shards = { new HealthCount { Status = "full", Count = fullShards }, new HealthCount { Status = "none", Count = 8 } },
+            NodeFindings = { Error("node-down"), Error("advertised") },
+            Findings = { Error("shards-no-majority"), Error("worker-down") },
+        });
+
+        (report.Health, report.ServesNoShard).Should().Be((status, servesNoShard));
+        report.Findings.Select(finding => finding.Check).Should().Equal(order.Split(' '));
+    }
+
+    [Fact]
+    public void WorkersOnSeveralLoopbackAddresses_AreOnOneMachine() => AddressCheckers.CheckWorkers(
+        [new(1, "127.0.0.1:1", "127.0.0.1:2", IsRetired: false), new(2, "127.0.0.2:1", "[::1]:2", IsRetired: false)]).Should().BeEmpty();
 
     private static StatusReport CreateReport(ClusterHealth? health, string variant = "")
     {

@@ -50,6 +50,29 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
         run.ExitCode.Should().Be(0, run.ToString());
     }
 
+    [Fact]
+    public async Task Watch_WhenItsReaderIsGone_EndsWithoutAnotherChange()
+    {
+        using var watch = StartWatch(sharedCluster.Nodes[0]);
+        await watch.StandardOutput.ReadLineAsync();
+
+        watch.StandardOutput.Close();
+
+        await watch.WaitForExitAsync().WaitAsync(Eventually.Limit);
+        watch.ExitCode.Should().Be(0);
+    }
+
+    [Theory]
+    [InlineData("--timeout")]
+    [InlineData("--for")]
+    public async Task Watch_WithoutANode_SaysSoAndExitsWith3(string limit)
+    {
+        var run = await InProcessCli.RunAsync("watch", limit, "500ms", "--address", $"127.0.0.1:{FreePorts.Take()}");
+
+        run.ExitCode.Should().Be(3);
+        run.Errors.Should().Contain("no node has answered for");
+    }
+
     private static Process StartWatch(DriverProcess node, params string[] arguments) =>
         CliProcess.Start(["watch", "--address", node.Addresses.Grpc, .. arguments]);
 

@@ -26,7 +26,7 @@ public sealed class WorkersReportTests
         console.Profile.Width = 400;
         report.Render(console);
         var lines = output.ToString().Split('\n');
-        lines.Count(line => line.Contains(" up, draining ", StringComparison.Ordinal)).Should().Be(1);
+        lines.Count(line => line.Contains(" up, drained ", StringComparison.Ordinal)).Should().Be(1);
         lines.Count(line => line.Contains(" up, suspect ", StringComparison.Ordinal)).Should().Be(1);
         lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(2).And.OnlyContain(line => line.Length <= 100);
         lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")

@@ -51,6 +51,7 @@ internal static class AddressCheckers
                 "give each worker its own address; copied containers often share an address"));
     }
 
+    // All loopback addresses belong to one host.
     private static bool AreOnSeveralHosts(IEnumerable<string> addresses) =>
-        addresses.Select(AddressText.GetNormalizedHost).Distinct(StringComparer.Ordinal).Skip(1).Any();
+        addresses.Select(address => AddressText.IsLoopback(address) ? "localhost" : AddressText.GetNormalizedHost(address)).Distinct(StringComparer.Ordinal).Skip(1).Any();
 }

@@ -17,6 +17,17 @@ internal static class ClusterVerdict
     /// <summary>The answering node cannot serve, so its state may be outdated.</summary>
     public const string Unavailable = "unavailable";
 
+    /// <summary>
+    /// What people are shown instead of <see cref="Degraded"/> if <see cref="ServesNoShard"/>. It is never a status,
+    /// because scripts know only the three above.
+    /// </summary>
+    public const string Outage = "outage: no shard is served";
+
+    private const string NoLiveReplicaStatus = "none";
+
+    // The checks that find failing reads and writes, or data that is about to be lost.
+    private static readonly string[] OutageChecks = ["shards-no-majority", "shards-leaderless", "last-copy"];
+
     /// <summary>Adds the node findings and the verdict to the health in a response.</summary>
     /// <param name="status">The response. It already has the findings about workers and shards.</param>
     /// <param name="addressFindings">The findings of <see cref="AddressCheckers.CheckWorkers"/>.</param>
@@ -42,6 +53,16 @@ internal static class ClusterVerdict
         }
     }
 
-    /// <summary>All findings, errors first. Within a severity, those about nodes come first.</summary>
-    public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) => health.NodeFindings.Concat(health.Findings).OrderByDescending(Findings.IsError);
+    /// <summary>Whether the driver serves and has shards, but none of them has a live replica.</summary>
+    public static bool ServesNoShard(ClusterHealth health) =>
+        health.Status == Degraded && health.Shards.Where(count => count.Count > 0).ToArray() is [{ Status: NoLiveReplicaStatus }];
+
+    /// <summary>All findings, worst first. Among equally bad ones, those about nodes come first.</summary>
+    public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) => health.NodeFindings.Concat(health.Findings)
+        .OrderByDescending(Findings.IsError)
+        .ThenByDescending(finding => finding.Degrades)
+
+        // While the driver is unavailable, the findings about shards may be outdated, and the nodes must be fixed first.
+        .ThenByDescending(finding => health.Status != Unavailable && OutageChecks.Contains(finding.Check))
+        .ThenBy(finding => finding.Check == AddressCheckers.Name);
 }

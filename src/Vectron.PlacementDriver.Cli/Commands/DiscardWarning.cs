@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Scrubbing;
@@ -12,7 +13,7 @@ internal static class DiscardWarning
 {
     private const string Consequence = "the copy that is given up may be the only one with all vectors";
 
-    /// <summary>Describes the risk of moving replicas off a worker; null if there is none, or if the driver will refuse the change.</summary>
+    /// <summary>Describes the risk of moving replicas off a worker; null if there is none, or if the change is refused or was already made.</summary>
     /// <param name="session">The session.</param>
     /// <param name="change">A drain or a manual move.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
@@ -24,7 +25,12 @@ internal static class DiscardWarning
             var shards = await TryListAsync(session, request, cancellationToken);
             var advice = AskForScrub(shards?.Where(shard => (change.MoveReplica is null || shard.ShardId == change.MoveReplica.ShardId)
                 && shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == request.WorkerId.TrimStart('0'))));
-            return advice is null || await IsRefusedAsync(session, change, cancellationToken) ? null : advice;
+            if (advice is null || await IsRefusedAsync(session, change, cancellationToken))
+            {
+                return null;
+            }
+
+            return change.DrainWorker is { } drain && await IsDrainingAsync(session, drain.WorkerId, cancellationToken) ? null : advice;
         }
         catch (PlacementDriverException refusal) when (refusal.StatusCode is StatusCode.InvalidArgument or StatusCode.NotFound)
         {
@@ -72,6 +78,14 @@ internal static class DiscardWarning
         {
             return null;
         }
+    }
+
+    // Repeating a drain gives up nothing more. The replicas that it is still filling would count as incomplete.
+    private static async Task<bool> IsDrainingAsync(Session session, string workerId, CancellationToken cancellationToken)
+    {
+        var id = ulong.Parse(workerId, CultureInfo.InvariantCulture);
+        var picture = await session.Client.GetPictureAsync(new WatchRequest { WorkerId = id }, null, cancellationToken);
+        return picture.Workers.TryGetValue(id, out var worker) && worker.Draining;
     }
 
     // Nobody should be asked to agree to a change that then fails.

@@ -93,7 +93,7 @@ internal static class BasicChecks
         ];
         foreach (var (check, _, isError, problem, advice) in checks.Where(check => check.IsViolated))
         {
-            var finding = Findings.Create(isError, $"worker {worker.WorkerId} at {worker.RaftAddress} {problem}", advice);
+            var finding = Findings.Create(isError, $"worker {worker.WorkerId} at {worker.GrpcAddress} {problem}", advice);
             finding.Degrades |= worker.Health != "up";
             finding.WorkerIds.Add(worker.WorkerId);
             yield return (check, finding);

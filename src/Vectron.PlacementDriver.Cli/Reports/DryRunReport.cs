@@ -55,14 +55,10 @@ internal sealed record DryRunReport(
             console.WriteLine(sentence);
         }
 
-        for (var i = 0; i < Plan.Length; i++)
+        var plan = Plan.Select((line, i) => i == 0 ? $"The plan would be: {line}" : line);
+        foreach (var line in RepeatedReasons.Shorten([.. plan, .. Dangers, .. Warnings.Select(warning => $"warning: {warning}")]))
         {
-            console.WriteLine(i == 0 ? $"The plan would be: {Plan[i]}" : Plan[i]);
-        }
-
-        foreach (var sentence in Dangers.Concat(Warnings.Select(warning => $"warning: {warning}")))
-        {
-            console.WriteLine(sentence);
+            console.WriteLine(line);
         }
 
         console.WriteLine("dry run: nothing was changed");

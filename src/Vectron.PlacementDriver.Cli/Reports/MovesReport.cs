@@ -69,7 +69,7 @@ internal sealed record MovesReport(
             Display.WriteTable(console, table);
         }
 
-        foreach (var line in Sentences)
+        foreach (var line in RepeatedReasons.Shorten(Sentences))
         {
             console.WriteLine(line);
         }

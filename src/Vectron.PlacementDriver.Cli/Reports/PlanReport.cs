@@ -57,7 +57,7 @@ internal sealed record PlanReport(
             Display.WriteTable(console, table);
         }
 
-        foreach (var line in Sentences)
+        foreach (var line in RepeatedReasons.Shorten(Sentences))
         {
             console.WriteLine(line);
         }

@@ -20,6 +20,9 @@ internal sealed record SchedulingReport(
     int UnheardShards,
     ImmutableArray<string> Obstacles) : Report
 {
+    /// <summary>The words that an operator waits for after a restore.</summary>
+    public const string FreezeMayEnd = "Nothing prevents ending the freeze";
+
     /// <summary>Creates the report from a response.</summary>
     public static SchedulingReport Of(GetSchedulingResponse response) => new(
         [.. response.Pauses.Select(pause => new Pause(pause.Kind, pause.SinceUnixMs, pause.Reason))],
@@ -39,7 +42,7 @@ internal sealed record SchedulingReport(
         if (Frozen.Length > 0)
         {
             console.WriteLine($"The cluster is frozen: {Frozen}.");
-            console.WriteLine("Workers get empty assignment lists, which they ignore; nothing is placed, moved or removed. To end the freeze, run 'vectron-pd freeze leave'.");
+            console.WriteLine("Workers get empty assignment lists, which they ignore; nothing is placed, moved or removed.");
         }
 
         if (!DivergingShardIds.IsEmpty)
@@ -50,6 +53,11 @@ internal sealed record SchedulingReport(
         foreach (var obstacle in Obstacles)
         {
             console.WriteLine($"The freeze cannot end yet: {obstacle}.");
+        }
+
+        if (Frozen.Length > 0)
+        {
+            console.WriteLine($"{(Obstacles.IsEmpty ? $"{FreezeMayEnd}:" : "Once that is resolved,")} run 'vectron-pd freeze leave'.");
         }
 
         if (Pauses.IsEmpty && Frozen.Length == 0)

@@ -45,9 +45,14 @@ internal sealed record StatusReport(
     /// </summary>
     public ImmutableArray<StatusCount> ShardHealth { get; init; } = [];
 
+    /// <summary>Whether the cluster has shards, but none of them has a live replica. Its health is then "degraded".</summary>
+    public bool ServesNoShard { get; init; }
+
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Health == ClusterVerdict.Unavailable ? ExitCode.Unreachable : ExitCode.Done;
+
+    private string HealthMarkup => ServesNoShard ? $"[red]{ClusterVerdict.Outage}[/]" : $"[{(Health == ClusterVerdict.Healthy ? "green" : "yellow")}]{Health}[/]";
 
     private string LeaderText => LeaderNodeId == 0 ? "no leader" : $"node {LeaderNodeId} leads in term {Term}";
 
@@ -79,6 +84,7 @@ internal sealed record StatusReport(
             Math.Max(1, status.FeatureLevel)) // Nodes of the first release do not report a feature level.
         {
             Findings = findings,
+            ServesNoShard = ClusterVerdict.ServesNoShard(status.Health),
             WorkerHealth = ToStatusCounts(status.Health.Workers),
             ShardHealth = ToStatusCounts(status.Health.Shards),
         };
@@ -88,7 +94,7 @@ internal sealed record StatusReport(
     public override void Render(IAnsiConsole console)
     {
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
-        console.MarkupLine($"health       [{(Health == ClusterVerdict.Healthy ? "green" : "yellow")}]{Health}[/]");
+        console.MarkupLine($"health       {HealthMarkup}");
         console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {LeaderText}");
         console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} sending heartbeats" : FormatBreakdown(WorkerHealth))}");
         console.MarkupLineInterpolated($"collections  {Collections}");

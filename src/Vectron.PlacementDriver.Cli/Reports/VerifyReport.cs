@@ -26,6 +26,9 @@ internal sealed record VerifyReport(
     /// <summary>Whether the state is valid, meaning that no finding is an error.</summary>
     public bool Sound => !Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
+    /// <summary>The members whose state could not be fetched. <see cref="Sound"/> says nothing about them.</summary>
+    public ImmutableArray<ulong> SkippedNodes { get; init; } = [];
+
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Sound ? ExitCode.Done : ExitCode.No;
@@ -45,6 +48,9 @@ internal sealed record VerifyReport(
 
         console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "the same revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
         console.WriteLine($"{Plural.Of(Collections, "collection")}, {Plural.Of(Shards, "shard")} and {Plural.Of(Workers, "worker")} checked, revision {Revision}");
-        console.MarkupLine(Sound ? "[green]sound[/]" : "[red]not sound[/]");
+        console.MarkupLine(
+            !Sound ? "[red]not sound[/]"
+            : SkippedNodes.IsEmpty ? "[green]sound[/]"
+            : $"[yellow]incomplete: no fault was found, but {Plural.Of(SkippedNodes.Length, "node")} could not be checked[/]");
     }
 }

@@ -21,13 +21,13 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ("raft", true, worker => worker.RaftAddress),
         ("zone", false, worker => string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0))),
         ("role", true, worker => worker.Role),
-        ("health", false, worker => string.Join(", ", worker.Modes.Prepend(worker.Health))),
+        ("health", false, worker => string.Join(", ", worker.Modes.Select(mode => mode == "draining" && worker.Replicas == 0 ? "drained" : mode).Prepend(worker.Health))),
         ("heard", false, worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
         ("replicas#", false, worker => Display.Format(worker.Replicas)),
         ("leads#", false, worker => Display.Format(worker.Leads)),
         ("vectors#", true, worker => Display.Format(worker.Vectors)),
-        ("cpu#", true, worker => FormatPercent(worker.CpuPercent)),
-        ("memory#", true, worker => FormatPercent(worker.MemoryPercent)),
+        ("cpu#", true, worker => worker.Healthy ? FormatPercent(worker.CpuPercent) : "-"),
+        ("memory#", true, worker => worker.Healthy ? FormatPercent(worker.MemoryPercent) : "-"),
         ("disk#", true, worker => FormatPercent(worker.DiskPercent)),
     ];
 

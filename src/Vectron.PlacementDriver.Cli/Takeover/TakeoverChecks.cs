@@ -238,7 +238,7 @@ internal sealed class TakeoverChecks
 
         foreach (var (id, worker) in workers.Where(worker => !collectionsByWorker.ContainsKey(worker.Key) && !worker.Value.Healthy))
         {
-            notes.Add(string.Create(CultureInfo.InvariantCulture, $"worker {id} at {worker.RaftAddress} is not alive and holds no replicas; it keeps its id after the import"));
+            notes.Add(string.Create(CultureInfo.InvariantCulture, $"worker {id} at {worker.GrpcAddress} is not alive and holds no replicas; it keeps its id after the import"));
         }
     }
 

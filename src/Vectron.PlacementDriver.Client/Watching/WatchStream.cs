@@ -14,9 +14,13 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private const int MaxMissedProgressReports = 3;
 
     private RpcException? lastFailure;
+    private string lastDetail = "";
     private string lastNodeAddress = "";
     private int attempts;
     private TimeSpan maxSilence;
+
+    /// <summary>Called with the reason each time a node fails, before the next node is tried; may be null.</summary>
+    public Action<PlacementDriverException>? OnNodeFailed { get; init; }
 
     /// <summary>Watches until cancelled.</summary>
     public async IAsyncEnumerable<WatchResponse> RunAsync(
@@ -39,11 +43,12 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
                     break;
                 }
 
-                backoff = options.InitialBackoff;
+                (backoff, lastFailure) = (options.InitialBackoff, null);
                 yield return response;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
+            OnNodeFailed?.Invoke(CreateException($"Watch was interrupted at {node.Address}"));
             position.DiscardPartialSnapshot();
             nodes.AdvancePast(node);
             await Task.Delay(backoff, time, cancellationToken).ConfigureAwait(false);
@@ -52,12 +57,14 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     }
 
     /// <summary>Creates the exception for a caller whose timeout expired.</summary>
-    public PlacementDriverException CreateTimeoutException(TimeSpan timeout)
+    public PlacementDriverException CreateTimeoutException(TimeSpan timeout) =>
+        CreateException($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {Plural.Of(attempts, "attempt")}");
+
+    private PlacementDriverException CreateException(string summary)
     {
-        var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
-        var detail = lastFailure?.Status.Detail ?? "";
+        var (status, detail) = lastFailure is null ? (StatusCode.DeadlineExceeded, "") : (lastFailure.StatusCode, lastDetail);
         return new PlacementDriverException(
-            PlacementDriverException.FormatMessage($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {Plural.Of(attempts, "attempt")}", status, detail),
+            PlacementDriverException.FormatMessage(summary, status, detail),
             status,
             detail,
             lastFailure)
@@ -80,7 +87,12 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         catch (RpcException failure) when (IsTransient(failure))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            lastFailure = failure.StatusCode == StatusCode.Cancelled ? lastFailure : failure;
+            if (failure.StatusCode != StatusCode.Cancelled)
+            {
+                lastFailure = failure;
+                lastDetail = ConnectionFault.Describe(failure) is { } fault ? $"{lastNodeAddress}: {fault}" : failure.Status.Detail;
+            }
+
             return null;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

@@ -77,7 +77,7 @@ public sealed class CreateCollectionTests
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
         outcome.Message.Should().Be(
-            "no worker is eligible for replicas of collection 'docs': 1 joining, 1 unhealthy, 0 draining or in maintenance, 1 search_only, "
+            "no worker is eligible for replicas of collection 'docs': 1 joining, 1 silent or down, 0 draining or in maintenance, 1 search_only, "
             + "0 running unknown shards, 0 with a nearly full disk");
         new TestCluster().CreateCollection("docs").Message.Should().EndWith("no worker has registered");
     }
@@ -91,12 +91,12 @@ public sealed class CreateCollectionTests
         cluster.CreateCollection("b");
 
         cluster.CreateCollection("c").ShouldBeRejected(
-            RejectionReason.LimitReached, "the cluster has 2 collections, and the limit is 2");
+            RejectionReason.LimitReached, "the cluster has 2 collections, and the limit is 2: delete a collection, or raise max_collections");
 
         cluster.Apply(UpdateSettings.ForAll(cluster.Current.Settings with { MaxCollections = 3 }));
         cluster.CreateCollection("c").ShouldBeRejected(
             RejectionReason.LimitReached,
-            "the cluster has 8 shards and a collection needs 4, but the limit is 10");
+            "the cluster has 8 shards and a collection needs 4, but the limit is 10: delete a collection, or raise max_shards");
     }
 
     [Fact]

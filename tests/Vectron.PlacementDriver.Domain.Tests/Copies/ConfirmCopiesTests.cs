@@ -69,7 +69,7 @@ public sealed class ConfirmCopiesTests
     [Theory]
     [InlineData("restarted", "it changed during the scrub: worker 3 registered again")]
     [InlineData("starting", "has not sent a heartbeat since it started")]
-    [InlineData("silent", "it changed during the scrub: worker 3 is unhealthy")]
+    [InlineData("silent", "it changed during the scrub: worker 3 is silent")]
     [InlineData("replica stopped", "it does not serve shard 1")]
     [InlineData("epoch changed", "the members of shard 1 changed")]
     [InlineData("history truncated", "the history does not reach back")]

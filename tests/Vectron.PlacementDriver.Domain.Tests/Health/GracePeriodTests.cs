@@ -117,7 +117,7 @@ public sealed class GracePeriodTests
 
         fleet.Cluster.Worker(5).Shards.Should().BeEmpty();
         fleet.State.GetFinding("worker-unsteady")!.Problem.Should().Be(
-            "worker 5 at worker-5:9191 keeps restarting (6 times in a row), so it gets no new replicas until it has run for another 2 min");
+            "worker 5 at worker-5:9190 keeps restarting (6 times in a row), so it gets no new replicas until it has run for another 2 min");
 
         fleet.RunMinutes(10);
 

@@ -42,7 +42,7 @@ public sealed class HealthReportTests
         fleet.Cluster.Apply(new DeclareDiskLost(3));
         fleet.RunMinutes(1);
         GetStatuses().Should().Be((WorkerHealth.Retired, ReplicaHealth.Dead, CopyHealth.Incomplete, ShardHealth.None));
-        HealthReport.Of(fleet.State).Findings[0].Problem.Should().Match("8 shards * have no live majority, so writes fail");
+        HealthReport.Of(fleet.State).Findings[0].Problem.Should().Match("8 shards * have no live replica, so reads and writes fail");
 
         (WorkerHealth, ReplicaHealth, CopyHealth, ShardHealth) GetStatuses() => (
             HealthOf.Worker(fleet.Cluster.Worker(3)),

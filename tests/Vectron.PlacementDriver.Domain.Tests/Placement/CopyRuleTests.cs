@@ -26,7 +26,7 @@ public sealed class CopyRuleTests
     [Fact]
     public void DrainWorker_WhereANewReplicaMightBeEmpty_IsRefusedUnlessReplicasAreTrusted()
     {
-        cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty").And.EndWith(Advice);
+        cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty").And.Contain(Advice);
 
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 1)]));
 

@@ -77,7 +77,7 @@ public sealed class SpareWorkerTests
     [InlineData("replicas not trusted", "but no replica can move: a new replica of shard 1 might be empty")]
     [InlineData("one worker silent", "but no replica can move: shard 1 has 3 replicas (2 live) and needs exactly 3, all live")]
     [InlineData("maintenance", "the replicas are balanced: 3 eligible workers hold 8 each (not eligible: 1 draining or in maintenance)")]
-    [InlineData("three workers silent", "balancing needs at least two eligible workers, but there is only one (not eligible: 3 unhealthy)")]
+    [InlineData("three workers silent", "balancing needs at least two eligible workers, but there is only one (not eligible: 3 silent or down)")]
     public void Rebalance_NoMoveIsPlanned_ExplainsWhy(string cause, string expectedReason)
     {
         var (cluster, workers) = CreateClusterAndAddFourthWorker();

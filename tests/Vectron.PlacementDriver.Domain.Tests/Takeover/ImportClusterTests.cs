@@ -205,7 +205,7 @@ public sealed class ImportClusterTests
     {
         var outcome = cluster.Apply(ValidImport with { Collections = [Collection("docs", [Shard(5, 0, ulong.MaxValue, 1, id)])] });
 
-        outcome.Message.Should().Be($"shard 5 has a replica on worker {id}, which is unknown, unhealthy or only serves searches");
+        outcome.Message.Should().Be($"shard 5 has a replica on worker {id}, which is unknown, silent or only serves searches");
     }
 
     [Fact]

@@ -115,7 +115,7 @@ public sealed class RegisterWorkerTests
         var outcome = cluster.Register(2);
 
         outcome.Reason.Should().Be(RejectionReason.LimitReached);
-        outcome.Message.Should().Be("the cluster has 1 worker, and the limit is 1");
+        outcome.Message.Should().Be("the cluster has 1 worker, and the limit is 1: remove a worker, or raise max_workers");
         cluster.Register(1).Id.Should().Be(1);
     }
 

@@ -175,7 +175,7 @@ public sealed class WorkerLifecycleTests
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
         outcome.Message.Should().Contain($"replicas have nowhere to go ({unmovableReplicaCount} of {cluster.Worker(1).Shards.Count})")
-            .And.Contain("1 unhealthy").And.Contain("add a worker");
+            .And.Contain("1 silent or down").And.Contain("add a worker");
         cluster.Worker(1).IsDraining.Should().BeFalse();
     }
 
@@ -187,7 +187,7 @@ public sealed class WorkerLifecycleTests
         var outcome = cluster.Apply(new RemoveWorker(1));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
-        outcome.Message.Should().StartWith($"worker '1' still holds {cluster.Worker(1).Shards.Count} replicas").And.EndWith("drain it first");
+        outcome.Message.Should().StartWith($"worker '1' still holds {cluster.Worker(1).Shards.Count} replicas").And.Contain("drain it first");
     }
 
     [Fact]
@@ -275,7 +275,7 @@ public sealed class WorkerLifecycleTests
         // A replacement replica "might end up empty" if it is filled from a snapshot that contains no vectors.
         cluster.Current.History.Entries.Where(entry => entry.WorkerId == 2).Select(entry => entry.Text.ToString()).Should().Equal(
             "worker 2 registered: gRPC worker-2:9190, raft worker-2:9191",
-            "worker 2 is unhealthy: silent for 30 s",
+            "worker 2 is silent: no heartbeat for 30 s",
             "worker 2 is down: silent for 630 s; its 0 replicas will be replaced, except where the replacement might end up empty",
             "worker 2 is back after 630 s and is no longer down",
             "worker 2 is draining: its 0 replicas will be moved away");

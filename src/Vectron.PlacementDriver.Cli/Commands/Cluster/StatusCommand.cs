@@ -24,14 +24,20 @@ internal static class StatusCommand
 
     private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
     {
+        // The fallback runs during the last part of the timeout, so that the command ends within that timeout.
+        var timeout = session.GetTimeoutOrDefault(DefaultTimeout);
+        var localTimeout = timeout < TimeoutPerNode ? timeout : TimeoutPerNode;
+        var read = session.Admin.GetClusterStatusAsync(
+            new PlacementCallOptions { Consistency = Consistency.Linearizable, Timeout = timeout, AttemptTimeout = TimeoutPerNode }, cancellationToken);
+        await Task.WhenAny(read, Task.Delay(timeout - localTimeout, cancellationToken));
+        var localRead = read.IsCompletedSuccessfully ? null : TryReadLocalStatusAsync(session, localTimeout, cancellationToken);
         try
         {
-            var status = await FetchStatusAsync(session, Consistency.Linearizable, cancellationToken);
-            return StatusReport.Of(await ReportedHealth.CompleteAsync(session, status, isThorough: false, cancellationToken));
+            return StatusReport.Of(await ReportedHealth.CompleteAsync(session, (await read).Value, isThorough: false, cancellationToken));
         }
         catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            if (await TryReadLocalStatusAsync(session, cancellationToken) is { } localStatus)
+            if (await (localRead ?? TryReadLocalStatusAsync(session, localTimeout, cancellationToken)) is { } localStatus)
             {
                 return StatusReport.Of(ReportedHealth.CompleteLocal(localStatus, failure.Detail));
             }
@@ -40,26 +46,22 @@ internal static class StatusCommand
         }
     }
 
-    private static async Task<GetClusterStatusResponse?> TryReadLocalStatusAsync(Session session, CancellationToken cancellationToken)
+    // Asks all nodes at once, because any of them may hang. Returns the newest state.
+    private static async Task<GetClusterStatusResponse?> TryReadLocalStatusAsync(Session session, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        try
+        var answers = await Task.WhenAll(GlobalOptions.GetAddresses(session.ParseResult).Select(async address =>
         {
-            return await FetchStatusAsync(session, Consistency.Local, cancellationToken);
-        }
-        catch (PlacementDriverException)
-        {
-            return null;
-        }
-    }
-
-    private static async Task<GetClusterStatusResponse> FetchStatusAsync(
-        Session session, Consistency consistency, CancellationToken cancellationToken) =>
-        (await session.Admin.GetClusterStatusAsync(
-            new PlacementCallOptions
+            await using var client = session.CreateNodeClient(address);
+            try
             {
-                Consistency = consistency,
-                Timeout = session.GetTimeoutOrDefault(DefaultTimeout),
-                AttemptTimeout = TimeoutPerNode,
-            },
-            cancellationToken)).Value;
+                var options = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = timeout, AttemptTimeout = timeout };
+                return (await client.Admin.GetClusterStatusAsync(options, cancellationToken)).Value;
+            }
+            catch (PlacementDriverException)
+            {
+                return null;
+            }
+        }));
+        return answers.OfType<GetClusterStatusResponse>().MaxBy(answer => answer.AppliedIndex);
+    }
 }

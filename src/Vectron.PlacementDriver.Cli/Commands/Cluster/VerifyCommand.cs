@@ -39,7 +39,10 @@ internal static class VerifyCommand
                 newest.Collections.Count,
                 newest.Shards.Count,
                 newest.Workers.Count,
-                [.. findings.OrderByDescending(finding => finding.Severity)]);
+                [.. findings.OrderByDescending(finding => finding.Severity)])
+            {
+                SkippedNodes = [.. status.Nodes.Where(node => node.Member && pictures.All(item => item.Node.NodeId != node.NodeId)).Select(node => node.NodeId)],
+            };
         });
 
     private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Skipped)> FetchAllAsync(
@@ -48,13 +51,19 @@ internal static class VerifyCommand
         var clients = status.Nodes.Where(node => node.Member && node.GrpcAddress.Length > 0).Select(node => (node, session.CreateNodeClient(node.GrpcAddress))).ToArray();
         try
         {
+            var failed = new Dictionary<ulong, DoctorFinding>();
             for (var attempt = 1; ; attempt++)
             {
-                var results = await Task.WhenAll(clients.Select(item => FetchAsync(item.node, item.Item2, cancellationToken)));
+                var results = await Task.WhenAll(clients.Where(item => !failed.ContainsKey(item.node.NodeId)).Select(item => FetchAsync(item.node, item.Item2, cancellationToken)));
+                foreach (var (node, _, problem) in results.Where(item => item.Problem is not null))
+                {
+                    failed.Add(node.NodeId, problem!);
+                }
+
                 var pictures = results.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
                 if (attempt == MaxAttempts || HaveSameRevision(pictures))
                 {
-                    return (pictures, [.. results.Where(item => item.Problem is not null).Select(item => item.Problem!), .. FindNodesWithoutAddress(status)]);
+                    return (pictures, [.. failed.Values, .. FindNodesWithoutAddress(status)]);
                 }
             }
         }
@@ -76,7 +85,7 @@ internal static class VerifyCommand
         }
         catch (PlacementDriverException failure)
         {
-            var reason = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+            var reason = failure.Detail.Length > 0 ? failure.Detail.Replace($"{node.GrpcAddress}: ", "", StringComparison.Ordinal) : "it did not answer in time";
 
             // If the node is down, report only a warning, because it cannot serve wrong data. If it is running, report
             // an error, because it may be serving a wrong state.
@@ -84,8 +93,8 @@ internal static class VerifyCommand
                 node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",
                 $"{DescribeNode(node)} was not compared: {reason}",
-                node.WaitingFor.Length > 0
-                    ? "see its log, and run 'vectron-pd doctor'"
+                node.Problem.Length > 0 ? "start it, then run 'vectron-pd verify' again"
+                    : node.WaitingFor.Length > 0 ? "see its log, and run 'vectron-pd doctor'"
                     : "run 'vectron-pd verify' from a host that can reach the nodes' advertised addresses, for example from a container; see also 'vectron-pd doctor'"));
         }
     }

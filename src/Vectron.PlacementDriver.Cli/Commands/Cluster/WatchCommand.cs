@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Google.Protobuf;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -12,6 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// <summary><c>watch</c>: prints changes as they happen.</summary>
 internal static class WatchCommand
 {
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(false));
 
     private static readonly Option<string> Collection = new("--collection") { Description = "Only this collection and its shards" };
@@ -37,22 +39,39 @@ internal static class WatchCommand
             timeoutSource.CancelAfter(duration);
         }
 
+        var connection = new WatchConnection(session.Timeout, TimeProvider.System, CommandOutput.WriteError);
+        await using var timer = TimeProvider.System.CreateTimer(_ => CancelIfPointless(connection, timeoutSource), state: null, CheckInterval, CheckInterval);
         var request = new WatchRequest { Collection = session.Get(Collection) ?? "", WorkerId = session.Get(Worker) };
         var previousPicture = default(ClusterPicture);
         try
         {
-            await foreach (var update in session.Client.WatchPicturesAsync(request, timeoutSource.Token))
+            await foreach (var update in session.Client.WatchPicturesAsync(request, connection.RecordFailure, timeoutSource.Token))
             {
+                connection.RecordUpdate();
                 Show(update, previousPicture, session);
                 previousPicture = update.Picture;
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The duration set with --for has elapsed.
+            // The duration set with --for has elapsed, or the timer has ended the watch.
         }
 
-        return ExitCode.Done;
+        if (connection.Problem is not { } problem || OutputPipe.IsBroken())
+        {
+            return ExitCode.Done;
+        }
+
+        CommandOutput.WriteError(problem);
+        return ExitCode.Unreachable;
+    }
+
+    private static void CancelIfPointless(WatchConnection connection, CancellationTokenSource watch)
+    {
+        if (OutputPipe.IsBroken() || connection.ShouldGiveUp())
+        {
+            watch.Cancel();
+        }
     }
 
     private static void Show(PictureUpdate update, ClusterPicture? previousPicture, Session session)

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
@@ -7,6 +9,9 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// <summary><c>route COLLECTION VECTOR</c>: shows which worker serves a vector.</summary>
 internal static class RouteCommand
 {
+    // This answer is UNAVAILABLE so that gateways retry. Only its text tells it from a node that does not serve.
+    private const string NoReplicaText = "has no healthy replica";
+
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
@@ -16,9 +21,20 @@ internal static class RouteCommand
             async (session, cancellationToken) =>
             {
                 var request = new GetWorkerRequest { Collection = session.GetRequired(collection), VectorId = session.GetRequired(vector) };
-                var response = await session.Client.GetWorkerAsync(request, null, cancellationToken);
-                return new RouteReport(
-                    request.Collection, request.VectorId, response.Value.ShardId, response.Value.ShardEpoch, response.Value.GrpcAddress);
+                var route = await FetchRouteAsync(session, request, cancellationToken);
+                return new RouteReport(request.Collection, request.VectorId, route.ShardId, route.ShardEpoch, route.GrpcAddress);
             });
+    }
+
+    private static async Task<GetWorkerResponse> FetchRouteAsync(Session session, GetWorkerRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await session.Client.GetWorkerAsync(request, null, cancellationToken)).Value;
+        }
+        catch (PlacementDriverException answer) when (answer.StatusCode == StatusCode.Unavailable && answer.Detail.Contains(NoReplicaText, StringComparison.Ordinal))
+        {
+            throw new RefusedException($"{answer.Detail}: run 'vectron-pd doctor' to see which workers are missing");
+        }
     }
 }

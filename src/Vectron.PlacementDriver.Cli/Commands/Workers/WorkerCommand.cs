@@ -81,7 +81,7 @@ internal static class WorkerCommand
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         return ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var workerId)
             && picture.Workers.TryGetValue(workerId, out var worker) && worker.Healthy
-            ? string.Create(CultureInfo.InvariantCulture, $" The worker is running at {worker.RaftAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right worker.")
+            ? string.Create(CultureInfo.InvariantCulture, $" The worker is running at {worker.GrpcAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right worker.")
             : "";
     }
 

@@ -71,9 +71,14 @@ internal static class WaitExplainer
             return cause + freezeOrPause;
         }
 
-        var repairUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
+        // A new leader counts a worker's silence from its election, see LivenessCheck.
+        var deathUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
+        var repairUnixMs = worker.IsServing ? deathUnixMs : DelayForNewLeader(snapshot, deathUnixMs, snapshot.Settings.EffectiveDownAfterMs);
+        var reason = repairUnixMs > deathUnixMs ? ", because the driver's new leader began the wait anew"
+            : repairUnixMs == worker.MaintenanceUntilUnixMs ? ", when its maintenance ends"
+            : "";
         return cause + (repairUnixMs > snapshot.ClockUnixMs
-                ? $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}{(repairUnixMs == worker.MaintenanceUntilUnixMs ? ", when its maintenance ends" : "")}."
+                ? $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}{reason}."
                 : $"Repair starts once the driver's current leader has not heard from it for {Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs)}.")
             + (worker.Healthy || worker.IsInMaintenance ? "" : InvariantText.Of($" If it is gone for good, run 'vectron-pd worker disk-lost {worker.Id}' to start the repair now."));
     }
@@ -84,5 +89,10 @@ internal static class WaitExplainer
             ? ""
             : InvariantText.Of($" Start worker {workerId} again. If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'."));
 
-    private static string FormatTimeUntil(PlacementSnapshot snapshot, long unixMs) => Wording.FormatDuration(Math.Max(unixMs - snapshot.ClockUnixMs, 1_000));
+    // A new leader starts no move until it has had time to notice silent workers.
+    private static string FormatTimeUntil(PlacementSnapshot snapshot, long unixMs) =>
+        Wording.FormatDuration(Math.Max(DelayForNewLeader(snapshot, unixMs, snapshot.Settings.UnhealthyAfterMs) - snapshot.ClockUnixMs, 1_000));
+
+    private static long DelayForNewLeader(PlacementSnapshot snapshot, long unixMs, long waitMs) =>
+        snapshot.LeaderSinceUnixMs == 0 ? unixMs : Math.Max(unixMs, snapshot.LeaderSinceUnixMs + waitMs);
 }

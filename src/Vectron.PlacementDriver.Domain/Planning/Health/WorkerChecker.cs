@@ -43,8 +43,8 @@ internal abstract class WorkerChecker : Checker
         }
     }
 
-    /// <summary>Formats a worker's id and address for a finding.</summary>
-    protected static string DescribeWorker(Worker worker) => InvariantText.Of($"worker {worker.Id} at {worker.RaftAddress}");
+    /// <summary>Formats a worker's id and gRPC address for a finding. Tables show the same address.</summary>
+    protected static string DescribeWorker(Worker worker) => InvariantText.Of($"worker {worker.Id} at {worker.GrpcAddress}");
 
     /// <summary>Advises to keep a worker's disk if it may hold a shard's last copy; otherwise null.</summary>
     protected static string? AdviseToKeepDisk(HealthContext context, Worker worker) => context.FindShardThatMayNeedDisk(worker.Id) is var shardId and not 0

@@ -105,7 +105,7 @@ internal static partial class EnglishMessages
         (MessageCode.ImportedRerankerTwice, "reranker {0} at {1} was already imported, as reranker {2} at {3}"),
         (MessageCode.ImportedCollectionTwice, "collection {0:q} was already imported"),
         (MessageCode.ImportedShardTwice, "shard {0} was already imported, in collection {1:q}"),
-        (MessageCode.ImportedReplicaWithoutWorker, "shard {0} has a replica on worker {1}, which is unknown, unhealthy or only serves searches"),
+        (MessageCode.ImportedReplicaWithoutWorker, "shard {0} has a replica on worker {1}, which is unknown, silent or only serves searches"),
         (MessageCode.ImportTooManyWorkers, "the cluster would have {0} workers, but the limit is {1}: raise max_workers"),
         (MessageCode.ImportTooManyCollections, "the cluster would have {0} collections, but the limit is {1}: raise max_collections"),
         (MessageCode.ImportTooManyShards, "the cluster would have {0} shards, but the limit is {1}: raise max_shards"),

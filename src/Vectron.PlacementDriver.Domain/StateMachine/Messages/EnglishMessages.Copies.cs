@@ -15,7 +15,7 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderCopy,
             "placing shard {1} on worker {0} does not risk replacing a complete copy with an empty one"),
         (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
-        (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice),
+        (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice + ". " + DeadWorkerAdvice),
         (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
         (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and a split or merge might copy data from this replica. Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
         (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, so the shard's other replicas must not be removed. Refill the worker, then run 'vectron-pd worker confirm {0}'"),

@@ -3,6 +3,10 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <summary>Messages about collections, workers, rerankers and shards.</summary>
 internal static partial class EnglishMessages
 {
+    // Ends every refusal that assumes a running worker, because a dead one gets the same refusal. {0} is the worker.
+    private const string DeadWorkerAdvice =
+        "If worker {0} is dead and will not return, run 'vectron-pd worker disk-lost {0}' instead: its replicas are then replaced, and it leaves the list";
+
     private static (MessageCode Code, string Template)[] Entities =>
     [
         (MessageCode.CollectionNotFound, "collection {0:q} not found"),
@@ -10,9 +14,9 @@ internal static partial class EnglishMessages
         (MessageCode.CollectionNotCreated, "collection {0:q} cannot be created"),
         (MessageCode.CollectionNotDeleted, "collection {0:q} cannot be deleted"),
         (MessageCode.ListTooLong, "collection {0:q} cannot be created: worker {1} has {2} shards, and more shards would make its assignment list exceed the 4 MiB that workers accept. Add workers, or create collections with fewer shards (shards_per_collection)"),
-        (MessageCode.TooManyCollections, "the cluster has {0:collection}, and the limit is {1}"),
-        (MessageCode.TooManyShardsForCollection, "the cluster has {0:shard} and a collection needs {1}, but the limit is {2}"),
-        (MessageCode.TooManyShards, "the cluster has {0:shard}, and the limit is {1}"),
+        (MessageCode.TooManyCollections, "the cluster has {0:collection}, and the limit is {1}: delete a collection, or raise max_collections"),
+        (MessageCode.TooManyShardsForCollection, "the cluster has {0:shard} and a collection needs {1}, but the limit is {2}: delete a collection, or raise max_shards"),
+        (MessageCode.TooManyShards, "the cluster has {0:shard}, and the limit is {1}: raise max_shards"),
         (MessageCode.ShardIdsUsedUp, "no shard ids are left: the highest is {0}"),
         (MessageCode.NoWorkerForCollection, "no worker is eligible for replicas of collection {0:q}: {1}"),
         (MessageCode.CollectionCreated, "collection {0:q} was created with {1:shard}, ids {2} to {3}"),
@@ -39,10 +43,10 @@ internal static partial class EnglishMessages
         (MessageCode.HeartbeatOfRemoved, "worker '{0}' was removed by an operator: it must register again"),
         (MessageCode.HeartbeatOfUnknown, "worker '{0}' is not registered: it must register before it sends heartbeats"),
         (MessageCode.MaintenanceOutOfRange, "until_unix_ms {0} must be 0, or later than now ({1}) and at most {2} ms (7 days) ahead"),
-        (MessageCode.MaintenanceWithoutDisk, "worker {0} has lost its disk, so maintenance cannot keep its replicas"),
+        (MessageCode.MaintenanceWithoutDisk, "worker {0} has lost its disk, so maintenance cannot keep its replicas. Start it with an empty data directory to get a new id"),
         (MessageCode.MaintenanceEnded, "worker {0} is no longer in maintenance"),
         (MessageCode.MaintenanceBegun, "worker {0} is in maintenance for {1} s: its replicas stay in place"),
-        (MessageCode.WorkerUnhealthy, "worker {0} is unhealthy: silent for {1} s"),
+        (MessageCode.WorkerUnhealthy, "worker {0} is silent: no heartbeat for {1} s"),
         (MessageCode.WorkerBack, "worker {0} is back after {1} s"),
         (MessageCode.WorkerBackFromDown, "worker {0} is back after {1} s and is no longer down"),
         // A sentence fragment that is shown after a count of rejected workers.
@@ -61,21 +65,21 @@ internal static partial class EnglishMessages
         (MessageCode.WorkerNotRemoved, "worker '{0}' cannot be removed"),
         (MessageCode.WorkerRemoved, "worker {0} was removed by an operator"),
         (MessageCode.HoldsReplicasDraining,
-            "worker '{0}' still holds {1:replica}, including one of shard {2}: it is draining, so wait until its replicas have moved"),
+            "worker '{0}' still holds {1:replica}, including one of shard {2}: it is draining, so wait until its replicas have moved. " + DeadWorkerAdvice),
         (MessageCode.HoldsReplicasDown,
-            "worker '{0}' still holds {1:replica}, including one of shard {2}: it is down, so wait until its replicas are replaced"),
+            "worker '{0}' still holds {1:replica}, including one of shard {2}: it is down, so wait until its replicas are replaced. If 'vectron-pd doctor' finds no eligible worker for them, add one"),
         (MessageCode.HoldsCopiesDown,
             "worker '{0}' still holds {1:replica}, including one of shard {2}. It is down, but its disk may hold complete copies, whereas new replicas might be empty. Start the worker again. If its disk is lost for good, run 'vectron-pd worker disk-lost {0}'"),
         (MessageCode.HoldsReplicas,
-            "worker '{0}' still holds {1:replica}, including one of shard {2}: drain it first"),
+            "worker '{0}' still holds {1:replica}, including one of shard {2}: drain it first. " + DeadWorkerAdvice),
         (MessageCode.NoIdForWorker, "the new worker at raft_address {0:q} cannot get an id"),
-        (MessageCode.TooManyWorkers, "the cluster has {0:worker}, and the limit is {1}"),
+        (MessageCode.TooManyWorkers, "the cluster has {0:worker}, and the limit is {1}: remove a worker, or raise max_workers"),
         (MessageCode.WorkerRegistered, "worker {0} registered: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredAgain, "worker {0} registered again: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredAndBack, "worker {0} registered again and is back: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredElsewhere, "worker {0} registered again: gRPC {1} (previously {3}), raft {2}"),
         // A worker that holds replicas tried to register as search-only. {2} is the name of that capability.
-        (MessageCode.WorkerCannotBecome, "worker {0} holds {1:replica} and cannot become {2}"),
+        (MessageCode.WorkerCannotBecome, "worker {0} holds {1:replica} and cannot become {2}: start it without that capability, and drain it first"),
         (MessageCode.RerankerNotFound, "reranker '{0}' not found: it must register"),
         (MessageCode.NoIdForReranker, "the new reranker at grpc_address {0:q} cannot get an id"),
         (MessageCode.TooManyRerankers, "the cluster has {0:reranker}, and the limit is {1}"),

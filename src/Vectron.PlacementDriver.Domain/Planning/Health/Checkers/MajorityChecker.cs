@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -15,6 +16,14 @@ internal sealed class MajorityChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
-        $"{Wording.FormatShards(shardIds, "has", "have")} no live majority, so writes fail",
+        $"{Wording.FormatShards(shardIds, "has", "have")} {DescribeFailure(context.Snapshot, shardIds)}",
         "bring the missing workers back: a shard without a majority cannot replace its replicas");
+
+    private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds) =>
+        shardIds.Count(id => ShardTally.Of(snapshot, snapshot.Shards[id]).Health == ShardHealth.None) switch
+        {
+            0 => "no live majority, so writes fail",
+            var count when count == shardIds.Count => "no live replica, so reads and writes fail",
+            var count => $"no live majority, so writes fail; reads fail too on {Plural.Of(count, "shard")} without a live replica",
+        };
 }

@@ -26,6 +26,6 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             : new Violation(
                 Severity.Error,
                 problemPrefix + Plural.Of(worker.Shards.Count, "replica"),
-                InvariantText.Of($"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.Id}' so that its replicas are replaced"));
+                InvariantText.Of($"start it again; if it will not return or its disk is lost, run 'vectron-pd worker disk-lost {worker.Id}' so that its replicas are replaced"));
     }
 }

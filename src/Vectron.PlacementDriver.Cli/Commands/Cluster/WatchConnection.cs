@@ -1,0 +1,71 @@
+using Vectron.PlacementDriver.Client;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
+
+/// <summary>Tracks whether a watch still hears from a node. A node that serves reports progress every second.</summary>
+/// <param name="timeout">How long the nodes may be silent after one has failed.</param>
+/// <param name="time">The clock.</param>
+/// <param name="writeNote">Tells the operator that the connection is lost or back.</param>
+internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Action<string> writeNote)
+{
+    private readonly Lock sync = new();
+    private long lastUpdateTimestamp = time.GetTimestamp();
+    private string? failure = "";
+    private bool hasStarted;
+    private bool isLossReported;
+
+    /// <summary>Why changes may be missing from the output; null while the watch is connected.</summary>
+    public string? Problem
+    {
+        get
+        {
+            lock (sync)
+            {
+                return failure is null ? null
+                    : $"no node has answered for {time.GetElapsedTime(lastUpdateTimestamp).TotalSeconds:0} s{(failure.Length > 0 ? $": {failure}" : "")}";
+            }
+        }
+    }
+
+    /// <summary>Records a message from a node.</summary>
+    public void RecordUpdate()
+    {
+        lock (sync)
+        {
+            if (isLossReported)
+            {
+                writeNote("a node answers again");
+            }
+
+            (lastUpdateTimestamp, failure, hasStarted, isLossReported) = (time.GetTimestamp(), null, true, false);
+        }
+    }
+
+    /// <summary>Records that a node failed.</summary>
+    public void RecordFailure(PlacementDriverException reason)
+    {
+        lock (sync)
+        {
+            failure = reason.Detail;
+        }
+    }
+
+    /// <summary>
+    /// Checks the timeout. Returns true if no node ever answered. A watch that has started outlasts an outage, and only
+    /// reports it.
+    /// </summary>
+    public bool ShouldGiveUp()
+    {
+        lock (sync)
+        {
+            var isLost = failure is not null && time.GetElapsedTime(lastUpdateTimestamp) >= timeout;
+            if (isLost && hasStarted && !isLossReported)
+            {
+                isLossReported = true;
+                writeNote($"{Problem}; still trying");
+            }
+
+            return isLost && !hasStarted;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using System.Text.RegularExpressions;
+
+namespace Vectron.PlacementDriver.Cli.Output;
+
+/// <summary>Shortens lines that give the same reason for a wait. One silent worker can hold up several findings.</summary>
+internal static partial class RepeatedReasons
+{
+    /// <summary>Returns the lines, with each reason written out only the first time.</summary>
+    public static IEnumerable<string> Shorten(IEnumerable<string> lines)
+    {
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var line in lines)
+        {
+            var reason = ReasonRegex().Match(line);
+            yield return !reason.Success || seen.Add(VaryingPartRegex().Replace(reason.Value, "")) ? line : $"{line[..reason.Index]}The reason is the same as above.";
+        }
+    }
+
+    [GeneratedRegex(@"(?<=Shard \d+ is waiting\. ).+")]
+    private static partial Regex ReasonRegex();
+
+    // A countdown may advance between two lines, and the shard is only an example.
+    [GeneratedRegex(@"\d+ (s|min|h)\b|shard \d+")]
+    private static partial Regex VaryingPartRegex();
+}
