@@ -114,6 +114,41 @@ public sealed class LayoutTests(Browser browser, SharedPageFixtures fixtures) : 
         }
     }
 
+    [SkippableTheory]
+    [InlineData("workers", 400)]
+    [InlineData("workers", 1280)]
+    [InlineData("collections", 400)]
+    [InlineData("collections", 1280)]
+    public async Task Table_SortedByAnyColumn_ShowsWholeHeadersWithoutScrolling(string view, int width)
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, width: width);
+        await fixture.NavigateAsync(view);
+        await Assertions.Expect(fixture.Page.Locator(".row").First).ToBeVisibleAsync();
+
+        foreach (var header in await fixture.Page.GetByRole(AriaRole.Columnheader).AllAsync())
+        {
+            await header.Locator("button").DispatchEventAsync("click");
+            await Assertions.Expect(header).Not.ToHaveAttributeAsync("aria-sort", "none");
+            (await header.EvaluateAsync<bool>("e => e.scrollWidth > e.clientWidth")).Should().BeFalse("{0} must fit", await header.InnerTextAsync());
+        }
+
+        (await fixture.Page.Locator(".scroll").EvaluateAsync<int>("e => e.scrollWidth - e.clientWidth")).Should().Be(0);
+    }
+
+    [SkippableFact]
+    public async Task Map_OnAPhone_ShowsEachShardsIdAndReplicas()
+    {
+        Browser.SkipIfNotInstalled();
+        var fixture = await fixtures.GetOrCreateAsync(390, height: 844);
+
+        await fixture.NavigateAsync("shards");
+
+        await Assertions.Expect(fixture.Page.Locator("#shard-16 b")).ToHaveTextAsync("16");
+        await Assertions.Expect(fixture.Page.Locator("#shard-16 small")).ToHaveTextAsync(string.Join(' ', fixture.Replication.Current.Shards[16].Replicas));
+        (await IsCutOffAsync(fixture.Page.Locator("#shard-16"))).Should().BeFalse();
+    }
+
     // Whether the text overflows its element.
     private static Task<bool> IsCutOffAsync(ILocator element) => element.EvaluateAsync<bool>(
         "element => { const box = element.getBoundingClientRect(); const parts = [...element.querySelectorAll('b, small')];" +

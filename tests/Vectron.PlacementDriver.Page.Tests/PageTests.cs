@@ -42,7 +42,7 @@ public sealed class PageTests(Browser browser, SharedPageFixtures fixtures, ITes
 
         fixture.SetWorkerHealth(1, isHealthy: false);
         var problems = fixture.Page.GetByRole(AriaRole.List, new() { Name = "Problems" });
-        await Assertions.Expect(problems).ToContainTextAsync("Worker 1 at worker-1:9191 is silent");
+        await Assertions.Expect(problems).ToContainTextAsync("Worker 1 at worker-1:9090 is silent");
         await Assertions.Expect(problems).ToContainTextAsync("have too few replicas");
 
         fixture.SetWorkerHealth(2, isHealthy: false);

@@ -56,7 +56,7 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
             var state = replication.Current;
             if (!ReferenceEquals(state.Workers, lastSampledState.Workers))
             {
-                queriesPerSecond = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / MilliQueriesPerQuery);
+                queriesPerSecond = state.Workers.Values.Where(worker => worker.Healthy).Sum(worker => worker.Load.MilliQueriesPerSecond / MilliQueriesPerQuery);
             }
 
             // When a node first loads the state, the revision jumps from 0 to its current value. That jump covers the

@@ -65,7 +65,10 @@ internal sealed class PageFeed(
     private async Task StreamAsync(HttpContext context, CancellationToken cancellationToken)
     {
         context.Response.ContentType = "text/event-stream";
-        context.Response.Headers.CacheControl = "no-store";
+
+        // Keep proxies from holding events back: nginx buffers responses by default, and others buffer them to compress them.
+        context.Response.Headers["X-Accel-Buffering"] = "no";
+        context.Response.Headers.CacheControl = "no-store, no-transform";
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         await using var output = CreateOutputStream(context);
         PageState? lastSentState = null;

@@ -6,6 +6,9 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>The health of the cluster, as the page shows it.</summary>
 /// <param name="Status">The verdict: healthy, degraded or unavailable.</param>
+/// <param name="ServesNoShard">Whether no shard has a live replica.</param>
+/// <param name="Problems">The number of findings that degrade the cluster.</param>
+/// <param name="Risks">The number of other findings.</param>
 /// <param name="Findings">The most severe findings.</param>
 /// <param name="Omitted">The number of findings that were left out of the list.</param>
 /// <param name="Workers">The number of workers, by status.</param>
@@ -15,6 +18,9 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Replicas">The total number of replicas, excluding those of retiring and forming shards.</param>
 internal sealed record PageHealth(
     string Status,
+    bool ServesNoShard,
+    int Problems,
+    int Risks,
     IReadOnlyList<PageFinding> Findings,
     int Omitted,
     IReadOnlyDictionary<string, int> Workers,
@@ -28,6 +34,9 @@ internal sealed record PageHealth(
     /// <summary>Describes the cluster's health in the given state.</summary>
     public static PageHealth Of(EvaluatedState state, ClusterHealth health) => new(
         health.Status,
+        ClusterVerdict.ServesNoShard(health),
+        ClusterVerdict.GetFindings(health).Count(finding => finding.Degrades),
+        ClusterVerdict.GetFindings(health).Count(finding => !finding.Degrades),
         [.. ClusterVerdict.GetFindings(health).Take(MaxFindings).Select(PageFinding.Of)],
         Math.Max(0, ClusterVerdict.GetFindings(health).Count() - MaxFindings),
         health.Workers.ToDictionary(count => count.Status, count => count.Count),

@@ -3,7 +3,8 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>Registers and maps the web page, which is read-only.</summary>
 internal static class PageSetup
 {
-    private const string RootPath = "/ui/";
+    private const string RelativeRootPath = "ui/";
+    private const string RootPath = "/" + RelativeRootPath;
 
     private static readonly string[] StaticFileMethods = [HttpMethods.Get, HttpMethods.Head];
 
@@ -33,9 +34,10 @@ internal static class PageSetup
         return endpoints;
     }
 
+    // The target is relative, because a reverse proxy may publish this node under a path that the node does not see.
     private static Task RedirectToRoot(HttpContext context)
     {
-        context.Response.Redirect(RootPath);
+        context.Response.Redirect(RelativeRootPath);
         return Task.CompletedTask;
     }
 }

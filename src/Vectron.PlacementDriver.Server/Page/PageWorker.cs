@@ -10,16 +10,17 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Health">The name of the worker's health status.</param>
 /// <param name="Suspect">Whether the worker has probably crashed.</param>
 /// <param name="Draining">Whether the worker's replicas are being moved away.</param>
+/// <param name="Drained">Whether the worker is draining and has no replica left.</param>
 /// <param name="Maintenance">Whether the worker is in maintenance.</param>
 /// <param name="SearchOnly">Whether the worker only serves searches.</param>
 /// <param name="Region">The worker's region.</param>
 /// <param name="Zone">The worker's zone.</param>
 /// <param name="Rack">The worker's rack.</param>
 /// <param name="Beat">The time of the last heartbeat, in Unix milliseconds by the cluster clock.</param>
-/// <param name="Cpu">CPU usage, in percent.</param>
-/// <param name="Memory">Memory usage, in percent.</param>
-/// <param name="Disk">Disk usage, in percent.</param>
-/// <param name="Qps">Queries per second.</param>
+/// <param name="Cpu">CPU usage, in percent; null while the worker sends no heartbeats.</param>
+/// <param name="Memory">Memory usage, in percent; null while the worker sends no heartbeats.</param>
+/// <param name="Disk">Disk usage at the last heartbeat, in percent.</param>
+/// <param name="Qps">Queries per second; null while the worker sends no heartbeats.</param>
 /// <param name="Vectors">The number of vectors that the worker stores.</param>
 /// <param name="Replicas">The number of replicas assigned to the worker.</param>
 /// <param name="Strange">The id of a shard that the worker runs but that was never assigned to it; 0 for none.</param>
@@ -34,16 +35,17 @@ internal sealed record PageWorker(
     string Health,
     bool Suspect,
     bool Draining,
+    bool Drained,
     bool Maintenance,
     bool SearchOnly,
     string Region,
     string Zone,
     string Rack,
     long Beat,
-    double Cpu,
-    double Memory,
+    double? Cpu,
+    double? Memory,
     double Disk,
-    double Qps,
+    double? Qps,
     long Vectors,
     int Replicas,
     ulong Strange,
@@ -60,19 +62,22 @@ internal sealed record PageWorker(
         HealthNames.Of(HealthOf.Worker(worker)),
         worker.IsSuspect,
         worker.IsDraining,
+        worker is { IsDraining: true, Shards.IsEmpty: true },
         worker.IsInMaintenance,
         worker.IsSearchOnly,
         worker.Location.Region,
         worker.Location.Zone,
         worker.Location.Rack,
         worker.LastHeartbeatUnixMs,
-        worker.Load.CpuMilliPercent / MilliUnitsPerUnit,
-        worker.Load.MemoryMilliPercent / MilliUnitsPerUnit,
+        GetIfCurrent(worker, worker.Load.CpuMilliPercent),
+        GetIfCurrent(worker, worker.Load.MemoryMilliPercent),
         worker.Load.DiskMilliPercent / MilliUnitsPerUnit,
-        worker.Load.MilliQueriesPerSecond / MilliUnitsPerUnit,
+        GetIfCurrent(worker, worker.Load.MilliQueriesPerSecond),
         worker.Load.VectorCount,
         worker.Shards.Count,
         worker.StrangeShardId,
         worker.ShowsLaterState == true,
         worker.GetHungShardIds().Count);
+
+    private static double? GetIfCurrent(Worker worker, long milliUnits) => worker.Healthy ? milliUnits / MilliUnitsPerUnit : null;
 }

@@ -91,14 +91,24 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     }
 
     [Theory]
-    [InlineData("/", "/ui/")]
-    [InlineData("/ui", "/ui/")]
+    [InlineData("/", "ui/")]
+    [InlineData("/ui", "ui/")]
     public async Task Page_WithoutATrailingSlash_Redirects(string path, string location)
     {
         using var response = await http.GetAsync(new Uri(Server.Http, path));
 
         response.StatusCode.Should().Be(HttpStatusCode.Redirect);
         response.Headers.Location!.ToString().Should().Be(location);
+        new Uri(new Uri($"http://proxy.test/pd{path}"), response.Headers.Location).AbsolutePath.Should().Be("/pd/ui/", "a proxy's prefix must stay");
+    }
+
+    [Fact]
+    public async Task Feed_TellsProxiesNotToBufferIt()
+    {
+        using var response = await http.GetAsync(new Uri(Server.Http, "/ui/api/feed"), HttpCompletionOption.ResponseHeadersRead);
+
+        response.Headers.GetValues("X-Accel-Buffering").Should().Equal("no");
+        response.Headers.CacheControl!.NoTransform.Should().BeTrue();
     }
 
     [Fact]

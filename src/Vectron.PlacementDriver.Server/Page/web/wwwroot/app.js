@@ -1,6 +1,6 @@
 import { html, render, useEffect, useState } from "./vendor.js";
 import { store, connect, isUnavailable, subscribe } from "./store.js";
-import { model, formatCount } from "./model.js";
+import { formatCount } from "./model.js";
 import { Overview } from "./overview.js";
 import { ShardMap } from "./map.js";
 import { Moves } from "./moves.js";
@@ -56,13 +56,13 @@ function App() {
 }
 
 function Header() {
-  const { problems } = store.loaded ? model() : { problems: [] };
-  const degradingProblems = problems.filter(problem => problem.degrades);
-  const [healthState, healthText] = {
-    healthy: ["good", problems.length ? `Healthy, ${formatCount(problems.length, "risk")}` : "Healthy"],
-    degraded: [degradingProblems.some(problem => problem.severity === "critical") ? "critical" : "warning", `Degraded: ${formatCount(degradingProblems.length, "problem")}`],
+  const { status, servesNoShard, problems, risks, findings = [] } = store.health ?? {};
+  const counts = [problems && formatCount(problems, "problem"), risks && formatCount(risks, "risk")].filter(Boolean).join(", ");
+  const [healthState, healthText] = servesNoShard ? ["critical", "Outage: no shard is served"] : {
+    healthy: ["good", counts ? `Healthy, ${counts}` : "Healthy"],
+    degraded: [findings.some(finding => finding.severity === "error") ? "critical" : "warning", `Degraded: ${counts}`],
     unavailable: ["critical", "Unavailable"],
-  }[store.health?.status] ?? ["unknown", "Connecting"];
+  }[status] ?? ["unknown", "Connecting"];
   return html`
     <header>
       <a class="brand" href="#/overview"><img src="icon.svg" alt="" width="28" height="28" /><span>Vectron <b>placement driver</b></span></a>

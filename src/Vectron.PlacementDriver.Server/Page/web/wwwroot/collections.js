@@ -20,11 +20,11 @@ export function Collections() {
   const columns = [
     { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true, sortValue: row => row.name, cell: row => html`<b class="clip" title=${row.name}>${row.name}</b>` },
     { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
-    { key: "shards", title: "Shards", width: "minmax(4rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: row => row.shards },
+    { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: row => row.shards },
     { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },
-    { key: "factor", title: "Replicas", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.factor, cell: row => row.factor },
-    { key: "dimension", title: "Dimension", width: "minmax(5rem, .6fr)", alignRight: true, sortValue: row => row.dimension, cell: row => row.dimension },
-    { key: "distance", title: "Distance", width: "minmax(5rem, .6fr)", sortValue: row => row.distance, cell: row => row.distance },
+    { key: "factor", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true, sortValue: row => row.factor, cell: row => row.factor },
+    { key: "dimension", title: "Dimension", width: "minmax(6.25rem, .6fr)", alignRight: true, sortValue: row => row.dimension, cell: row => row.dimension },
+    { key: "distance", title: "Distance", width: "minmax(5.5rem, .6fr)", sortValue: row => row.distance, cell: row => row.distance },
     { key: "created", title: "Age", width: "minmax(4rem, .5fr)", alignRight: true, sortValue: row => -(row.created ?? 0), cell: row => formatElapsed(row.created) },
   ];
   return html`

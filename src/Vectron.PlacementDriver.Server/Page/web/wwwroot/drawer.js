@@ -1,7 +1,7 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
 import { store } from "./store.js";
 import { formatElapsed, model, formatLocation, formatCompact } from "./model.js";
-import { ShardStatusBadge, Meter, WorkerStatusBadge } from "./parts.js";
+import { ShardStatusBadge, Meter, NoFigure, WorkerStatusBadge } from "./parts.js";
 
 const MAX_LISTED_SHARDS = 200;
 const DETAILS_BY_VIEW = { shards: ShardDetails, moves: ShardDetails, workers: WorkerDetails, collections: CollectionDetails };
@@ -102,7 +102,7 @@ function WorkerDetails({ id }) {
   if (!worker) return html`<${NotFound} title=${`Worker ${id}`} />`;
   const { levels } = model();
   const shards = [...store.shards.values()].filter(shard => shard.r.includes(worker.id));
-  const leaderCount = shards.filter(shard => shard.l === worker.id).length;
+  const leaderCount = shards.filter(shard => shard.led && shard.l === worker.id).length;
   return html`
     <h2 id="drawer-title">Worker ${id} <${WorkerStatusBadge} worker=${worker} /></h2>
     <dl class="facts">
@@ -115,8 +115,8 @@ function WorkerDetails({ id }) {
       ${worker.hung > 0 && html`<dt>Hung replicas</dt><dd class="bad">${worker.hung}</dd>`}
       <dt>CPU</dt><dd><${Meter} label="CPU" value=${worker.cpu} /></dd>
       <dt>Memory</dt><dd><${Meter} label="Memory" value=${worker.memory} /></dd>
-      <dt>Disk</dt><dd><${Meter} label="Disk" value=${worker.disk} /></dd>
-      <dt>Vectors</dt><dd>${formatCompact(worker.vectors)}</dd><dt>Queries/s</dt><dd>${formatCompact(worker.qps)}</dd>
+      <dt>Disk</dt><dd><${Meter} label="Disk" value=${worker.disk ?? 0} /></dd>
+      <dt>Vectors</dt><dd>${formatCompact(worker.vectors)}</dd><dt>Queries/s</dt><dd>${worker.qps === undefined ? html`<${NoFigure} />` : formatCompact(worker.qps)}</dd>
     </dl>
     <ul class="findings">${store.health.findings.filter(finding => finding.workers?.includes(worker.id)).map(finding => html`
       <li key=${finding.problem}>${finding.problem}</li>`)}</ul>
@@ -147,6 +147,6 @@ function CollectionDetails({ id }) {
 function ShardLinks({ shards, levels, workerId }) {
   return html`
     <ul class="shards">${shards.slice(0, MAX_LISTED_SHARDS).map(shard => html`
-      <li key=${shard.id}><a href=${`#/shards/${shard.id}`} data-level=${levels.get(shard.id)}>${shard.id}${workerId && workerId === shard.l ? html`<span class="hidden"> (leads)</span><b aria-hidden="true">★</b>` : ""}</a></li>`)}</ul>
+      <li key=${shard.id}><a href=${`#/shards/${shard.id}`} data-level=${levels.get(shard.id)}>${shard.id}${shard.led && workerId === shard.l ? html`<span class="hidden"> (leads)</span><b aria-hidden="true">★</b>` : ""}</a></li>`)}</ul>
     ${shards.length > MAX_LISTED_SHARDS && html`<p class="muted">and ${shards.length - MAX_LISTED_SHARDS} more</p>`}`;
 }

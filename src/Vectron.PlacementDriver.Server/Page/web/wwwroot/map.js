@@ -5,7 +5,7 @@ import { useIsNarrowScreen, useVirtualRows } from "./virtual.js";
 import { LevelBar } from "./parts.js";
 
 const SHARDS_PER_LINE = 64;
-const SHARDS_PER_NARROW_LINE = 16;
+const SHARDS_PER_NARROW_LINE = 8;
 const MAX_SHARDS_PER_LABELED_LINE = 16;
 const HASH_SPACE_SIZE = 2n ** 64n;
 
@@ -21,7 +21,7 @@ export function ShardMap({ selectedId }) {
   const [activeId, setActiveId] = useState(null);
   const { byCollection, levels, counts } = model();
   const lines = buildLines(byCollection, search.trim().toLowerCase(), isNarrowScreen ? SHARDS_PER_NARROW_LINE : SHARDS_PER_LINE, levelFilter && (shard => levels.get(shard.id) === levelFilter));
-  const { scroller, virtualizer } = useVirtualRows(lines.length, isNarrowScreen ? 64 : 54);
+  const { scroller, virtualizer } = useVirtualRows(lines.length, isNarrowScreen ? 72 : 54);
   const items = virtualizer.getVirtualItems();
   const openShard = shard => { location.hash = `#/shards/${shard.id}`; };
   const onKeyDown = event => {
@@ -55,14 +55,14 @@ export function ShardMap({ selectedId }) {
         <div class="all" role="rowgroup" style=${{ height: `${virtualizer.getTotalSize()}px` }}>
           ${items.map(item => lines[item.index] && html`
             <${Line} key=${lines[item.index].key} line=${lines[item.index]} row=${item.index + 1} top=${item.start} height=${item.size}
-              levels=${levels} highlightedWorkerId=${Number(highlightedWorkerId)} activeId=${activeId} selectedId=${Number(selectedId)} showsText=${!isNarrowScreen} onOpen=${openShard} onActivate=${setActiveId} />`)}
+              levels=${levels} highlightedWorkerId=${Number(highlightedWorkerId)} activeId=${activeId} selectedId=${Number(selectedId)} onOpen=${openShard} onActivate=${setActiveId} />`)}
         </div>
       </div>
     </div>`}
     <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left. It shows the shard's id above the workers that hold its replicas. The leader is underlined, and a replica that is not live is struck through.</p>`;
 }
 
-function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, selectedId, showsText, onOpen, onActivate }) {
+function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, selectedId, onOpen, onActivate }) {
   return html`
     <div role="row" aria-rowindex=${row} class="line" style=${{ height: `${height}px`, transform: `translateY(${top}px)` }}>
       <div role="rowheader" class="name"><b class="clip" title=${line.name}>${line.name}</b><small>${line.note}</small></div>
@@ -70,7 +70,7 @@ function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, s
         ${line.shards.map(shard => html`
           <${Cell} key=${shard.id} shard=${shard} level=${levels.get(shard.id)} hasServingLeader=${Boolean(shard.led)} hashSpaceShare=${getHashSpaceShare(shard)}
             highlight=${highlightedWorkerId ? (shard.l === highlightedWorkerId ? "leads" : shard.r.includes(highlightedWorkerId) ? "holds" : "dim") : ""}
-            isActive=${shard.id === activeId} isSelected=${shard.id === selectedId} showsText=${showsText && line.shards.length <= MAX_SHARDS_PER_LABELED_LINE} onOpen=${onOpen} onActivate=${onActivate} />`)}
+            isActive=${shard.id === activeId} isSelected=${shard.id === selectedId} showsText=${line.shards.length <= MAX_SHARDS_PER_LABELED_LINE} onOpen=${onOpen} onActivate=${onActivate} />`)}
       </div>
     </div>`;
 }

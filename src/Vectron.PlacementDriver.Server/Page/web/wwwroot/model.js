@@ -33,7 +33,7 @@ function buildModel() {
     levels.set(shard.id, toLevel(shard.h));
     if (shard.m) movingShards.push(shard);
     if (shard.gone) continue;
-    if (shard.l) leaderCountByWorker.set(shard.l, (leaderCountByWorker.get(shard.l) ?? 0) + 1);
+    if (shard.led) leaderCountByWorker.set(shard.l, (leaderCountByWorker.get(shard.l) ?? 0) + 1);
     byCollection.get(shard.c)?.push(shard);
   }
   for (const shards of byCollection.values()) shards.sort((a, b) => (a.s < b.s ? -1 : 1));
@@ -50,7 +50,7 @@ function getProblems() {
   const { findings, omitted } = store.health;
   const problems = findings.map(finding => ({
     severity: finding.severity === "error" ? "critical" : "warning",
-    degrades: finding.degrades,
+    isRisk: !finding.degrades,
     text: capitalize(finding.problem),
     notes: [finding.outlook, finding.advice].filter(Boolean).map(capitalize),
     link: getFindingLink(finding),
@@ -67,9 +67,9 @@ function capitalize(text) {
   return /^[a-z]+\b(?![-_])/.test(text) ? `${text[0].toUpperCase()}${text.slice(1)}` : text;
 }
 
-/** Formats a worker's health, followed by "suspect", "draining" and "in maintenance" where they apply. */
+/** Formats a worker's health, followed by "suspect", "draining" or "drained", and "in maintenance" where they apply. */
 export function formatWorkerStatus(worker) {
-  return [worker.health, worker.suspect && "suspect", worker.draining && "draining", worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
+  return [worker.health, worker.suspect && "suspect", worker.draining && (worker.drained ? "drained" : "draining"), worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
 }
 
 /** Formats a number with its noun, such as "1 shard" or "2 shards". */

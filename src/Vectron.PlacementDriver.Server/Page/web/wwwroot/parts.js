@@ -15,8 +15,14 @@ export function WorkerStatusBadge({ worker }) {
   return html`<span class="badge" data-level=${level}><span aria-hidden="true">${SYMBOL_BY_LEVEL[level]}</span> ${formatWorkerStatus(worker)}</span>`;
 }
 
+/** A placeholder for a figure that only a running worker has. */
+export function NoFigure() {
+  return html`<span class="muted" title="The worker sends no heartbeats">–</span>`;
+}
+
 /** A percentage as a small bar. */
-export function Meter({ value = 0, label }) {
+export function Meter({ value, label }) {
+  if (value === undefined) return html`<${NoFigure} />`;
   return html`<span class="meter" title=${`${label} ${value.toFixed(0)}%`}>
     <span class="bar" aria-hidden="true"><span style=${{ width: `${Math.min(100, value)}%` }} data-high=${value > 85}></span></span>
     <span>${value.toFixed(0)}%</span></span>`;

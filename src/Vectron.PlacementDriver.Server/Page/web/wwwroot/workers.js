@@ -2,7 +2,7 @@ import { html, useState } from "./vendor.js";
 import { store } from "./store.js";
 import { formatElapsed, model, formatLocation, formatCompact, formatWorkerStatus } from "./model.js";
 import { Grid } from "./virtual.js";
-import { Meter, WorkerStatusBadge } from "./parts.js";
+import { Meter, NoFigure, WorkerStatusBadge } from "./parts.js";
 
 /** The Workers view: a searchable table of all workers. */
 export function Workers() {
@@ -12,16 +12,16 @@ export function Workers() {
   const rows = [...store.workers.values()].filter(worker => !searchText
     || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)}`.toLowerCase().includes(searchText));
   const columns = [
-    { key: "id", title: "Worker", width: "minmax(5rem, .5fr)", showOnNarrowScreen: true, sortValue: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
-    { key: "state", title: "Health", width: "minmax(9rem, 1.2fr)", showOnNarrowScreen: true, sortValue: formatWorkerStatus, cell: worker => html`<${WorkerStatusBadge} worker=${worker} />` },
+    { key: "id", title: "Worker", width: "minmax(4.5rem, .5fr)", showOnNarrowScreen: true, sortValue: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
+    { key: "state", title: "Health", width: "minmax(8.5rem, 1.2fr)", showOnNarrowScreen: true, sortValue: formatWorkerStatus, cell: worker => html`<${WorkerStatusBadge} worker=${worker} />` },
     { key: "grpc", title: "Address", width: "minmax(7rem, 1.5fr)", sortValue: worker => worker.grpc, cell: worker => worker.grpc },
-    { key: "place", title: "Region / zone / rack", width: "minmax(7rem, 1.2fr)", sortValue: formatLocation, cell: worker => formatLocation(worker) || html`<span class="muted">unknown</span>` },
-    { key: "cpu", title: "CPU", width: "minmax(6rem, .8fr)", sortValue: worker => worker.cpu ?? 0, cell: worker => html`<${Meter} label="CPU" value=${worker.cpu} />` },
-    { key: "memory", title: "Memory", width: "minmax(6rem, .8fr)", sortValue: worker => worker.memory ?? 0, cell: worker => html`<${Meter} label="Memory" value=${worker.memory} />` },
-    { key: "disk", title: "Disk", width: "minmax(6rem, .8fr)", sortValue: worker => worker.disk ?? 0, cell: worker => html`<${Meter} label="Disk" value=${worker.disk} />` },
-    { key: "qps", title: "Queries/s", width: "minmax(4.5rem, .6fr)", alignRight: true, sortValue: worker => worker.qps ?? 0, cell: worker => formatCompact(worker.qps) },
-    { key: "vectors", title: "Vectors", width: "minmax(4.5rem, .6fr)", alignRight: true, sortValue: worker => worker.vectors ?? 0, cell: worker => formatCompact(worker.vectors) },
-    { key: "replicas", title: "Replicas", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: worker => worker.replicas ?? 0, cell: worker => worker.replicas ?? 0 },
+    { key: "place", title: "Location", width: "minmax(7rem, 1.2fr)", sortValue: formatLocation, cell: worker => formatLocation(worker) || html`<span class="muted">unknown</span>` },
+    { key: "cpu", title: "CPU", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.cpu ?? 0, cell: worker => html`<${Meter} label="CPU" value=${worker.cpu} />` },
+    { key: "memory", title: "Memory", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.memory ?? 0, cell: worker => html`<${Meter} label="Memory" value=${worker.memory} />` },
+    { key: "disk", title: "Disk", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.disk ?? 0, cell: worker => html`<${Meter} label="Disk" value=${worker.disk ?? 0} />` },
+    { key: "qps", title: "Queries/s", width: "minmax(5.75rem, .6fr)", alignRight: true, sortValue: worker => worker.qps ?? 0, cell: worker => (worker.qps === undefined ? html`<${NoFigure} />` : formatCompact(worker.qps)) },
+    { key: "vectors", title: "Vectors", width: "minmax(4.75rem, .6fr)", alignRight: true, sortValue: worker => worker.vectors ?? 0, cell: worker => formatCompact(worker.vectors) },
+    { key: "replicas", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: worker => worker.replicas ?? 0, cell: worker => worker.replicas ?? 0 },
     { key: "leads", title: "Leads", width: "minmax(4rem, .5fr)", alignRight: true, showOnNarrowScreen: true, sortValue: worker => leaderCountByWorker.get(worker.id) ?? 0, cell: worker => leaderCountByWorker.get(worker.id) ?? 0 },
     { key: "beat", title: "Heard", width: "minmax(4.5rem, .6fr)", alignRight: true, sortValue: worker => -(worker.beat ?? 0), cell: worker => formatElapsed(worker.beat) },
   ];

@@ -1,0 +1,55 @@
+using Microsoft.Playwright;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Page.Tests;
+
+/// <summary>The page describes dead and drained workers as they are now.</summary>
+[Collection(Browser.CollectionName)]
+public sealed class DamagedClusterTests(Browser browser)
+{
+    [SkippableFact]
+    public async Task Badge_WithProblemsAndRisks_CountsWhatTheListShows()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        await new OperationsService.OperationsServiceClient(fixture.Server.Channel).PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance" });
+        fixture.SetWorkerHealth(1, isHealthy: false);
+
+        await fixture.NavigateAsync("overview");
+
+        await Assertions.Expect(fixture.Page.Locator(".health")).ToContainTextAsync("Degraded");
+        var (all, risks) = (await fixture.Page.Locator(".problems li").CountAsync(), await fixture.Page.Locator(".problems li .badge").CountAsync());
+        await Assertions.Expect(fixture.Page.Locator(".health")).ToContainTextAsync($"Degraded: {all - risks} problems, {risks} risk");
+    }
+
+    [SkippableFact]
+    public async Task Page_WithEveryWorkerDead_ShowsAnOutageAndNoLoad()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 3);
+        for (ulong id = 1; id <= 3; id++)
+        {
+            fixture.SetWorkerHealth(id, isHealthy: false);
+        }
+
+        await fixture.NavigateAsync("overview");
+        await Assertions.Expect(fixture.Page.Locator(".health")).ToHaveTextAsync("Outage: no shard is served");
+        await Assertions.Expect(fixture.Page.Locator(".problems li").First).ToContainTextAsync("reads and writes fail");
+        await fixture.NavigateAsync("workers");
+        await Assertions.Expect(fixture.Page.Locator(".row")).ToHaveCountAsync(3);
+        await Assertions.Expect(fixture.Page.Locator(".meter[title^=CPU], .meter[title^=Memory]")).ToHaveCountAsync(0);
+    }
+
+    [SkippableFact]
+    public async Task Workers_AfterAFinishedDrain_ShowsDrained()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, collectionCount: 0);
+        await fixture.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
+
+        await fixture.NavigateAsync("workers");
+
+        await Assertions.Expect(fixture.Page.Locator(".row .badge").First).ToContainTextAsync("up, drained");
+    }
+}
