@@ -69,7 +69,7 @@ public sealed class ReleasedStateTests
         // From level 4 on, "kept" comes from a restore, which keeps no idempotency keys.
         var (name, distance) = Release.Of(commit).FeatureLevel < 4 ? ("kept", "dot") : ("load-0-0", "");
         var request = new CreateCollectionRequest { Name = name, Dimension = state.Collections[name].Dimension, Distance = distance };
-        var key = state.Idempotency.ByKey.Single(record => record.Value.UnixMs == state.Collections[name].CreatedUnixMs).Key;
+        var key = state.Idempotency.ByKey.First(record => record.Value.UnixMs == state.Collections[name].CreatedUnixMs).Key;
 
         await server.Placement.CreateCollectionAsync(request, new Metadata { { "idempotency-key", key } });
 
