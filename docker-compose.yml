@@ -106,6 +106,18 @@ services:
     security_opt:
       - no-new-privileges:true
 
+  # Compares the replicas on the workers all the time: docs/vectron-workers.md. It must reach the workers' gRPC addresses.
+  scrub:
+    <<: *node
+    entrypoint: [vectron-pd]
+    command: [scrub, --all, --follow, --address, "pd1:6001,pd2:6001,pd3:6001"]
+    # pd1 builds the image. The scrub waits for the nodes by itself.
+    depends_on: [pd1]
+    healthcheck:
+      disable: true
+    mem_limit: 512m
+    cpus: 0.5
+
   # Simulates twelve workers that start shards and elect leaders, and gateways that look up vectors, for one day. The workers
   # send a heartbeat every second, five times as often as real ones, so that changes are quick enough to watch.
   demo:

@@ -1,26 +1,28 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
+using InMemoryReplicationHost = Vectron.PlacementDriver.Testing.InMemoryReplicationHost;
+using RunningServer = Vectron.PlacementDriver.Testing.RunningServer;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>
-/// Runs one node as a real process, and three simulated workers that serve the two shards of <c>docs</c> over gRPC.
-/// </summary>
+/// <summary>Runs one node, and three simulated workers that serve the two shards of <c>docs</c> over gRPC.</summary>
 internal sealed class LiveWorkersFixture : IAsyncDisposable
 {
     /// <summary>Enough writes to make both shards compact their logs.</summary>
     public const int WritesToForceCompaction = 1_000;
 
-    private readonly ProcessCluster cluster;
+    private readonly IAsyncDisposable node;
 
-    private LiveWorkersFixture(ProcessCluster cluster)
+    private LiveWorkersFixture(IAsyncDisposable node, string address)
     {
-        this.cluster = cluster;
+        (this.node, Address) = (node, address);
         Workers = new LiveWorkers([Address]);
         Client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Address], CallTimeout = Eventually.Limit });
     }
@@ -31,16 +33,34 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
 
     public LiveCollection Docs { get; private set; } = null!;
 
-    /// <summary>What the node has logged.</summary>
-    public string Log => cluster.Nodes[0].Output;
+    /// <summary>The node's state, if it runs in the test process.</summary>
+    public InMemoryReplicationHost Replication { get; private init; } = null!;
 
-    private string Address => cluster.Nodes[0].Addresses.Grpc;
+    /// <summary>What the node has logged, if it is a real process.</summary>
+    public string Log => ((ProcessCluster)node).Nodes[0].Output;
 
-    public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 4, string distance = "cosine", int dimension = 4, WorkerKind kind = WorkerKind.Today)
+    public string Address { get; }
+
+    /// <summary>Starts the node as a real process.</summary>
+    public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 4)
     {
-        var fixture = new LiveWorkersFixture(await ProcessCluster.StartAsync(
-            1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}"));
+        var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}");
+        var fixture = new LiveWorkersFixture(cluster, cluster.Nodes[0].Addresses.Grpc);
         await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == featureLevel);
+        await fixture.Workers.AddAsync(3);
+        fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs");
+        return fixture;
+    }
+
+    /// <summary>Starts the node in the test process, without Raft. That takes a fraction of the time.</summary>
+    public static async Task<LiveWorkersFixture> StartInProcessAsync(
+        int featureLevel = FeatureLevels.Newest, string distance = "cosine", int dimension = 4, WorkerKind kind = WorkerKind.Today)
+    {
+        var replication = new InMemoryReplicationHost(TimeProvider.System, featureLevel: featureLevel) { MaxFeatureLevel = featureLevel };
+        var server = await RunningServer.StartAsync(replication, TimeProvider.System);
+        await Eventually.ResultAsync(() => Task.FromResult(replication.Current.Identity), identity => identity is not null);
+        replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 2)])).IsAccepted.Should().BeTrue();
+        var fixture = new LiveWorkersFixture(server, server.Grpc.Authority) { Replication = replication };
         await fixture.Workers.AddAsync(3, kind);
         fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", dimension, distance);
         return fixture;
@@ -96,6 +116,6 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
     {
         await Workers.DisposeAsync();
         await Client.DisposeAsync();
-        await cluster.DisposeAsync();
+        await node.DisposeAsync();
     }
 }

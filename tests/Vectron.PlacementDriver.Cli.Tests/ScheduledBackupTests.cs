@@ -4,7 +4,7 @@ using Grpc.Net.Client;
 using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Testing;
+using TestAuthority = Vectron.PlacementDriver.Testing.TestAuthority;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

@@ -16,7 +16,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task ScrubThenRefillThenConfirm_AfterAWorkerMissedWrites_RestoresThreeCompleteCopies()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var (donor, staleWorker) = (fixture.Workers[0], fixture.Workers[2]);
         var earlyIds = fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
 
@@ -65,7 +65,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task Scrub_UnderWritesAndDeletes_FindsNoProblem()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         fixture.Docs.Write(50);
 
         await using (fixture.Docs.StartLoad())
@@ -80,7 +80,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task Scrub_WithTrustReplicasSet_StillRemovesIncompleteCopyFromEveryRoute()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await using var cache = new RouteCache(fixture.Client);
         var setTrustReplicas = await fixture.RunAsync("settings", "set", "trust_replicas=1");
         (setTrustReplicas.ExitCode, setTrustReplicas.Errors.Contains("warning: trust_replicas=1 can lose data", StringComparison.Ordinal)).Should().Be((0, true));
@@ -101,7 +101,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task Scrub_WhenEveryReplicaLacksVectors_WarnsAndKeepsAllReplicasInTheRoute()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var ids = fixture.Docs.Write(60);
         for (var i = 0; i < ids.Length; i++)
         {
@@ -115,10 +115,12 @@ public sealed class ScrubCommandTests
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
     }
 
-    [Fact]
-    public async Task Scrub_WhenOneCompleteReplicaMissedADelete_DoesNotMarkTheOtherReplicas()
+    [Theory]
+    [InlineData(4, new ulong[] { 1, 2, 3 })]
+    [InlineData(5, new ulong[] { 1, 2 })]
+    public async Task Scrub_WhenOneCompleteReplicaMissedADelete_BlamesOnlyThatReplica(int featureLevel, ulong[] routedWorkerIds)
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
         var id = fixture.Docs.Write(20)[0];
 
         // Removing the vector from workers 1 and 2 simulates a delete that worker 3 missed.
@@ -129,13 +131,15 @@ public sealed class ScrubCommandTests
         (await fixture.ScrubAsync()).Should().Be((7, "3:stale"));
 
         (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Some vectors exist on only some replicas");
-        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
+        var route = (await fixture.RunAsync("route", "docs", id)).Output;
+        fixture.Workers.All.Where(worker => route.Contains(worker.Address, StringComparison.Ordinal)).Select(worker => worker.Id).Should().BeSubsetOf(routedWorkerIds);
+        (await fixture.GetCopiesAsync()).Where(copy => copy.Marked).Select(copy => copy.WorkerId).Should().Equal(new ulong[] { 1, 2, 3 }.Except(routedWorkerIds));
     }
 
     [Fact]
     public async Task Confirm_OfAMarkedCopyThatWasNotRefilled_RechecksTheMissingVectorAndFails()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var lostId = fixture.Docs.Write(20)[0];
         fixture.Workers[2].LoseVector(lostId);
         (await fixture.ScrubAsync()).Should().Be((7, "3:lacking"));
@@ -151,7 +155,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task ScrubAndConfirm_WhileAReplicaDoesNotAnswer_FailAndMarkNothing()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         fixture.Docs.Write(20);
         await fixture.Workers[2].StopAsync();
 
@@ -168,7 +172,7 @@ public sealed class ScrubCommandTests
     [InlineData("dot")]
     public async Task Scrub_OfSearchOnlyWorkers_MarksTheWorkerThatJoinedLate(string distance)
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync(distance: distance);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance);
         await fixture.Workers.AddSearchOnlyAsync();
         await fixture.Workers.SendHeartbeatsAsync();
         fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
@@ -199,7 +203,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task ScrubAndConfirm_MatchTheirGoldenFiles()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var ids = fixture.Docs.Write(20);
 
         await fixture.ShouldMatchGoldenAsync("scrub-json", "scrub", "docs", "-o", "json");

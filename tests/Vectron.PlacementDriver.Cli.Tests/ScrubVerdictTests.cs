@@ -11,7 +11,7 @@ public sealed class ScrubVerdictTests
     [Fact]
     public async Task Scrub_WhenProvenReplicasTie_MarksTheOneThatLacksTheVector()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
         fixture.Workers[2].LoseVector(id);
         (await fixture.ScrubAsync()).Should().Be((7, "3:lacking"));
@@ -23,9 +23,47 @@ public sealed class ScrubVerdictTests
     }
 
     [Fact]
+    public async Task Scrub_WhenTwoReplicasAreNearlyEmpty_ReportsTheDifferencesAndMarksNothing()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        var lostIds = fixture.Docs.Write(100)[10..];
+        Array.ForEach(lostIds, fixture.Workers[1].LoseVector);
+        Array.ForEach(lostIds, fixture.Workers[2].LoseVector);
+
+        (await fixture.ScrubAsync()).Should().Be((7, "1:differs 2:differs 3:differs"));
+
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
+        (await fixture.RunAsync("doctor")).Output.Should().Contain("the copies of 2 shards (1, 2) differ on workers 1, 2 and 3");
+        (await ConfirmAsync(fixture, "2")).ExitCode.Should().Be(5);
+
+        fixture.Docs.Update(lostIds);
+        (await fixture.ScrubAsync()).Should().Be((0, ""));
+        (await fixture.RunAsync("doctor")).Output.Should().NotContain("differ");
+    }
+
+    [Fact]
+    public async Task Scrub_OfAReplicaThatMissedUpdates_MarksItAsStaleAndListsTheIds()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        var ids = fixture.Docs.Write(20);
+        await fixture.Workers[2].RunCutOffAsync(() =>
+        {
+            fixture.Docs.Update(ids);
+            fixture.Docs.Delete(fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction / 2));
+        });
+
+        using var json = JsonDocument.Parse((await fixture.RunAsync("scrub", "docs", "-o", "json", "--rate", "100000")).Output);
+
+        var copies = json.RootElement.GetProperty("copies").EnumerateArray().ToArray();
+        copies.SelectMany(copy => copy.GetProperty("staleIds").EnumerateArray()).Select(id => id.GetString()).Should().BeEquivalentTo(ids);
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2);
+        (await fixture.RunAsync("history")).Output.Should().Contain("worker 3 holds old values or deleted vectors in 2 of its shards");
+    }
+
+    [Fact]
     public async Task ScrubAndConfirm_OfEmptyReplicas_GiveThemNoVoteAndTakeAnEmptySampleForNoProof()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         (await ConfirmAsync(fixture, "1")).ExitCode.Should().Be(0, "the shards were never written");
         var ids = fixture.Docs.Write(20);
         await fixture.Workers.SendHeartbeatsAsync();
@@ -47,7 +85,7 @@ public sealed class ScrubVerdictTests
     [InlineData("dot")]
     public async Task ScrubAndConfirm_OfAPoorIndex_AvoidTheReplicaUntilItIsGoodAgain(string distance)
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync(distance: distance, dimension: 8);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance, dimension: 8);
         fixture.Docs.Write(400);
         fixture.Workers[1].SetIndexedPercent(40);
 
@@ -66,7 +104,7 @@ public sealed class ScrubVerdictTests
     [Fact]
     public async Task Scrub_OfVectorsFarFromTheOrigin_SamplesMoreThanTheNearestFew()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync(distance: "euclidean", dimension: 8);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: "euclidean", dimension: 8);
         fixture.Docs.ValueRange = (0, 255);
         fixture.Docs.Write(1_000);
 
@@ -95,7 +133,7 @@ public sealed class ScrubVerdictTests
     [InlineData(WorkerKind.FullSnapshots, false)]
     public async Task CommandsThatGiveUpCopies_InAScript_WarnAndAskForAScrubWhereCopiesMayBeIncomplete(WorkerKind kind, bool asksForScrub)
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync(kind: kind);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4, kind: kind);
         await fixture.RunAsync("scheduling", "pause", "all");
         await fixture.RunAsync("settings", "set", "trust_replicas=1");
         fixture.Docs.Write(20);

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -20,6 +21,17 @@ public sealed class ImpairedWorkerTests(Browser browser)
         fixture.Replication.Apply(new MarkHungReplicas([new HungReplicas(2, [shardId])]));
 
         await AssertWorkerIsFlaggedAsync(fixture, "impaired", "is impaired: it sends heartbeats, but does not serve");
+    }
+
+    [SkippableFact]
+    public async Task Worker_WithMarkedCopy_IsFlagged()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+
+        fixture.Replication.Apply(new MarkCopies(2, [fixture.Replication.Current.Workers[2].Shards.First()]));
+
+        await AssertWorkerIsFlaggedAsync(fixture, "up, 1 incomplete copy", "vectors on worker 2");
     }
 
     [SkippableFact]

@@ -50,7 +50,12 @@ internal static class DiscardWarning
             return null;
         }
 
-        var advice = AskForScrub(shards?.Where(shard => CountSurplus(shard) > 0));
+        // From feature level 5 on, the driver itself waits for a scrub.
+        var shrinking = shards?.Where(shard => CountSurplus(shard) > 0).ToArray();
+        var advice = shrinking is not [{ ScrubStart: not null }, ..] ? AskForScrub(shrinking)
+            : shrinking.All(shard => shard.KnownComplete) ? null
+            : change.AcceptLoss ? $"With --accept-loss nothing is checked, so {Consequence}"
+            : "They are deleted only after a scrub has found that the others lack nothing that they hold";
         return $"Lowering the replication factor of '{change.Collection}' to {factor} deletes {surplus switch { null => "copies", 1 => "1 copy", _ => $"{surplus} copies" }} of its shards. "
             + "They cannot come back: a worker never rejoins a shard that it has left, and workers without full_snapshots cannot fill a new replica"
             + (advice is null ? "" : $". {advice}");

@@ -15,6 +15,8 @@ internal static class CommandOutput
         TypeInfoResolver = ReportJson.Default,
     };
 
+    private static readonly JsonSerializerOptions JsonLineOptions = new(JsonOptions) { WriteIndented = false };
+
     /// <summary>
     /// Discards all output if the program was started with standard output closed (<c>&gt;&amp;-</c>). In that case the
     /// runtime reuses file descriptor 1 for a read-only file, so every write would fail.
@@ -32,6 +34,10 @@ internal static class CommandOutput
 
     /// <summary>Shows a report.</summary>
     public static void Show(Report report, bool asJson) => Show(report, asJson, Console.Out, Terminal.StandardOutput);
+
+    /// <summary>Shows one of a stream of reports, as a line of JSON.</summary>
+    public static void ShowAsJsonLine(Report report) =>
+        Console.Out.WriteLine(VisibleText.EscapeMultiline(JsonSerializer.Serialize(report, JsonLineOptions.GetTypeInfo(report.GetType()))));
 
     /// <summary>Shows a report on standard error. Use this when standard output carries other data.</summary>
     public static void ShowOnStandardError(Report report, bool asJson) => Show(report, asJson, Console.Error, Terminal.StandardError);

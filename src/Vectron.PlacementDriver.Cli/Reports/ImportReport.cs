@@ -136,7 +136,7 @@ internal sealed record ImportReport : Report
             imported from {Source}, revision {Revision}
             Stop the old driver now. Point the workers at this cluster and start them one at a time.
             Then start the gateways. Scheduling is paused. Once all workers are healthy, run 'vectron-pd scheduling resume all'.
-            Before that, run 'vectron-pd scrub' for each collection: the old driver may have left empty replicas.
+            Before that, run 'vectron-pd scrub --all': the old driver may have left empty replicas.
             """,
     };
 

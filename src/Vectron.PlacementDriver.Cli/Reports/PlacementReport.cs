@@ -24,6 +24,10 @@ internal sealed record PlacementReport(
     /// <summary>Warnings about shards that become less healthy under the new rules.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>Describes the scrub that a lower replication factor needed; null if there was none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Scrub { get; init; }
+
     /// <summary>Creates the report from a collection's rules.</summary>
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(
         collection, changeSummary, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
@@ -40,6 +44,11 @@ internal sealed record PlacementReport(
         console.WriteLine($"required capabilities  {FormatList(RequiredCapabilities, "none")}");
         console.WriteLine($"allowed zones          {FormatList(UseZones, "any")}");
         console.WriteLine($"forbidden zones        {FormatList(AvoidZones, "none")}");
+        if (Scrub is not null)
+        {
+            console.WriteLine(Scrub);
+        }
+
         foreach (var warning in Warnings)
         {
             console.WriteLine($"warning: {warning}");

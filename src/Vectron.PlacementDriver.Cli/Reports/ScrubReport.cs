@@ -23,14 +23,35 @@ internal sealed record ScrubReport(
     /// <summary>Whether every copy was checked, has every sampled vector, and has a good index.</summary>
     public bool Clean => Copies.All(copy => copy.Status == CopyStatus.Ok);
 
+    /// <summary>The size of the sample: the number of vectors that were compared, in all shards.</summary>
+    public long Sampled => Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
+
+    /// <summary>What a reader of the lists of ids must know.</summary>
+    public string Note => $"The lists of ids cover only {DescribeSample()}; more may be missing.";
+
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Clean ? ExitCode.Done : ExitCode.No;
 
+    /// <summary>Joins the reports of several batches of shards.</summary>
+    public static ScrubReport Combine(bool dryRun, IReadOnlyList<ScrubReport> reports) => new(
+        dryRun,
+        reports.Sum(report => report.Shards),
+        [.. reports.SelectMany(report => report.Copies).OrderBy(copy => copy.ShardId)],
+        reports.Select(report => report.MarkFailure).LastOrDefault(failure => failure is not null),
+        reports.Select(report => report.RecordFailure).LastOrDefault(failure => failure is not null),
+        [.. reports.SelectMany(report => report.EmptyShardIds).Order()]);
+
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#");
+        if (Shards == 0)
+        {
+            console.WriteLine("No shard has more than one copy, so there is nothing to compare.");
+            return;
+        }
+
+        var table = Display.CreateTable("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#");
         foreach (var copies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(copies => copies.Key))
         {
             table.AddTextRow(
@@ -49,6 +70,9 @@ internal sealed record ScrubReport(
         }
     }
 
+    /// <summary>States the size of the sample.</summary>
+    public string DescribeSample() => $"{Plural.Of(Sampled, "sampled vector")} in {Plural.Of(Shards, "shard")}";
+
     /// <summary>Names the <see cref="EmptyShardIds"/>, of which there must be at least one.</summary>
     public string DescribeEmptyShards() => EmptyShardIds is [var only] ? $"shard {only}" : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
 
@@ -61,12 +85,23 @@ internal sealed record ScrubReport(
 
     private IEnumerable<string> GetAdvice()
     {
-        var incompleteCopies = Copies.Where(copy => copy.Status == CopyStatus.Lacking).ToArray();
-        if (incompleteCopies.Length > 0)
+        if (!Clean)
+        {
+            yield return $"Compared {DescribeSample()}; more may be missing.";
+        }
+
+        var (anyLacking, anyStale) = (Copies.Any(copy => copy.Status == CopyStatus.Lacking), Copies.Any(copy => copy.Status == CopyStatus.Stale));
+        if (anyLacking || anyStale)
         {
             yield return DryRun ? "Dry run: nothing was marked."
                 : MarkFailure is not null ? $"Not all of these copies could be marked, so gateways may still use them: {MarkFailure}"
-                : "The copies that lack vectors are marked. Routes avoid them as long as their shards have a better replica.";
+                : Copies.Any(copy => copy is { Status: CopyStatus.Stale, Marked: false }) ? "Copies that lack vectors are marked. Below feature level 5, stale ones are not, so gateways may still use them."
+                : $"The copies that {(!anyStale ? "lack vectors" : anyLacking ? "lack vectors or are stale" : "are stale")} are marked. Routes avoid them as long as their shards have a better replica.";
+        }
+
+        if (Copies.Any(copy => copy.Status == CopyStatus.Differs))
+        {
+            yield return "Where replicas only differ, too few can be trusted to tell which is right, so none is marked. Write these vectors again, or delete them again; --output json lists them.";
         }
 
         foreach (var advice in GetRepairAdvice().Concat(GetIndexAdvice()))
@@ -81,8 +116,7 @@ internal sealed record ScrubReport(
 
         if (Clean)
         {
-            var sampledCount = Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
-            yield return $"No sampled vector is missing from any copy (vectors: {sampledCount}, shards: {Shards}). Sampling cannot prove that a copy is complete.";
+            yield return $"No sampled vector is missing from any copy (vectors: {Sampled}, shards: {Shards}). Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
             {
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run 'vectron-pd worker confirm {worker}'.";
@@ -113,7 +147,7 @@ internal sealed record ScrubReport(
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
         if (unrepairableShardIds.Length > 0)
         {
-            yield return $"In {Plural.Of(unrepairableShardIds.Length, "shard")}, every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
+            yield return $"In {Plural.Of(unrepairableShardIds.Length, "shard")}, every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use them. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {

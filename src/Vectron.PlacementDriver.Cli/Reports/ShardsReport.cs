@@ -30,18 +30,20 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
                 [.. shard.Replicas],
                 shard.Retiring ? "retiring" : string.Join(", ", shard.Health?.Problems ?? []),
                 shard.PlacementReason,
-                shard.Health?.Status ?? ReportedHealth.UnknownStatus))
+                shard.Health?.Status ?? ReportedHealth.UnknownStatus,
+                shard.Health is { CleanScrubUnixMs: > 0 and var cleanUnixMs } ? Math.Max(0, snapshot.ClockUnixMs - cleanUnixMs) : null))
             .Where(shard => !problemsOnly || shard.Problem.Length > 0)]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "health", "");
+        var table = Display.CreateTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
         foreach (var shard in Shards)
         {
             table.AddTextRow(
                 Display.Format(shard.ShardId), shard.Collection, FormatKey(shard.KeyRangeStart), FormatKey(shard.KeyRangeEnd),
                 Display.Format(shard.Epoch), shard.LeaderId == 0 ? "-" : Display.Format(shard.LeaderId), Display.Format(shard.Replicas),
+                shard.CleanScrubAgoMs is { } agoMs ? Display.FormatAge(TimeSpan.FromMilliseconds(agoMs)) : "-",
                 shard.Health, shard.Problem == shard.Health ? "" : shard.Problem);
         }
 
@@ -50,7 +52,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
 
     private static string FormatKey(ulong key) => key.ToString("x16", CultureInfo.InvariantCulture);
 
-    /// <summary>One shard.</summary>
+    /// <summary>One shard. <c>CleanScrubAgoMs</c> is null if no clean scrub is recorded.</summary>
     internal sealed record ShardRow(
         ulong ShardId,
         string Collection,
@@ -61,5 +63,6 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
         ImmutableArray<ulong> Replicas,
         string Problem,
         string PlacementReason,
-        string Health);
+        string Health,
+        long? CleanScrubAgoMs);
 }

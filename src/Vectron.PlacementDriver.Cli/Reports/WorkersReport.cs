@@ -21,7 +21,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ("raft", true, worker => worker.RaftAddress),
         ("zone", false, worker => string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0))),
         ("role", true, worker => worker.Role),
-        ("health", false, worker => string.Join(", ", worker.Modes.Select(mode => mode == "draining" && worker.Replicas == 0 ? "drained" : mode).Prepend(worker.Health))),
+        ("health", false, worker => string.Join(", ", worker.Modes.Select(mode => mode == "draining" && worker.Replicas == 0 ? "drained" : mode).Prepend(worker.Health).Concat(DescribeIncompleteCopies(worker)))),
         ("heard", false, worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
         ("replicas#", false, worker => Display.Format(worker.Replicas)),
         ("leads#", false, worker => Display.Format(worker.Leads)),
@@ -42,6 +42,10 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     {
         var leaderCounts = picture.Shards.Values.Where(shard => !shard.Retiring)
             .GroupBy(shard => shard.LeaderId).ToDictionary(group => group.Key, group => group.Count());
+
+        // Earlier versions report only the marks.
+        var incompleteCounts = picture.Shards.Values.Where(shard => !shard.Retiring)
+            .SelectMany(shard => shard.Health?.IncompleteWorkerIds is [_, ..] ids ? ids : shard.MarkedWorkerIds).CountBy(id => id).ToDictionary();
         return new WorkersReport(picture.Revision, [.. picture.Workers.Values.Select(worker => new WorkerRow(
             worker.WorkerId,
             worker.GrpcAddress,
@@ -65,7 +69,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             scheduling.WorkersWithTooLongLists.Contains(worker.WorkerId),
             worker.ShowsLaterState,
             worker.Health,
-            [.. GetModes(worker)]))]);
+            [.. GetModes(worker)],
+            incompleteCounts.GetValueOrDefault(worker.WorkerId)))]);
     }
 
     /// <inheritdoc/>
@@ -102,6 +107,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             yield return "in maintenance";
         }
     }
+
+    private static IEnumerable<string> DescribeIncompleteCopies(WorkerRow worker) =>
+        worker.IncompleteCopies == 0 ? [] : [$"{worker.IncompleteCopies} incomplete {(worker.IncompleteCopies == 1 ? "copy" : "copies")}"];
 
     private static IEnumerable<string> GetProblems(WorkerRow worker)
     {
@@ -157,6 +165,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <param name="ShowsLaterState">Whether the worker reports a newer state than the driver has.</param>
     /// <param name="Health">The worker's health status.</param>
     /// <param name="Modes">Additional states, such as "suspect", "draining" or "in maintenance".</param>
+    /// <param name="IncompleteCopies">The number of its copies that are marked, or have probably missed writes.</param>
     internal sealed record WorkerRow(
         ulong WorkerId,
         string GrpcAddress,
@@ -180,5 +189,6 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         bool ListTooLong,
         bool ShowsLaterState,
         string Health,
-        ImmutableArray<string> Modes);
+        ImmutableArray<string> Modes,
+        int IncompleteCopies);
 }

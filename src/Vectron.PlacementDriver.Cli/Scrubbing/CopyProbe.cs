@@ -17,22 +17,11 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <summary>Why the copy could not be checked; null if nothing has failed.</summary>
     public string? Failure { get; private set; } = copy.Obstacle.Length > 0 ? copy.Obstacle : null;
 
-    /// <summary>Sampled vectors that the copy lacks.</summary>
-    public MismatchedVectors Missing { get; } = new();
-
-    /// <summary>
-    /// Sampled vectors that have a different value in this copy, or should have been deleted from it.
-    /// </summary>
-    public MismatchedVectors Stale { get; } = new();
-
-    /// <summary>The number of sampled vectors that were checked in this copy.</summary>
-    public int Sampled { get; set; }
+    /// <summary>How the copy compares with the sample.</summary>
+    public CopyFindings Findings { get; set; } = new();
 
     /// <summary>The ids that this replica's searches contributed to the sample.</summary>
     public HashSet<string> FoundIds { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>Whether the absence of a vector from this replica is evidence that the vector was deleted.</summary>
-    public bool HasVote { get; set; }
 
     /// <summary>How well the replica's searches find the vectors that it stores.</summary>
     public SearchRecall Recall { get; set; }
@@ -65,17 +54,20 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         copy.WorkerId,
         copy.GrpcAddress,
         copy.SearchOnly,
-        Missing.HasAny ? CopyStatus.Lacking
-            : Stale.HasAny ? CopyStatus.Stale
+        Findings.Missing.Count > 0 ? CopyStatus.Lacking
+            : Findings.Stale.Count > 0 ? CopyStatus.Stale
             : Failure is not null ? CopyStatus.Unchecked
             : HasPoorIndex ? CopyStatus.PoorIndex
+            : Findings.Differing.Count > 0 ? CopyStatus.Differs
             : CopyStatus.Ok,
-        Sampled,
-        Missing.Count,
-        Stale.Count,
-        [.. Missing.HasAny ? Missing.Examples : Stale.Examples],
+        Findings.Sampled,
+        Findings.HeldPercent,
+        [.. Findings.Missing.Order(StringComparer.Ordinal)],
+        [.. Findings.Stale.Order(StringComparer.Ordinal)],
+        [.. Findings.Differing.Order(StringComparer.Ordinal)],
         Failure,
         copy.Marked,
+        copy.Reason.Length > 0 ? copy.Reason : null,
         Recall.Sought,
         Recall.Found,
         HasPoorIndex);

@@ -10,14 +10,13 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="SearchOnly">Whether the worker only serves searches.</param>
 /// <param name="Status">The most severe finding for the copy.</param>
 /// <param name="Sampled">The number of sampled vectors that were checked.</param>
-/// <param name="Missing">The number of sampled vectors that the copy lacks.</param>
-/// <param name="Stale">
-/// The number of sampled vectors that have a different value in this copy, or should have been deleted from it.
-/// </param>
-/// <param name="Examples">The ids of a few vectors that were confirmed to be missing or stale.</param>
+/// <param name="HeldPercent">The share of the sample that the copy had right, rounded down; null if the sample is empty.</param>
+/// <param name="MissingIds">The sampled vectors that the copy lacks. Each was read again. More may be missing.</param>
+/// <param name="StaleIds">The sampled vectors that have an old value in this copy, or should have been deleted from it.</param>
+/// <param name="DifferingIds">The sampled vectors in which it differs from another copy, without a verdict.</param>
 /// <param name="Failure">Why the check could not be completed; null if the check completed.</param>
-/// <param name="Marked">Whether the driver has marked the copy as lacking vectors, after this or an earlier
-/// scrub.</param>
+/// <param name="Marked">Whether the driver has marked the copy, after this or an earlier scrub.</param>
+/// <param name="Reason">What the driver held against the copy before this scrub, such as "gap"; null for nothing.</param>
 /// <param name="Sought">The number of stored vectors that the replica was searched for.</param>
 /// <param name="Found">The number of those vectors that its searches found.</param>
 /// <param name="PoorIndex">Whether the replica's searches miss too many vectors.</param>
@@ -28,20 +27,39 @@ internal sealed record CopyResult(
     bool SearchOnly,
     CopyStatus Status,
     int Sampled,
-    int Missing,
-    int Stale,
-    ImmutableArray<string> Examples,
+    int? HeldPercent,
+    ImmutableArray<string> MissingIds,
+    ImmutableArray<string> StaleIds,
+    ImmutableArray<string> DifferingIds,
     string? Failure,
     bool Marked,
+    string? Reason,
     int Sought,
     int Found,
     bool PoorIndex)
 {
+    private const int MaxExamples = 3;
+
+    /// <summary>The number of <see cref="MissingIds"/>.</summary>
+    public int Missing => MissingIds.Length;
+
+    /// <summary>The number of <see cref="StaleIds"/>.</summary>
+    public int Stale => StaleIds.Length;
+
+    /// <summary>A few of the vectors that the status rests on.</summary>
+    public ImmutableArray<string> Examples => [.. BlamedIds.Take(MaxExamples)];
+
+    private ImmutableArray<string> BlamedIds => Missing > 0 ? MissingIds : Stale > 0 ? StaleIds : DifferingIds;
+
+    /// <summary>Picks the vector to store with a mark. The driver does not store long ids.</summary>
+    public string GetShortestId() => BlamedIds.MinBy(id => id.Length) ?? "";
+
     /// <summary>Describes the result in one line.</summary>
     public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
     {
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas have deleted or changed, such as '{Examples[0]}'",
+        CopyStatus.Differs => $"differs from another replica in {DifferingIds.Length} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
         CopyStatus.PoorIndex when Sought == 0 => "had a poor index, and no stored vector was found to check it again",
         CopyStatus.PoorIndex => $"has a poor index: its searches found {Found} of {Sought} vectors that it stores",

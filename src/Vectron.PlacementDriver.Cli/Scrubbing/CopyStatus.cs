@@ -17,4 +17,7 @@ internal enum CopyStatus
 
     /// <summary>The copy stores every sampled vector, but its searches miss many of them.</summary>
     PoorIndex,
+
+    /// <summary>The copy differs from another replica, and the votes do not show which one is wrong.</summary>
+    Differs,
 }

@@ -7,8 +7,12 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="Searches">The number of searches to run on each replica to collect the sample.</param>
 /// <param name="Rate">The maximum number of calls per second to one worker.</param>
 /// <param name="Timeout">The time limit of one call.</param>
-internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout)
+/// <param name="DryRun">Whether to only report, and tell the driver nothing.</param>
+internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout, bool DryRun)
 {
+    /// <summary>The default rate of a scrub that never ends.</summary>
+    public const int FollowRate = 200;
+
     private const int MaxSearches = 1_000;
     private const int MaxRate = 100_000;
 
@@ -28,8 +32,11 @@ internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout)
 
     /// <summary>Reads the options from the command line.</summary>
     /// <exception cref="UsageException">A value is out of bounds.</exception>
-    public static ScrubOptions Of(Session session) =>
-        new(ReadInRange(session, SearchesOption, MaxSearches), ReadInRange(session, RateOption, MaxRate), session.Timeout);
+    public static ScrubOptions Of(Session session, bool follows = false) => new(
+        ReadInRange(session, SearchesOption, MaxSearches),
+        follows && session.ParseResult.GetResult(RateOption) is not { Implicit: false } ? FollowRate : ReadInRange(session, RateOption, MaxRate),
+        session.Timeout,
+        session.Get(ChangeCommand.DryRun));
 
     private static int ReadInRange(Session session, Option<int> option, int maxValue) => session.Get(option) is var value && value >= 1 && value <= maxValue
         ? value

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -11,57 +10,74 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>
 /// Scrubs shards: compares their copies, and tells the driver the results. The scrubber never writes to workers.
 /// </summary>
-internal static class Scrubber
+/// <param name="client">The driver's client.</param>
+/// <param name="options">The sample size and the rate limit.</param>
+/// <param name="time">The clock.</param>
+internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions options, TimeProvider time)
 {
+    private const int MinConcurrentShards = 2;
     private const int MaxConcurrentShards = 8;
-    private const int MaxShardsPerCall = 200;
+
+    // Shards share their workers' rate. More of them at once than it can feed would only delay every verdict.
+    private const int CallsPerSecondForOneShard = 200;
 
     /// <summary>Scrubs shards and shows the progress.</summary>
-    /// <param name="client">The driver's client.</param>
-    /// <param name="shards">The shards whose copies are compared.</param>
-    /// <param name="options">The sample size and the rate limit.</param>
-    /// <param name="dryRun">Whether to only report incomplete copies, without marking them.</param>
-    /// <param name="cancellationToken">Cancels the scrub. If the comparison is cancelled, nothing is marked.</param>
-    public static async Task<ScrubReport> RunAsync(
-        PlacementDriverClient client, ImmutableArray<ShardCopies> shards, ScrubOptions options, bool dryRun, CancellationToken cancellationToken)
-    {
-        var distances = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var name in shards.Select(shard => shard.Collection).Distinct(StringComparer.Ordinal))
-        {
-            distances[name] = (await client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, null, cancellationToken)).Value.Distance;
-        }
+    public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
+        ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
 
-        var copies = await ProgressDisplay.RunAsync("shards to scrub", report => CompareAsync(shards, distances, options, report, cancellationToken));
-        var emptyShardIds = shards.Where(shard => !shard.NeverWritten).Select(shard => shard.ShardId)
-            .Except(copies.Where(copy => copy.Sampled > 0 || copy.Status != CopyStatus.Ok).Select(copy => copy.ShardId));
-        var report = new ScrubReport(dryRun, shards.Length, copies, MarkFailure: null, RecordFailure: null, [.. emptyShardIds]);
-        return dryRun ? report : await RecordAsync(client.Admin, shards, await MarkIncompleteCopiesAsync(client.Admin, report, cancellationToken), cancellationToken);
+    /// <summary>Scrubs shards, in the given order. The report lists them in that order too.</summary>
+    public async Task<ScrubReport> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
+    {
+        await FillInDistancesAsync(shards, cancellationToken);
+        var recorder = new ScrubRecorder(client.Admin);
+        var comparison = CompareAsync(shards, options.DryRun ? null : recorder, reportRemaining, cancellationToken);
+        await Task.WhenAll(comparison, recorder.RunAsync(comparison, time, cancellationToken));
+
+        var outcomes = await comparison;
+        var emptyShards = outcomes.Where(outcome => !outcome.Shard.NeverWritten && outcome.Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok }));
+        return new ScrubReport(
+            options.DryRun,
+            shards.Length,
+            [.. outcomes.SelectMany(outcome => outcome.Copies).Select(copy => recorder.HasMarked(copy) ? copy with { Marked = true } : copy)],
+            recorder.MarkFailure,
+            recorder.RecordFailure,
+            [.. emptyShards.Select(outcome => outcome.Shard.ShardId)]);
     }
 
-    /// <summary>Compares the copies of each shard.</summary>
-    /// <returns>One result per copy, in the order of the input.</returns>
-    private static async Task<ImmutableArray<CopyResult>> CompareAsync(
-        ImmutableArray<ShardCopies> shards, Dictionary<string, string> distances, ScrubOptions options, Action<int> reportRemaining, CancellationToken cancellationToken)
+    // Nodes before version 1.1 leave the distance out of their list.
+    private async Task FillInDistancesAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
     {
-        var time = TimeProvider.System;
+        foreach (var collection in shards.Where(shard => shard.Distance.Length == 0).GroupBy(shard => shard.Collection, StringComparer.Ordinal))
+        {
+            var status = await client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection.Key }, null, cancellationToken);
+            foreach (var shard in collection)
+            {
+                shard.Distance = status.Value.Distance;
+            }
+        }
+    }
+
+    private async Task<ShardOutcome[]> CompareAsync(
+        ImmutableArray<ShardCopies> shards, ScrubRecorder? recorder, Action<int> reportRemaining, CancellationToken cancellationToken)
+    {
         var connections = shards.SelectMany(shard => shard.Copies).Select(copy => copy.GrpcAddress).Distinct(StringComparer.Ordinal)
             .ToDictionary(address => address, address => new WorkerConnection(address, options, time), StringComparer.Ordinal);
         try
         {
-            var (results, sync, remaining) = (new CopyResult[shards.Length][], new Lock(), shards.Length);
+            var (outcomes, sync, remaining) = (new ShardOutcome[shards.Length], new Lock(), shards.Length);
             reportRemaining(remaining);
-            var parallelOptions = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentShards, CancellationToken = cancellationToken };
-            await Parallel.ForAsync(0, shards.Length, parallelOptions, async (i, token) =>
+            var concurrency = (int)Math.Clamp((long)connections.Count * options.Rate / CallsPerSecondForOneShard, MinConcurrentShards, MaxConcurrentShards);
+            await Parallel.ForAsync(0, shards.Length, new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken }, async (i, token) =>
             {
                 CopyProbe[] probes = [.. shards[i].Copies.Select(copy => new CopyProbe(shards[i], copy, connections[copy.GrpcAddress]))];
-                await ShardScrubber.RunAsync(probes, shards[i], distances[shards[i].Collection], options, time, token);
-                results[i] = [.. probes.Select(probe => probe.ToResult())];
+                outcomes[i] = await ShardScrubber.RunAsync(probes, shards[i], options, time, token);
+                recorder?.Add(outcomes[i]);
                 lock (sync)
                 {
                     reportRemaining(--remaining);
                 }
             });
-            return [.. results.SelectMany(copies => copies)];
+            return outcomes;
         }
         finally
         {
@@ -71,64 +87,4 @@ internal static class Scrubber
             }
         }
     }
-
-    // Report the findings even if marking fails. They took a long time to collect, and the operator needs them to
-    // decide what to refill.
-    private static async Task<ScrubReport> MarkIncompleteCopiesAsync(PlacementDriverAdmin admin, ScrubReport report, CancellationToken cancellationToken)
-    {
-        var incompleteByWorker = report.Copies.Where(copy => copy.Status == CopyStatus.Lacking).GroupBy(copy => copy.WorkerId);
-        foreach (var batch in incompleteByWorker.SelectMany(copies => copies.Chunk(MaxShardsPerCall)))
-        {
-            try
-            {
-                var request = new MarkCopiesRequest
-                {
-                    WorkerId = Display.Format(batch[0].WorkerId),
-                    ShardIds = { batch.Select(copy => copy.ShardId) },
-                    VectorIds = { batch.Select(copy => copy.Examples.MinBy(id => id.Length)) },
-                };
-                await admin.MarkCopiesAsync(request, null, cancellationToken);
-                var marked = batch.ToHashSet();
-                report = report with { Copies = [.. report.Copies.Select(copy => marked.Contains(copy) ? copy with { Marked = true } : copy)] };
-            }
-            catch (PlacementDriverException failure)
-            {
-                report = report with { MarkFailure = Describe(failure) };
-            }
-        }
-
-        return report;
-    }
-
-    private static async Task<ScrubReport> RecordAsync(
-        PlacementDriverAdmin admin, ImmutableArray<ShardCopies> shards, ScrubReport report, CancellationToken cancellationToken)
-    {
-        // An empty sample says nothing about a search-only worker, which may be receiving no writes at all.
-        var checkedCopies = report.Copies.Where(copy => copy.Failure is null && (copy.Sampled > 0 || !copy.SearchOnly)).ToLookup(copy => copy.ShardId);
-        var records = shards.Select(shard => new ScrubbedShard
-        {
-            ShardId = shard.ShardId,
-            Epoch = shard.Epoch,
-            CheckedWorkerIds = { checkedCopies[shard.ShardId].Select(copy => copy.WorkerId) },
-            PoorIndexWorkerIds = { checkedCopies[shard.ShardId].Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
-        });
-        try
-        {
-            foreach (var batch in records.Chunk(MaxShardsPerCall))
-            {
-                await admin.RecordScrubAsync(new RecordScrubRequest { Shards = { batch } }, null, cancellationToken);
-            }
-
-            return report;
-        }
-        catch (PlacementDriverException failure)
-        {
-            // Older drivers and feature levels keep no record. That matters only if routes should avoid a replica.
-            var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
-            return isUnsupported && !report.Copies.Any(copy => copy.PoorIndex) ? report : report with { RecordFailure = Describe(failure) };
-        }
-    }
-
-    private static string Describe(PlacementDriverException failure) =>
-        failure.StatusCode == StatusCode.Unimplemented ? "it runs an older version" : failure.Detail.Length > 0 ? failure.Detail : failure.Message;
 }

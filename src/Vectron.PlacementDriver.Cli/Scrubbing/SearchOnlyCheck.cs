@@ -22,14 +22,14 @@ internal static class SearchOnlyCheck
     public static async Task RunAsync(
         CopyProbe copy, IReadOnlyList<CopyProbe> replicas, IReadOnlyList<Vector> sample, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => (replica.Missing.Count + replica.Stale.Count, replica.Recall.IsPoor(wasPoor: false))) is not { } referenceReplica)
+        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => (replica.Findings.Missing.Count + replica.Findings.Stale.Count, replica.Recall.IsPoor(wasPoor: false))) is not { } referenceReplica)
         {
             copy.RecordFailure("no replica could be read for comparison");
             return;
         }
 
         var possiblyMissing = await ChooseTargetsAsync(referenceReplica, sample, cancellationToken);
-        copy.Sampled = possiblyMissing.Count;
+        var sampled = possiblyMissing.Count;
         for (var round = 0; round < MaxRounds && possiblyMissing.Count > 0 && copy.Failure is null; round++)
         {
             await Task.Delay(round == 0 ? TimeSpan.Zero : RoundDelay, time, cancellationToken);
@@ -51,9 +51,10 @@ internal static class SearchOnlyCheck
             copy.RecordFailure($"the replica on worker {referenceReplica.Copy.WorkerId} stopped answering during the comparison");
         }
 
-        foreach (var id in possiblyMissing.Keys.Where(_ => copy.Failure is null))
+        if (copy.Failure is null)
         {
-            copy.Missing.Add(id);
+            copy.Findings = new CopyFindings { Sampled = sampled, Held = sampled - possiblyMissing.Count };
+            copy.Findings.Missing.AddRange(possiblyMissing.Keys);
         }
     }
 

@@ -4,18 +4,13 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Compares the copies of one shard: collects a sample of ids, reads each from every replica, and then checks that
-/// searches find these vectors.
+/// Compares the copies of one shard: collects a sample of ids, reads each from every replica, lets the replicas vote, and then
+/// checks that searches find these vectors.
 /// </summary>
 internal static class ShardScrubber
 {
     /// <summary>The maximum number of ids that a worker returns for one segment of its index.</summary>
     public const int MaxResults = 100;
-
-    // How many reads must show a difference before it counts. Reads are linearizable, so a difference caused by a
-    // concurrent write normally disappears on the next read. Concurrent writes are very unlikely to cause the same
-    // difference this many times in a row.
-    private const int ConfirmationReads = 16;
 
     // A search-only worker is checked for a limited number of sampled vectors. The limit is this constant times the
     // number of sampling searches.
@@ -24,71 +19,46 @@ internal static class ShardScrubber
     // The values of this many sampled vectors are kept as queries.
     private const int MaxKeptVectors = 2_000;
 
-    /// <summary>Checks the copies, and records the findings in their probes.</summary>
-    public static async Task RunAsync(
-        IReadOnlyList<CopyProbe> probes, ShardCopies shard, string distance, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Checks the copies, with a new sample.</summary>
+    public static async Task<ShardOutcome> RunAsync(
+        IReadOnlyList<CopyProbe> probes, ShardCopies shard, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         CopyProbe[] replicas = [.. probes.Where(probe => !probe.Copy.SearchOnly)];
-        string[] sample = [.. shard.MissingVectorIds.Union(await VectorSample.CollectAsync(replicas, shard.Dimension, options.Searches, cancellationToken), StringComparer.Ordinal)];
-        await Task.WhenAll(replicas.Select(async replica => replica.HasVote = await HasVoteAsync(replica, sample, cancellationToken)));
-
-        var existingVectors = new List<Vector>();
-        foreach (var id in sample)
+        var sample = await VectorSample.CollectAsync(replicas, shard.Dimension, options.Searches, cancellationToken);
+        var (reader, readings, values) = (new VectorReader(replicas), new List<VectorReading>(), new List<Vector>());
+        foreach (var id in shard.MissingVectorIds.Union(sample, StringComparer.Ordinal))
         {
-            if (await CompareVectorAsync(replicas, id, cancellationToken) is { } vector && existingVectors.Count < MaxKeptVectors)
+            if (await reader.ReadAsync(id, cancellationToken) is var (reading, value))
             {
-                existingVectors.Add(vector);
+                readings.Add(reading);
+                values.AddRange(value is not null && values.Count < MaxKeptVectors ? [value] : []);
             }
         }
 
-        foreach (var replica in replicas)
+        var vote = CountVotes(replicas, readings);
+        values.RemoveAll(vector => !vote.Exists(vector.Id));
+        foreach (var (i, replica) in replicas.Index())
         {
-            await new IndexCheck(replica, replicas, distance).RunAsync(existingVectors, cancellationToken);
+            replica.Findings = vote.Findings[i];
+            await new IndexCheck(replica, replicas, shard.Distance).RunAsync(values, cancellationToken);
         }
 
         foreach (var copy in probes.Where(probe => probe.Copy.SearchOnly))
         {
-            await SearchOnlyCheck.RunAsync(copy, replicas, [.. existingVectors.Take(SearchOnlyVectorsPerSearch * options.Searches)], time, cancellationToken);
+            await SearchOnlyCheck.RunAsync(copy, replicas, [.. values.Take(SearchOnlyVectorsPerSearch * options.Searches)], time, cancellationToken);
         }
+
+        var differences = vote.Differences.Select(pair => new CopyDifference
+        {
+            WorkerId = replicas[pair.Key.Replica].Copy.WorkerId,
+            HolderId = replicas[pair.Key.Holder].Copy.WorkerId,
+            VectorId = pair.Value,
+        });
+        return new ShardOutcome(shard, [.. probes.Select(probe => probe.ToResult())], [.. differences]);
     }
 
-    // Only proven replicas vote. One that holds none of the sample has lost its store, so its absences mean nothing.
-    // One that does not answer keeps its vote, which leaves close votes undecided.
-    private static async Task<bool> HasVoteAsync(CopyProbe replica, string[] sample, CancellationToken cancellationToken)
-    {
-        foreach (var id in replica.Copy.Proven ? replica.FoundIds.Concat(sample) : [])
-        {
-            if (await replica.GetAsync(id, cancellationToken) is not null || replica.Failure is not null)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    // Returns the vector that the replicas should hold; null if it was deleted.
-    private static async Task<Vector?> CompareVectorAsync(CopyProbe[] replicas, string id, CancellationToken cancellationToken)
-    {
-        var comparison = await VectorComparison.ReadAsync(replicas, id, cancellationToken);
-        for (var readCount = 1; readCount < ConfirmationReads && GetMismatchLists(comparison).Any(mismatches => mismatches.NeedsConfirmation); readCount++)
-        {
-            comparison = comparison.Intersect(await VectorComparison.ReadAsync(replicas, id, cancellationToken));
-        }
-
-        foreach (var mismatches in GetMismatchLists(comparison))
-        {
-            mismatches.Add(id);
-        }
-
-        foreach (var replica in replicas.Where(replica => replica.Failure is null && comparison.Expected is not null))
-        {
-            replica.Sampled++;
-        }
-
-        return comparison.Expected;
-    }
-
-    private static IEnumerable<MismatchedVectors> GetMismatchLists(VectorComparison comparison) =>
-        comparison.Lacking.Select(replica => replica.Missing).Concat(comparison.Stale.Select(replica => replica.Stale));
+    // A replica that failed halfway was compared with only a part of the sample, so none of its answers count.
+    private static ShardVote CountVotes(CopyProbe[] replicas, List<VectorReading> readings) => new(
+        [.. replicas.Select(replica => new ShardVote.Participant(replica.Copy.Proven, replica.FoundIds))],
+        [.. readings.Select(reading => reading with { Versions = [.. reading.Versions.Select((version, i) => replicas[i].Failure is null ? version : VectorReading.Unknown)] })]);
 }

@@ -61,6 +61,8 @@ internal sealed class StateMetrics
         meter.CreateObservableGauge(
             "vectron.pd.shards.under_replicated", () => Report.UnderReplicatedShardCount, "{shard}", "Shards with fewer live, complete replicas than their replication factor.");
         meter.CreateObservableGauge("vectron.pd.shards.doubtful", () => Report.SuspectShardCount, "{shard}", "Shards with a replica that might lack vectors.");
+        meter.CreateObservableGauge(
+            "vectron.pd.scrub.age", () => Report.LongestUnscrubbedMs / 1000.0, "s", "Longest time without a clean scrub, among written shards of workers without full_snapshots.");
         meter.CreateObservableGauge("vectron.pd.shards.redundancy", ObserveShardsByHealth, "{shard}", "Shards, by redundancy level: full, reduced, no_majority or none.");
     }
 

@@ -484,3 +484,19 @@ tests:
               summary: "The nodes of vectron-pd have run 2 different versions for an hour"
               description: "Finish the upgrade, or roll it back."
               runbook_url: docs/troubleshooting.md#vectronversionsdiffer
+
+  - name: a scrubber that has stopped
+    interval: 15s
+    input_series:
+      - {series: 'vectron_pd_violations{job="vectron-pd",instance="pd1:8001",check="scrub-overdue",severity="warning"}', values: '0x20 16x300'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: VectronScrubOverdue, exp_alerts: []}
+      - {eval_time: 70m, alertname: VectronHealthWarning, exp_alerts: []}
+      - eval_time: 25m
+        alertname: VectronScrubOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, job: vectron-pd}
+            exp_annotations:
+              summary: "16 shards of vectron-pd have had no clean scrub for two days"
+              description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
+              runbook_url: docs/troubleshooting.md#vectronscruboverdue

@@ -193,14 +193,24 @@ groups:
           runbook_url: docs/troubleshooting.md#vectronhealtherror
 
       # Two warnings describe a choice, not a fault: three workers with three replicas ("room"), and a single node.
+      # An overdue scrub has its own alert.
       - alert: VectronHealthWarning
-        expr: max by (job, check) (vectron_pd_violations{severity="warning",check!~"room|node-redundancy"}) > 0
+        expr: max by (job, check) (vectron_pd_violations{severity="warning",check!~"room|node-redundancy|scrub-overdue"}) > 0
         for: 1h
         labels: {severity: info}
         annotations:
           summary: "The check {{ $labels.check }} has reported warnings for an hour, now {{ $value }}"
           description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
           runbook_url: docs/troubleshooting.md#vectronhealthwarning
+
+      - alert: VectronScrubOverdue
+        expr: max by (job) (vectron_pd_violations{check="scrub-overdue"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} shards of {{ $labels.job }} have had no clean scrub for two days"
+          description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
+          runbook_url: docs/troubleshooting.md#vectronscruboverdue
 
       - alert: VectronFrozen
         expr: max by (job) (vectron_pd_frozen) > 0

@@ -83,7 +83,7 @@ internal sealed record PageChange
             Health = PageHealth.Of(current.Source, status.Health),
             Node = node,
             Members = [.. status.GetMembers().Select(member => PageMember.Of(status, member))],
-            Workers = [.. GetPresent(changes.Workers).Select(PageWorker.Of)],
+            Workers = [.. GetPresent(changes.Workers).UnionBy(current.FindWorkersWithChangedCopies(previous ?? current), worker => worker.Id).Select(worker => PageWorker.Of(current, worker))],
             WorkersGone = [.. GetRemoved(changes.Workers).Select(worker => worker.Id)],
             Collections = [.. GetPresent(changes.Collections).Select(PageCollection.Of)],
             CollectionsGone = [.. GetRemoved(changes.Collections).Select(collection => collection.Name)],

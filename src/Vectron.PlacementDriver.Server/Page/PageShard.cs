@@ -20,8 +20,9 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Led">Whether the shard has a leader that is serving.</param>
 /// <param name="D">The workers whose replicas are stopped, silent or dead; null if there are none.</param>
 /// <param name="M">The shard's current move; null if there is no move.</param>
+/// <param name="Sc">When the last clean scrub was recorded, in Unix milliseconds by the cluster clock; 0 for never.</param>
 internal sealed record PageShard(
-    ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, ulong[]? D, PageMove? M)
+    ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, ulong[]? D, PageMove? M, long Sc)
 {
     /// <summary>Describes a shard, using the given state for its health and its move.</summary>
     public static PageShard Of(PageState state, Shard shard) => new(
@@ -36,7 +37,8 @@ internal sealed record PageShard(
         state.GetShardHealth(shard.Id).Status,
         state.GetShardHealth(shard.Id).HasLeader,
         FindNotLive(shard, state.GetShardHealth(shard.Id).NotLiveMask),
-        PageMove.Of(state.Snapshot, shard));
+        PageMove.Of(state.Snapshot, shard),
+        shard.Scrub?.CleanUnixMs ?? 0);
 
     private static ulong[]? FindNotLive(Shard shard, ulong mask) => mask == 0 ? null : [.. shard.Replicas.Where((_, position) => (mask & (1UL << position)) != 0)];
 

@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Page;
@@ -9,6 +11,7 @@ internal sealed class PageState
 {
     // Holds only the unhealthy shards, because most shards are healthy.
     private readonly Dictionary<ulong, PageShardHealth> unhealthyShards = [];
+    private readonly Dictionary<ulong, int> incompleteCopiesByWorker = [];
 
     public PageState(EvaluatedState source)
     {
@@ -19,6 +22,15 @@ internal sealed class PageState
             if (health != PageShardHealth.Full)
             {
                 unhealthyShards[shard.Id] = health;
+            }
+
+            // A full shard can still have an incomplete copy on a search-only worker, or among surplus replicas.
+            if (health != PageShardHealth.Full || shard.Replicas.Length > shard.ReplicationFactor || !shard.GetMarkedWorkerIds().IsEmpty)
+            {
+                foreach (var id in ShardContents.FindIncompleteWorkerIds(Snapshot, shard))
+                {
+                    incompleteCopiesByWorker[id] = CountIncompleteCopies(id) + 1;
+                }
             }
         }
     }
@@ -40,4 +52,13 @@ internal sealed class PageState
         .Where(id => GetShardHealth(id) != previous.GetShardHealth(id))
         .Select(Snapshot.FindShard)
         .OfType<Shard>();
+
+    /// <summary>Counts a worker's copies that are marked, or have probably missed writes.</summary>
+    public int CountIncompleteCopies(ulong workerId) => incompleteCopiesByWorker.GetValueOrDefault(workerId);
+
+    /// <summary>Finds the workers whose number of incomplete copies has changed since an earlier state.</summary>
+    public IEnumerable<Worker> FindWorkersWithChangedCopies(PageState previous) => incompleteCopiesByWorker.Keys.Union(previous.incompleteCopiesByWorker.Keys)
+        .Where(id => CountIncompleteCopies(id) != previous.CountIncompleteCopies(id))
+        .Select(Snapshot.FindWorker)
+        .OfType<Worker>();
 }

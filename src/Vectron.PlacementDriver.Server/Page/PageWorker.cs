@@ -28,6 +28,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// Whether the worker reports a state newer than the driver's. Such a worker gets empty assignment lists.
 /// </param>
 /// <param name="Hung">The number of shards that the worker does not serve although it sends heartbeats.</param>
+/// <param name="Incomplete">The number of its copies that are marked, or have probably missed writes.</param>
 internal sealed record PageWorker(
     ulong Id,
     string Grpc,
@@ -50,12 +51,13 @@ internal sealed record PageWorker(
     int Replicas,
     ulong Strange,
     bool Later,
-    int Hung)
+    int Hung,
+    int Incomplete)
 {
     private const double MilliUnitsPerUnit = 1000;
 
     /// <summary>Describes a worker.</summary>
-    public static PageWorker Of(Worker worker) => new(
+    public static PageWorker Of(PageState state, Worker worker) => new(
         worker.Id,
         worker.GrpcAddress,
         worker.RaftAddress,
@@ -77,7 +79,8 @@ internal sealed record PageWorker(
         worker.Shards.Count,
         worker.StrangeShardId,
         worker.ShowsLaterState == true,
-        worker.GetHungShardIds().Count);
+        worker.GetHungShardIds().Count,
+        state.CountIncompleteCopies(worker.Id));
 
     private static double? GetIfCurrent(Worker worker, long milliUnits) => worker.Healthy ? milliUnits / MilliUnitsPerUnit : null;
 }

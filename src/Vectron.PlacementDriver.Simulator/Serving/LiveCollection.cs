@@ -54,6 +54,19 @@ public sealed class LiveCollection
         }
     }
 
+    /// <summary>Gives existing vectors new random values.</summary>
+    /// <exception cref="InvalidOperationException">Most workers of a shard are stopped.</exception>
+    public void Update(params IEnumerable<string> vectorIds)
+    {
+        lock (gate)
+        {
+            if (!vectorIds.All(TryPut))
+            {
+                throw CreateNoMajorityException();
+            }
+        }
+    }
+
     /// <summary>Deletes vectors.</summary>
     /// <exception cref="InvalidOperationException">Most workers of a shard are stopped.</exception>
     public void Delete(params IEnumerable<string> vectorIds)
@@ -68,8 +81,8 @@ public sealed class LiveCollection
     }
 
     /// <summary>
-    /// Starts a background load that writes two vectors and deletes a random vector every few milliseconds. Dispose the
-    /// result to stop it. Operations are skipped if most workers of their shard are stopped.
+    /// Starts a background load that writes two vectors, updates a random one and deletes another, every few milliseconds.
+    /// Dispose the result to stop it. Operations are skipped if most workers of their shard are stopped.
     /// </summary>
     public BackgroundLoop StartLoad() => new(LoadInterval, _ =>
     {
@@ -78,6 +91,7 @@ public sealed class LiveCollection
             TryWrite();
             if (TryWrite() is not null)
             {
+                TryPut(ids[random.Next(ids.Count)]);
                 TryDelete(ids[random.Next(ids.Count)]);
             }
         }
@@ -89,14 +103,19 @@ public sealed class LiveCollection
     {
         // Scramble the counter, because ids that differ only in their last characters have similar hashes.
         var id = string.Create(CultureInfo.InvariantCulture, $"{SplitMix.Of((ulong)++writeCount):x16}");
-        var vector = new StoredVector(id, [.. Enumerable.Range(0, status.Dimension).Select(_ => (random.NextSingle() * (ValueRange.Max - ValueRange.Min)) + ValueRange.Min)]);
-        if (!groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), vector)))
+        if (!TryPut(id))
         {
             return null;
         }
 
         ids.Add(id);
         return id;
+    }
+
+    private bool TryPut(string id)
+    {
+        var vector = new StoredVector(id, [.. Enumerable.Range(0, status.Dimension).Select(_ => (random.NextSingle() * (ValueRange.Max - ValueRange.Min)) + ValueRange.Min)]);
+        return groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), vector));
     }
 
     private bool TryDelete(string id)

@@ -117,6 +117,26 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Cuts the worker off from its groups for the duration of an action. That happens between two of its heartbeats, so none of
+    /// them shows it.
+    /// </summary>
+    public async Task RunCutOffAsync(Action action)
+    {
+        await heartbeatLock.WaitAsync();
+        try
+        {
+            var shardIds = WithLock(() => worker.RunningShards.ToArray());
+            Array.ForEach(shardIds, shardId => groups.Stop(shardId, Id));
+            action();
+            Array.ForEach(shardIds, shardId => groups.Start(shardId, Id));
+        }
+        finally
+        {
+            heartbeatLock.Release();
+        }
+    }
+
     /// <summary>Drops one vector from the store, as happens when a worker stops before flushing.</summary>
     public void LoseVector(string vectorId)
     {

@@ -35,6 +35,7 @@ internal static class AdminCalls
             Of("explain", () => operations.ExplainShardAsync(new() { ShardId = 999, WorkerId = "2" })),
             Of("can-stop", () => operations.CanStopAsync(new() { Zone = "z2" })),
             Of("workers", () => workers.DescribeWorkersAsync(new())),
+            Of("due scrubs", () => workers.DescribeCopiesAsync(new() { Due = 16 })),
             Of("copies", () => workers.DescribeCopiesAsync(new() { Collection = Collection })),
             Of("placement", () => new CollectionService.CollectionServiceClient(server.Channel).GetPlacementAsync(new() { Collection = Collection })),
         ];

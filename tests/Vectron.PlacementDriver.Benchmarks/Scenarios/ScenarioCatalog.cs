@@ -38,7 +38,7 @@ internal static class ScenarioCatalog
         new ReadOnLeaderScenario(), new ReadUnderWritesScenario(), new ReadOnFollowerScenario(), new SteadyWorkersScenario(), new HeartbeatGrowthScenario(),
         new SnapshotPauseScenario(), new HungNodeScenario(), new LogGrowthScenario(), new RollingRestartScenario(), new OverloadScenario(),
         new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new SteadyLoadScenario(), new WorkerCrashScenario(),
-        new PlacementQualityScenario(), new AdminCallsScenario(), new FirstWriteScenario(), new NodeOutageScenario(),
+        new PlacementQualityScenario(), new AdminCallsScenario(), new FirstWriteScenario(), new NodeOutageScenario(), new ScrubScenario(),
     ];
 
     /// <summary>Finds scenarios by name. <c>table</c> selects <see cref="Published"/>, and <c>all</c> selects <see cref="All"/>.</summary>

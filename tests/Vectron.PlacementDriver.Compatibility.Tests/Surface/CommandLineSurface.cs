@@ -30,6 +30,12 @@ internal static class CommandLineSurface
         for (var i = 0; i < command.Arguments.Count; i++)
         {
             yield return ($"{path} <argument {i + 1}>", Describe(command.Arguments[i].ValueType, command.Arguments[i].Arity, command.Arguments[i].Arity.MinimumNumberOfValues > 0));
+
+            // An optional argument accepts every line that a required one does.
+            if (command.Arguments[i].Arity.Equals(ArgumentArity.ZeroOrOne))
+            {
+                yield return ($"{path} <argument {i + 1}>", Describe(command.Arguments[i].ValueType, ArgumentArity.ExactlyOne, isRequired: true));
+            }
         }
 
         foreach (var option in command.Options)

@@ -1,8 +1,10 @@
 using System.Net.Sockets;
 using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Page;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Watching;
@@ -45,7 +47,7 @@ public sealed class SuspectWorkerCallsTests : ServiceFixture
         var described = await new Admin.WorkerService.WorkerServiceClient(Server.Channel).DescribeWorkersAsync(new Admin.DescribeWorkersRequest());
         described.Workers.Select(worker => worker.Suspect).Should().Equal(false, true, false);
         StateMessages.Of(Replication.Current.Workers[2]).Suspect.Should().BeTrue();
-        PageWorker.Of(Replication.Current.Workers[2]).Suspect.Should().BeTrue();
+        PageWorker.Of(new PageState(new EvaluatedState(Replication.Current, HealthReport.Of(Replication.Current))), Replication.Current.Workers[2]).Suspect.Should().BeTrue();
         StateSummary.Of(Replication.Current).SuspectWorkerCount.Should().Be(1);
 
         await Client.HeartbeatAsync(Heartbeat);

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Google.Protobuf.Collections;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
@@ -38,40 +40,61 @@ internal static class PlacementCommand
         clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
         clear.CustomParser = result => Choices.Parse(result, clear.Name, RequireRule, UseZoneRule, AvoidZoneRule);
         var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
+        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Remove surplus replicas without a scrub, even if they hold vectors that the others lack" };
         return new Command("set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
         {
-            collection, factor, required, allowedZones, forbiddenZones, clear, force, ChangeCommand.DryRun, Confirmation.Yes,
+            collection, factor, required, allowedZones, forbiddenZones, clear, force, acceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun, Confirmation.Yes,
         }.WithReport(async (session, cancellationToken) =>
         {
-            var name = session.GetRequired(collection);
-            var rules = await GetRulesAsync(session, name, cancellationToken);
-            if (new Option[] { factor, required, allowedZones, forbiddenZones, clear }.All(option => session.ParseResult.GetResult(option) is null))
+            var (name, scrubOptions) = (session.GetRequired(collection), ScrubOptions.Of(session));
+            var oldRules = await GetRulesAsync(session, name, cancellationToken);
+            if (!session.Get(acceptLoss) && new Option[] { factor, required, allowedZones, forbiddenZones, clear }.All(option => session.ParseResult.GetResult(option) is null))
             {
-                return PlacementReport.Of(name, "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'", rules);
+                return PlacementReport.Of(name, "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'", oldRules);
             }
 
-            var (oldRules, clearedRules) = (rules.Clone(), session.Get(clear) ?? []);
-            var lowersFactor = session.Get(factor) < rules.ReplicationFactor;
+            var (rules, clearedRules) = (oldRules.Clone(), session.Get(clear) ?? []);
             rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;
             UpdateRule(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
             UpdateRule(rules.UseZones, session.Get(allowedZones), clearedRules.Contains(UseZoneRule));
             UpdateRule(rules.AvoidZones, session.Get(forbiddenZones), clearedRules.Contains(AvoidZoneRule));
-            var request = new SetPlacementRequest { Collection = name, Rules = rules, Force = session.Get(force), RequireEnoughWorkers = !session.Get(force) };
-            if (lowersFactor && await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken) is { } risk)
+            var request = new SetPlacementRequest
             {
-                Confirmation.Warn(session, risk + ".", shouldPrompt: !session.Get(ChangeCommand.DryRun));
-            }
+                Collection = name,
+                Rules = rules,
+                Force = session.Get(force),
+                RequireEnoughWorkers = !session.Get(force),
+                AcceptLoss = session.Get(acceptLoss),
+            };
 
-            if (session.Get(ChangeCommand.DryRun))
-            {
-                var dryRun = await ChangeCommand.DryRunAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
-                return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
-            }
-
-            var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-            var summary = oldRules.Equals(rules) ? "nothing was changed: it already has these rules" : "changed; to see the moves, run 'vectron-pd moves'";
-            return PlacementReport.Of(name, summary, rules) with { Warnings = [.. response.Warnings] };
+            // Naming the present factor again repeats a scrub that has failed.
+            var shouldScrub = session.Get(factor) <= oldRules.ReplicationFactor && !request.AcceptLoss;
+            return await SetAsync(session, request, oldRules, shouldScrub ? scrubOptions : null, cancellationToken);
         });
+    }
+
+    private static async Task<Report> SetAsync(
+        Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions? scrubOptions, CancellationToken cancellationToken)
+    {
+        var (name, rules) = (request.Collection, request.Rules);
+        if ((rules.ReplicationFactor < oldRules.ReplicationFactor || request.AcceptLoss)
+            && await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken) is { } risk)
+        {
+            Confirmation.Warn(session, risk + ".", shouldPrompt: !session.Get(ChangeCommand.DryRun));
+        }
+
+        if (session.Get(ChangeCommand.DryRun))
+        {
+            var dryRun = await ChangeCommand.DryRunAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
+            return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
+        }
+
+        var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
+        var (scrub, scrubWarnings) = scrubOptions is null ? (null, []) : await RemovalScrub.RunAsync(session, name, rules.ReplicationFactor, scrubOptions, cancellationToken);
+        var summary = !oldRules.Equals(rules) ? "changed; to see the moves, run 'vectron-pd moves'"
+            : request.AcceptLoss ? "it already has these rules; surplus replicas no longer wait for a scrub"
+            : "nothing was changed: it already has these rules";
+        return PlacementReport.Of(name, summary, rules) with { Scrub = scrub, Warnings = [.. response.Warnings, .. scrubWarnings] };
     }
 
     private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>

@@ -1,26 +1,64 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
 /// <summary>
-/// <c>scrub COLLECTION</c>: compares the copies of each shard by sampling, and marks the copies that lack vectors.
+/// <c>scrub COLLECTION</c> and <c>scrub --all</c>: compare the copies of each shard by sampling, and mark those that are wrong.
 /// </summary>
 internal static class ScrubCommand
 {
+    private static readonly Option<bool> All = new("--all") { Description = "Scrub every shard that has more than one copy, the most urgent first" };
+
+    private static readonly Option<bool> Follow = new("--follow")
+    {
+        Description = $"Keep scrubbing until interrupted, by default at --rate {ScrubOptions.FollowRate}; with --output json, one report per line",
+    };
+
     /// <summary>Builds the command. The exit code is 7 if a copy has a problem or could not be checked.</summary>
     public static Command Build()
     {
-        var collection = new Argument<string>("collection") { Description = "The collection" };
+        var collection = new Argument<string?>("collection") { Description = "The collection", Arity = ArgumentArity.ZeroOrOne };
         return new Command("scrub", "Compares a collection's replicas by sampling, and marks incomplete ones so that routes avoid them")
         {
-            collection, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun,
-        }.WithReport(async (session, cancellationToken) =>
+            collection, All, Follow, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun,
+        }.WithAction((session, cancellationToken) => RunAsync(session, session.Get(collection), cancellationToken));
+    }
+
+    private static async Task<ExitCode> RunAsync(Session session, string? collection, CancellationToken cancellationToken)
+    {
+        if (session.Get(All) == collection is not null)
         {
-            var options = ScrubOptions.Of(session);
-            var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = session.GetRequired(collection) }, cancellationToken);
-            return await Scrubber.RunAsync(session.Client, listing.Shards, options, session.Get(ChangeCommand.DryRun), cancellationToken);
-        });
+            throw new UsageException($"name a collection or add {All.Name}{(collection is null ? "" : ", not both")}");
+        }
+
+        var (options, time) = (ScrubOptions.Of(session, session.Get(Follow)), TimeProvider.System);
+        if (session.Get(Follow))
+        {
+            await new ScrubFollower(session.Client, options, new ScrubLog(session.IsJsonOutput, time), time).RunAsync(collection, cancellationToken);
+            return ExitCode.Done;
+        }
+
+        var scrubber = new Scrubber(session.Client, options, time);
+        var reports = new List<ScrubReport>();
+        if (collection is not null)
+        {
+            var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = collection }, cancellationToken);
+            reports.Add(await scrubber.RunWithProgressAsync(listing.Shards, cancellationToken));
+        }
+        else
+        {
+            await foreach (var shards in ScrubQueue.ReadAllAsync(session.Client, cancellationToken))
+            {
+                reports.Add(await scrubber.RunWithProgressAsync(shards, cancellationToken));
+            }
+        }
+
+        var report = ScrubReport.Combine(options.DryRun, reports);
+        CommandOutput.Show(report, session.IsJsonOutput);
+        return report.ExitCode;
     }
 }

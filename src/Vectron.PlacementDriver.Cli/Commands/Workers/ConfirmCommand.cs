@@ -29,7 +29,7 @@ internal static class ConfirmCommand
 
     private static async Task<ExitCode> RunAsync(Session session, string id, CancellationToken cancellationToken)
     {
-        var (options, dryRun) = (ScrubOptions.Of(session), session.Get(ChangeCommand.DryRun));
+        var options = ScrubOptions.Of(session);
         var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { WorkerId = id }, cancellationToken);
         var workerId = ulong.Parse(id, CultureInfo.InvariantCulture);
         if (listing.Shards.IsEmpty)
@@ -38,7 +38,8 @@ internal static class ConfirmCommand
             return ExitCode.Done;
         }
 
-        var scrubReport = await Scrubber.RunAsync(session.Client, ExcludeOtherSearchOnlyCopies(listing, workerId), options, dryRun, cancellationToken);
+        var scrubReport = await new Scrubber(session.Client, options, TimeProvider.System)
+            .RunWithProgressAsync(ExcludeOtherSearchOnlyCopies(listing, workerId), cancellationToken);
         if (FindObstacle(scrubReport, workerId, session.Get(AllowEmpty)) is { } obstacle)
         {
             CommandOutput.Show(scrubReport, session.IsJsonOutput);
@@ -60,7 +61,7 @@ internal static class ConfirmCommand
         var sampledCount = scrubReport.Copies.Where(copy => copy.WorkerId == workerId).Sum(copy => (long)copy.Sampled);
         var scrubSummary = $"Worker {workerId} has every sampled vector (vectors: {sampledCount}, shards: {listing.Shards.Length}). {SamplingCaveat}";
         CommandOutput.Show(
-            dryRun
+            options.DryRun
                 ? DryRunReport.Of([await ChangeCommand.DryRunAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [scrubSummary + "."])
                 : await ConfirmAsync(session, request, scrubSummary, cancellationToken),
             session.IsJsonOutput);

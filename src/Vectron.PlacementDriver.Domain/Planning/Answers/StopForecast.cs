@@ -20,6 +20,9 @@ public sealed record StopForecast
     /// <summary>Shards with a live and complete copy on these workers, and no other one that takes part, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 
+    /// <summary>Shards that would keep their quorum, but be left with one live and complete copy, sorted by id.</summary>
+    public required ImmutableArray<ulong> ShardsKeepingOneCopy { get; init; }
+
     /// <summary>Shards that already have no quorum, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsWithoutQuorum { get; init; }
 

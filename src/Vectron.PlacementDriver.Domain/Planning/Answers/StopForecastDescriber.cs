@@ -29,6 +29,11 @@ internal static class StopForecastDescriber
             sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingLastCopy)} would have no complete copy left on a live worker"));
         }
 
+        if (!forecast.ShardsKeepingOneCopy.IsEmpty)
+        {
+            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingOneCopy)} would keep only one complete copy on a live worker"));
+        }
+
         if (!forecast.ShardsWithoutQuorum.IsEmpty)
         {
             sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsWithoutQuorum, "has", "have")} no live majority even now"));

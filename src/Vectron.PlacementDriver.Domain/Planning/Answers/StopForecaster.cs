@@ -26,7 +26,7 @@ public static class StopForecaster
         var context = new PlacementContext(snapshot, enforcesMoveLimits: false) { ExcludedWorkerIds = workerIds };
         var stopping = new IdDictionary<Worker>().SetItems(workerIds.Select(id => KeyValuePair.Create(id, snapshot.Workers[id])));
         var (losingQuorum, losingLastCopy, losingRedundancy, withoutQuorum) = (NewIdList(), NewIdList(), NewIdList(), NewIdList());
-        var (unrepairable, keepingReplicas) = (NewIdList(), NewIdList());
+        var (unrepairable, keepingReplicas, keepingOneCopy) = (NewIdList(), NewIdList(), NewIdList());
         var (shardCount, routedCount, losingQuorumWithMaintenanceCount, canDrain) = (0, 0, 0, true);
         var canReplaceReplicas = CreateReplacementCheck(context);
         var isStopping = stopping.ContainsKey;
@@ -54,7 +54,7 @@ public static class StopForecaster
                 : HasMajority(snapshot, shard, remains) != (true, true) ? losingQuorum
                 : snapshot.GetReplicas(shard).Any(isLost) ? losingRedundancy
                 : null)?.Add(shard.Id);
-            (HoldLastCompleteCopies(snapshot, shard, stopping) ? losingLastCopy : null)?.Add(shard.Id);
+            (CountCompleteCopiesLeft(snapshot, shard, stopping) switch { 0 => losingLastCopy, 1 => keepingOneCopy, _ => null })?.Add(shard.Id);
             (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)) ? keepingReplicas : canReplaceReplicas(shard, sourceIds) ? null : unrepairable)?.Add(shard.Id);
             losingQuorumWithMaintenanceCount += hasMajority && HasMajority(snapshot, shard, remainsWithoutMaintenance) != (true, true) ? 1 : 0;
             canDrain = canDrain && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
@@ -66,6 +66,7 @@ public static class StopForecaster
             ShardCount = shardCount,
             ShardsLosingQuorum = losingQuorum.ToImmutable(),
             ShardsLosingLastCopy = losingLastCopy.ToImmutable(),
+            ShardsKeepingOneCopy = [.. keepingOneCopy.Except(losingQuorum)],
             CanDrain = canDrain,
             ShardsLosingRedundancy = losingRedundancy.ToImmutable(),
             ShardsWithoutQuorum = withoutQuorum.ToImmutable(),
@@ -78,19 +79,20 @@ public static class StopForecaster
         return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, context.Eligible) };
     }
 
-    private static bool HoldLastCompleteCopies(PlacementSnapshot snapshot, Shard shard, IdDictionary<Worker> stopping)
+    // Null if the shard loses no complete copy.
+    private static int? CountCompleteCopiesLeft(PlacementSnapshot snapshot, Shard shard, IdDictionary<Worker> stopping)
     {
-        var (isCopyStopping, isCopyLeft) = (false, false);
+        var (isCopyStopping, leftCount) = (false, 0);
         foreach (var replica in snapshot.GetReplicas(shard))
         {
             if (replica.IsLive && replica.Copy.Allows(Permission.Redundancy))
             {
                 isCopyStopping |= stopping.ContainsKey(replica.WorkerId);
-                isCopyLeft |= !stopping.ContainsKey(replica.WorkerId) && replica.TakesPart;
+                leftCount += !stopping.ContainsKey(replica.WorkerId) && replica.TakesPart ? 1 : 0;
             }
         }
 
-        return isCopyStopping && !isCopyLeft;
+        return isCopyStopping ? leftCount : null;
     }
 
     private static ImmutableArray<ulong>.Builder NewIdList() => ImmutableArray.CreateBuilder<ulong>();

@@ -17,4 +17,13 @@ public static class ShardContents
         WasNeverWritten(state, shard)
         || (!shard.NeedsScrub && shard.Replicas.All(id =>
             state.GetReplica(shard, id) is { IsDiskLost: true } or { Worker: { HasFullSnapshots: true, HasJustRestarted: false }, Reason: CopyReason.None }));
+
+    /// <summary>
+    /// The workers whose copy is marked, or is out of the routes for other evidence that it lacks vectors. Lost disks and
+    /// replicas that are still joining do not count.
+    /// </summary>
+    public static IEnumerable<ulong> FindIncompleteWorkerIds(PlacementSnapshot snapshot, Shard shard) => shard.Retiring
+        ? []
+        : shard.Replicas.Where(id => snapshot.GetReplica(shard, id) is { IsDiskLost: false, IsCatchingUp: false, HasEvidence: true })
+            .Concat(shard.GetMarkedWorkerIds().Where(snapshot.SearchOnlyWorkerIds.Contains));
 }

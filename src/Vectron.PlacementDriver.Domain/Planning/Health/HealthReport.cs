@@ -62,6 +62,9 @@ public sealed class HealthReport
     /// </summary>
     public int SuspectShardCount { get; private set; }
 
+    /// <summary>The longest time without a clean scrub among the shards that need regular scrubs; 0 if there are none.</summary>
+    public long LongestUnscrubbedMs { get; private set; }
+
     /// <summary>Runs all checkers, in a single pass over the shards.</summary>
     public static HealthReport Of(PlacementSnapshot snapshot) => new(snapshot, CheckerList.All);
 
@@ -88,6 +91,11 @@ public sealed class HealthReport
         shardCountsByHealth[(int)tally.Health]++;
         LeaderlessShardCount += tally.HasLeader ? 0 : 1;
         SuspectShardCount += shard is { Bootstrapped: true, Move: null } && (tally.UnverifiedCount > 0 || shard.FindMarkedReplica() != 0) ? 1 : 0;
+        if (ScrubSchedule.GetAgeMs(snapshot, shard) is var ageMs && ageMs > LongestUnscrubbedMs && ScrubSchedule.NeedsRegularScrubs(snapshot, shard))
+        {
+            LongestUnscrubbedMs = ageMs;
+        }
+
         foreach (var (checker, shardIds) in violations)
         {
             if (checker.IsViolated(context, tally))

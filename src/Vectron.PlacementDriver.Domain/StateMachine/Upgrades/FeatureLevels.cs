@@ -180,6 +180,9 @@ public static class FeatureLevels
     /// </summary>
     public const int Participation = 5;
 
+    /// <summary>The first location and size that an imported worker reports do not count as a change.</summary>
+    public const int ImportedWorkers = 5;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = FirstPlacement;
 }

@@ -34,7 +34,7 @@ public sealed record WorkerChange(long UnixMs)
     {
         var isRelocated = before.Location != after.Location;
         var isResized = WorkerCapacity.Measure(before.Resources) != WorkerCapacity.Measure(after.Resources);
-        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || before.RegisteredUnixMs == 0 || !(isRelocated || isResized))
+        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || IsFirstDescription(draft, before) || !(isRelocated || isResized))
         {
             return after;
         }
@@ -62,6 +62,11 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>The former location, until a day after the hold has ended; otherwise null.</summary>
     internal WorkerLocation? FindReportedLocation(IPlacementState state) =>
         state.ClockUnixMs < GetHoldEndUnixMs(state) + ReportingPeriodMs ? FormerLocation : null;
+
+    // An import knows neither a worker's location nor its size, so its first registration afterwards changes nothing.
+    private static bool IsFirstDescription(PlacementDraft draft, Worker before) => before.RegisteredUnixMs == 0
+        || (draft.FeatureLevel >= FeatureLevels.ImportedWorkers
+            && before is { JoinedUnixMs: null, LastChange: null, Location: { Region: "", Zone: "", Rack: "" }, Resources: { MemoryBytes: 0, DiskBytes: 0 } });
 
     private static CodedMessage Describe(WorkerResources resources) =>
         MessageCode.SizeOfWorker.With(Wording.FormatBytes(resources.MemoryBytes), Wording.FormatBytes(resources.DiskBytes));

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -31,6 +32,8 @@ internal static class HealthDescription
             UnderReplicated = shard is { Retiring: false, IsForming: false } && tally.Health != ShardHealth.Full,
             HasLeader = tally.HasLeader,
             Problems = { state.Report.DescribeShardProblems(shard.Id) },
+            CleanScrubUnixMs = shard.Scrub?.CleanUnixMs ?? 0,
+            IncompleteWorkerIds = { ShardContents.FindIncompleteWorkerIds(state.Snapshot, shard) },
         };
     }
 

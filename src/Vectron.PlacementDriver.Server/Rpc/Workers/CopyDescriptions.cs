@@ -1,7 +1,10 @@
+using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -15,16 +18,18 @@ internal static class CopyDescriptions
     // Shards are added to a page until it has at least this many copies. Such a page is far below gRPC's 4 MiB limit.
     private const int CopiesPerPage = 3_000;
 
+    private const int MaxDueShards = 1_000;
+
     /// <summary>Builds one page of the response.</summary>
-    public static DescribeCopiesResponse BuildPage(PlacementSnapshot snapshot, DescribeCopiesRequest request)
+    public static DescribeCopiesResponse BuildPage(PlacementSnapshot snapshot, DescribeCopiesRequest request, long nowUnixMs)
     {
         var response = new DescribeCopiesResponse { Revision = snapshot.Revision };
         var copyCount = 0;
-        foreach (var shard in FindShards(snapshot, request).Where(shard => shard.Id > request.AfterShardId))
+        foreach (var shard in FindShards(snapshot, request, nowUnixMs).Where(shard => shard.Id > request.AfterShardId))
         {
             if (copyCount >= CopiesPerPage)
             {
-                response.More = true;
+                response.More = request.ScopeCase != DescribeCopiesRequest.ScopeOneofCase.Due;
                 break;
             }
 
@@ -35,7 +40,7 @@ internal static class CopyDescriptions
         return response;
     }
 
-    private static IEnumerable<Shard> FindShards(PlacementSnapshot snapshot, DescribeCopiesRequest request)
+    private static IEnumerable<Shard> FindShards(PlacementSnapshot snapshot, DescribeCopiesRequest request, long nowUnixMs)
     {
         switch (request.ScopeCase)
         {
@@ -48,8 +53,15 @@ internal static class CopyDescriptions
                 var workerId = validator.ParseWorkerId(request.WorkerId);
                 validator.EnsureValid();
                 return WorkerCopies.GetShards(snapshot, snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId)));
+            case DescribeCopiesRequest.ScopeOneofCase.All when request.All:
+                return snapshot.Shards.Values.Where(shard => shard is { Retiring: false, IsForming: false });
+            case DescribeCopiesRequest.ScopeOneofCase.Due:
+                return request.Due is < 1 or > MaxDueShards ? throw RpcStatus.InvalidArgument($"due {request.Due} must be from 1 to {MaxDueShards}")
+                    : snapshot.FeatureLevel < FeatureLevels.ContinuousScrubs
+                        ? throw new RpcException(new Status(StatusCode.FailedPrecondition, $"scrubs are scheduled from feature level {FeatureLevels.ContinuousScrubs} on"))
+                    : ScrubSchedule.FindDue(snapshot, nowUnixMs, request.Due);
             default:
-                throw RpcStatus.InvalidArgument("collection or worker_id is required");
+                throw RpcStatus.InvalidArgument("collection or worker_id is required, or else all or due");
         }
     }
 
@@ -61,7 +73,12 @@ internal static class CopyDescriptions
         Epoch = shard.Epoch,
         NeverWritten = ShardContents.WasNeverWritten(snapshot, shard),
         KnownComplete = ShardContents.AreKnownComplete(snapshot, shard),
-        MissingVectorIds = { shard.GetMissingVectorIds() },
+        Distance = DistanceName.Of(shard.Distance),
+        MissingVectorIds = { shard.GetMissingVectorIds().Union((shard.Scrub?.Differences ?? []).Select(difference => difference.VectorId).OfType<string>()) },
+        ScrubStart = snapshot.FeatureLevel < FeatureLevels.ContinuousScrubs
+            ? null
+            : new ScrubStart { Revision = snapshot.Revision, AppliedIndex = ScrubSchedule.GetAppliedIndex(snapshot, shard) },
+        RemovalObstacle = ScrubNeeds.ExplainWaitingRemoval(snapshot, shard)?.ToString() ?? "",
         Copies =
         {
             shard.Replicas.Select(id => snapshot.Workers[id])
@@ -77,6 +94,7 @@ internal static class CopyDescriptions
         SearchOnly = worker.IsSearchOnly,
         Proven = !worker.IsSearchOnly && WorkerCopies.IsProvenComplete(snapshot, shard, worker),
         Marked = snapshot.GetReplica(shard, worker).IsMarked,
+        Reason = snapshot.GetReplica(shard, worker).Reason is var reason and not CopyReason.None ? HealthNames.Of(reason) : "",
         PoorIndex = snapshot.GetReplica(shard, worker).HasPoorIndex,
         Obstacle = WorkerCopies.FindObstacleToComparison(snapshot.GetReplica(shard, worker)) ?? "",
         MayBeStopped = worker.MayBeStoppedForMaintenance,

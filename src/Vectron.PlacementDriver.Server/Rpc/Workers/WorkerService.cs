@@ -2,12 +2,13 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
 /// <summary>Handles operator calls for individual workers.</summary>
-internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.WorkerService.WorkerServiceBase
+internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost replication) : Protocol.Admin.V1.WorkerService.WorkerServiceBase
 {
     /// <inheritdoc/>
     public override async Task<UndrainWorkerResponse> UndrainWorker(UndrainWorkerRequest request, ServerCallContext context)
@@ -58,7 +59,7 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
 
     /// <inheritdoc/>
     public override async Task<DescribeCopiesResponse> DescribeCopies(DescribeCopiesRequest request, ServerCallContext context) =>
-        CopyDescriptions.BuildPage(await calls.ReadAsync(context), request);
+        CopyDescriptions.BuildPage(await calls.ReadAsync(context), request, replication.NowUnixMs);
 
     /// <inheritdoc/>
     public override async Task<MarkCopiesResponse> MarkCopies(MarkCopiesRequest request, ServerCallContext context)

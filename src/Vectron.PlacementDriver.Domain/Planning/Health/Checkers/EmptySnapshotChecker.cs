@@ -26,7 +26,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
-        "use workers that announce full_snapshots");
+        "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'");
 
     // The leader is gone, but any successor could send all vectors. Other checks report the missing leader.
     private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard) =>

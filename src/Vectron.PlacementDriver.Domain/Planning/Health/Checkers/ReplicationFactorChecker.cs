@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -9,14 +10,38 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        var maxReplicationFactor = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor)
-            .Append(context.Snapshot.Settings.ReplicationFactor).Max();
-        if (context.HealthyStorageWorkerCount < maxReplicationFactor)
+        var (snapshot, workerCount) = (context.Snapshot, context.HealthyStorageWorkerCount);
+        var maxReplicationFactor = snapshot.Collections.Values.Select(collection => collection.ReplicationFactor).Append(snapshot.Settings.ReplicationFactor).Max();
+        if (workerCount < maxReplicationFactor)
         {
             yield return new Violation(
                 Severity.Error,
-                $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, but the cluster has {Plural.Of(context.HealthyStorageWorkerCount, "healthy worker")} that can hold replicas",
-                "start more workers, or lower replication_factor for new collections");
+                $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, but the cluster has {Plural.Of(workerCount, "healthy worker")} that can hold replicas",
+                GetAdvice(snapshot, workerCount));
         }
+    }
+
+    // The setting applies only to new collections. A lower factor is no cure for an outage, because it deletes copies for good.
+    private static string GetAdvice(PlacementSnapshot snapshot, int workerCount)
+    {
+        if (workerCount == 0 || snapshot.Workers.Values.Any(worker => worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false }))
+        {
+            return snapshot.Workers.Count == workerCount ? "start workers" : "bring the missing workers back, or start more";
+        }
+
+        var oddFactor = workerCount - 1 + (workerCount % 2);
+        var steps = new List<string>();
+        if (snapshot.Settings.ReplicationFactor > workerCount)
+        {
+            steps.Add(InvariantText.Of($"'vectron-pd settings set replication_factor={oddFactor}' for new collections"));
+        }
+
+        if (snapshot.Collections.Values.Where(collection => collection.ReplicationFactor > workerCount).ToArray() is [var first, ..] collections)
+        {
+            steps.Add(InvariantText.Of($"'vectron-pd placement set COLLECTION --replication-factor {oddFactor}' for {QuotedText.Of(first.Name)}")
+                + (collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}"));
+        }
+
+        return $"start more workers, or run {string.Join(", and ", steps)}";
     }
 }

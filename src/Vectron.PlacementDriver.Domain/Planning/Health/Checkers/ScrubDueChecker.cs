@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -18,20 +18,12 @@ internal sealed class ScrubDueChecker : ShardChecker
         ? ""
         : InvariantText.Of($". Below feature level {FeatureLevels.ScrubRecords} scrubs are not recorded, so this warning stays");
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Shard.NeedsScrub;
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Shard.NeedsScrub && ScrubSchedule.HasSeveralCopies(context.Snapshot, tally.Shard);
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
-    {
-        var snapshot = context.Snapshot;
-        var names = new SortedSet<string>(shardIds.Select(id => snapshot.Shards[id].Collection), StringComparer.Ordinal);
-        return new Violation(
-            Severity.Warning,
-            $"no scrub has checked {Wording.FormatShards(shardIds)} since the restore or import, so gateways may be using incomplete copies",
-            (snapshot.Freeze is null ? "" : "after the freeze has ended, ")
-                + $"run 'vectron-pd scrub' for collection {QuotedText.Of(names.Min!)}"
-                + (names.Count == 1 ? "" : $" and {Plural.Of(names.Count - 1, "other")}")
-                + DescribeLevelLimit(snapshot));
-    }
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Warning,
+        $"no scrub has checked {Wording.FormatShards(shardIds)} since the restore or import, so gateways may be using incomplete copies",
+        (context.Snapshot.Freeze is null ? "" : "after the freeze has ended, ") + "run 'vectron-pd scrub --all'" + DescribeLevelLimit(context.Snapshot));
 }

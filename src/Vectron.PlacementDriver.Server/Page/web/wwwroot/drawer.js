@@ -29,7 +29,7 @@ function NotFound({ title }) {
   return html`<h2 id="drawer-title">${title}</h2><p class="muted">Not found. It may have been removed.</p>`;
 }
 
-// PageShard in the server documents the short field names of a shard (c, s, e, ep, l, r, m).
+// PageShard in the server documents the short field names of a shard (c, s, e, ep, l, r, m, sc).
 function ShardDetails({ id }) {
   const [details, setDetails] = useState(null);
   const [candidateWorkerId, setCandidateWorkerId] = useState("");
@@ -55,6 +55,7 @@ function ShardDetails({ id }) {
       <dt>Hashes</dt><dd><code>${shard.s}</code> to <code>${shard.e}</code></dd>
       <dt>Leader</dt><dd>${shard.l ? html`<a href=${`#/workers/${shard.l}`}>worker ${shard.l}</a>` : "none yet"}</dd>
       <dt>Epoch</dt><dd>${shard.ep}</dd>
+      <dt>Last clean scrub</dt><dd>${shard.sc ? `${formatElapsed(shard.sc)} ago` : "none recorded"}</dd>
     </dl>
     ${shard.m && html`<${MoveDetails} move=${shard.m} />`}
     ${!details ? html`<p class="muted">Loading…</p>` : details.error ? html`<p class="bad">${details.error}</p>` : html`

@@ -67,9 +67,10 @@ function capitalize(text) {
   return /^[a-z]+\b(?![-_])/.test(text) ? `${text[0].toUpperCase()}${text.slice(1)}` : text;
 }
 
-/** Formats a worker's health, followed by "suspect", "draining" or "drained", and "in maintenance" where they apply. */
+/** Formats a worker's health, followed by "suspect", its incomplete copies, "draining" or "drained", and "in maintenance" where they apply. */
 export function formatWorkerStatus(worker) {
-  return [worker.health, worker.suspect && "suspect", worker.draining && (worker.drained ? "drained" : "draining"), worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
+  const incomplete = worker.incomplete && formatCount(worker.incomplete, "incomplete copy", "incomplete copies");
+  return [worker.health, worker.suspect && "suspect", incomplete, worker.draining && (worker.drained ? "drained" : "draining"), worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
 }
 
 /** Formats a number with its noun, such as "1 shard" or "2 shards". */

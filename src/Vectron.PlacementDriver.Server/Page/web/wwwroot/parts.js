@@ -11,7 +11,7 @@ export function ShardStatusBadge({ level }) {
 
 /** A worker's status as a badge. */
 export function WorkerStatusBadge({ worker }) {
-  const level = WORKER_LEVELS[worker.suspect ? "impaired" : worker.health];
+  const level = WORKER_LEVELS[worker.suspect || (worker.incomplete && worker.health === "up") ? "impaired" : worker.health];
   return html`<span class="badge" data-level=${level}><span aria-hidden="true">${SYMBOL_BY_LEVEL[level]}</span> ${formatWorkerStatus(worker)}</span>`;
 }
 

@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>Asks the driver which shards to scrub. Lists are read just before they are needed, so that they are up to date.</summary>
+internal static class ScrubQueue
+{
+    private const int MaxDueShards = 1_000;
+
+    /// <summary>The shards that are due, most urgent first; null if the driver keeps no schedule.</summary>
+    public static async Task<ImmutableArray<ShardCopies>?> TryReadDueAsync(PlacementDriverClient client, int limit, CancellationToken cancellationToken) =>
+        await TryReadPageAsync(client, new DescribeCopiesRequest { Due = limit }, cancellationToken) is { } page ? [.. page.Shards] : null;
+
+    /// <summary>Every shard that has more than one copy, once and in batches. Those that are due come first.</summary>
+    public static async IAsyncEnumerable<ImmutableArray<ShardCopies>> ReadAllAsync(PlacementDriverClient client, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var seenIds = new HashSet<ulong>();
+        await foreach (var shards in ReadListsAsync(client, cancellationToken))
+        {
+            if (shards.Where(shard => shard.Copies.Count > 1 && seenIds.Add(shard.ShardId)).ToImmutableArray() is [_, ..] batch)
+            {
+                yield return batch;
+            }
+        }
+    }
+
+    private static async IAsyncEnumerable<IEnumerable<ShardCopies>> ReadListsAsync(PlacementDriverClient client, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        yield return await TryReadDueAsync(client, MaxDueShards, cancellationToken) ?? [];
+        var request = new DescribeCopiesRequest { All = true };
+        while (await TryReadPageAsync(client, request, cancellationToken) is { } page)
+        {
+            yield return page.Shards;
+            if (!page.More)
+            {
+                yield break;
+            }
+
+            request = new DescribeCopiesRequest(request) { AfterShardId = page.Shards[^1].ShardId };
+        }
+
+        foreach (var name in (await client.ListCollectionsAsync(new ListCollectionsRequest(), null, cancellationToken)).Value.Collections)
+        {
+            yield return await ReadUnlessDeletedAsync(client, name, cancellationToken);
+        }
+    }
+
+    // Nodes before version 1.1 know neither scope, and so miss one. There is no schedule below feature level 5.
+    private static async Task<DescribeCopiesResponse?> TryReadPageAsync(PlacementDriverClient client, DescribeCopiesRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.Admin.DescribeCopiesAsync(request, null, cancellationToken)).Value;
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.InvalidArgument or StatusCode.FailedPrecondition)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<ImmutableArray<ShardCopies>> ReadUnlessDeletedAsync(PlacementDriverClient client, string collection, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await CopyListing.ReadAsync(client.Admin, new DescribeCopiesRequest { Collection = collection }, cancellationToken)).Shards;
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
+        {
+            return [];
+        }
+    }
+}

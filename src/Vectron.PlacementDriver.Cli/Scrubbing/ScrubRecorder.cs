@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>
+/// Tells the driver the outcomes of a scrub: findings within seconds, and clean results in batches. A failure is kept for the
+/// report, because the findings took long to collect, and the operator needs them to decide what to refill.
+/// </summary>
+internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
+{
+    private const int MaxShardsPerCall = 200;
+
+    // A shard may have a difference with a long id for every pair of replicas. This keeps the log entry small even then.
+    private const int MaxDifferencesPerCall = 200;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentQueue<ShardOutcome> pending = new();
+    private readonly HashSet<(ulong ShardId, ulong WorkerId)> marked = [];
+
+    /// <summary>Why the driver failed to mark some copies; null if it did not.</summary>
+    public string? MarkFailure { get; private set; }
+
+    /// <summary>Why the driver failed to record some shards; null if it did not.</summary>
+    public string? RecordFailure { get; private set; }
+
+    /// <summary>Queues an outcome. Safe for concurrent callers.</summary>
+    public void Add(ShardOutcome outcome) => pending.Enqueue(outcome);
+
+    /// <summary>Whether this scrub has marked a copy.</summary>
+    public bool HasMarked(CopyResult copy) => marked.Contains((copy.ShardId, copy.WorkerId));
+
+    /// <summary>Sends outcomes until the scrub has ended and none is left.</summary>
+    public async Task RunAsync(Task scrub, TimeProvider time, CancellationToken cancellationToken)
+    {
+        for (var isLast = false; !isLast;)
+        {
+            await scrub.WaitAsync(CheckInterval, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            isLast = scrub.IsCompleted;
+            while ((isLast ? !pending.IsEmpty : pending.Count >= MaxShardsPerCall) || pending.Any(outcome => outcome.IsUrgent))
+            {
+                var batch = TakeBatch();
+                await MarkAsync([.. batch.Where(outcome => !outcome.IsStoredInFull)], cancellationToken);
+                await RecordAsync(batch, cancellationToken);
+            }
+        }
+    }
+
+    private List<ShardOutcome> TakeBatch()
+    {
+        var (batch, differences) = (new List<ShardOutcome>(), 0);
+        while (batch.Count < MaxShardsPerCall && differences < MaxDifferencesPerCall && pending.TryDequeue(out var outcome))
+        {
+            batch.Add(outcome);
+            differences += outcome.Differences.Length;
+        }
+
+        batch.Sort((left, right) => left.Shard.ShardId.CompareTo(right.Shard.ShardId));
+        return batch;
+    }
+
+    private async Task MarkAsync(ShardOutcome[] batch, CancellationToken cancellationToken)
+    {
+        foreach (var copies in GetCopiesToMark(batch).GroupBy(copy => copy.WorkerId))
+        {
+            try
+            {
+                var request = new MarkCopiesRequest
+                {
+                    WorkerId = Display.Format(copies.Key),
+                    ShardIds = { copies.Select(copy => copy.ShardId) },
+                    VectorIds = { copies.Select(copy => copy.GetShortestId()) },
+                };
+                await admin.MarkCopiesAsync(request, null, cancellationToken);
+                marked.UnionWith(copies.Select(copy => (copy.ShardId, copy.WorkerId)));
+            }
+            catch (PlacementDriverException failure)
+            {
+                MarkFailure = Describe(failure);
+            }
+        }
+    }
+
+    private async Task RecordAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
+    {
+        var copiesToMark = GetCopiesToMark(batch.Where(outcome => outcome.IsStoredInFull)).ToArray();
+        try
+        {
+            await admin.RecordScrubAsync(new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } }, null, cancellationToken);
+            marked.UnionWith(copiesToMark.Select(copy => (copy.ShardId, copy.WorkerId)));
+        }
+        catch (PlacementDriverException failure)
+        {
+            // Older drivers and feature levels keep no record. That matters only if routes should avoid a replica.
+            var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
+            if (!isUnsupported || batch.Any(outcome => outcome.IsStoredInFull || outcome.Copies.Any(copy => copy.PoorIndex)))
+            {
+                RecordFailure = Describe(failure);
+                MarkFailure = copiesToMark.Length > 0 ? RecordFailure : MarkFailure;
+            }
+        }
+    }
+
+    private static IEnumerable<CopyResult> GetCopiesToMark(IEnumerable<ShardOutcome> batch) => batch.SelectMany(outcome => outcome.Copies.Where(outcome.ShouldMark));
+
+    private static string Describe(PlacementDriverException failure) =>
+        failure.StatusCode == StatusCode.Unimplemented ? "it runs an older version" : failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+}

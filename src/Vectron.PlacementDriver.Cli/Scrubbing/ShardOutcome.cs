@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>The result of scrubbing one shard.</summary>
+/// <param name="Shard">The shard as the driver described it before the scrub.</param>
+/// <param name="Copies">The result for each copy.</param>
+/// <param name="Differences">Which replica lacks something that another one holds.</param>
+internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult> Copies, ImmutableArray<CopyDifference> Differences)
+{
+    /// <summary>Whether the driver stores the whole result. Below feature level 5, it takes only marks for lacking copies.</summary>
+    public bool IsStoredInFull => Shard.ScrubStart is not null;
+
+    /// <summary>Whether the outcome changes routes, and so should be recorded without delay.</summary>
+    public bool IsUrgent => Copies.Zip(Shard.Copies).Any(pair => (ShouldMark(pair.First) && !pair.Second.Marked) || pair.First.PoorIndex != pair.Second.PoorIndex);
+
+    /// <summary>Whether the driver is asked to mark a copy.</summary>
+    public bool ShouldMark(CopyResult copy) => copy.Status == CopyStatus.Lacking || (copy.Status == CopyStatus.Stale && IsStoredInFull);
+
+    /// <summary>Creates the record for the driver.</summary>
+    public ScrubbedShard ToRecord()
+    {
+        // An empty sample says nothing about a search-only worker, which may be receiving no writes at all.
+        var checkedCopies = Copies.Where(copy => copy.Failure is null && (copy.Sampled > 0 || !copy.SearchOnly)).ToArray();
+        var findings = Copies.Where(copy => copy.HeldPercent is not null && (copy.Marked || ShouldMark(copy))).Select(copy => new CopyFinding
+        {
+            WorkerId = copy.WorkerId,
+            Verdict = !ShouldMark(copy) ? CopyVerdict.Unspecified : copy.Status == CopyStatus.Stale ? CopyVerdict.Stale : CopyVerdict.Lacking,
+            HeldPercent = copy.HeldPercent!.Value,
+            VectorId = ShouldMark(copy) ? copy.GetShortestId() : "",
+        });
+        return new ScrubbedShard
+        {
+            ShardId = Shard.ShardId,
+            Epoch = Shard.Epoch,
+            CheckedWorkerIds = { checkedCopies.Select(copy => copy.WorkerId) },
+            PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
+            Result = IsStoredInFull ? new ScrubResult { Start = Shard.ScrubStart, Findings = { findings }, Differences = { Differences } } : null,
+        };
+    }
+}

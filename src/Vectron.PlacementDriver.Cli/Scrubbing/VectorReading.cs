@@ -1,0 +1,29 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>What a shard's replicas returned for one id.</summary>
+/// <param name="Id">The vector's id.</param>
+/// <param name="Versions">
+/// For each replica <see cref="Absent"/>, <see cref="Unknown"/>, or a positive number. Replicas with equal values have the same number.
+/// </param>
+internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
+{
+    /// <summary>The replica does not hold the vector.</summary>
+    public const int Absent = 0;
+
+    /// <summary>The replica did not answer.</summary>
+    public const int Unknown = -1;
+
+    /// <summary>Whether all replicas that answered gave the same answer.</summary>
+    public bool IsUnanimous => Versions.Where(version => version != Unknown).Distinct().Count() <= 1;
+
+    /// <summary>Numbers the values that the replicas returned.</summary>
+    public static VectorReading Of(string id, IReadOnlyList<CopyProbe> replicas, Vector?[] values) => new(
+        id,
+        [.. values.Select((value, i) => replicas[i].Failure is not null ? Unknown : value is null ? Absent : Array.IndexOf(values, value) + 1)]);
+
+    /// <summary>Whether a replica holds the vector, with any value.</summary>
+    public bool IsHeldBy(int replica) => Versions[replica] > Absent;
+}

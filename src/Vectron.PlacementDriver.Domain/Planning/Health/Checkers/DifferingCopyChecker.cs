@@ -1,0 +1,36 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports replicas that lack something which another one holds, where the scrub could not tell which one is wrong.</summary>
+internal sealed class DifferingCopyChecker : ShardChecker
+{
+    public override string Name => "copies-differ";
+
+    public override bool DegradesCluster => true;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally.Shard.Scrub?.Differences is not null && FindWorkerIds(context.Snapshot, tally.Shard).Any();
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        $"copies differ on {Wording.FormatWorkers(new SortedSet<ulong>(FindWorkerIds(snapshot, tally.Shard)))}";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
+        var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkerIds(context.Snapshot, shard)));
+        return new Violation(
+            Severity.Warning,
+            $"a scrub found that the copies of {Wording.FormatShards(shardIds)} differ on {Wording.FormatWorkers(workerIds)}, and could not tell which are right",
+            $"'vectron-pd scrub --output json' lists the vectors, for example for collection {QuotedText.Of(shards[0].Collection)}: write or delete them again, then scrub again");
+    }
+
+    // What a marked replica lacks is reported with its mark.
+    private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) => (shard.Scrub?.Differences ?? [])
+        .Where(difference => !snapshot.GetReplica(shard, difference.WorkerId).IsMarked)
+        .Select(difference => new[] { difference.WorkerId, difference.HolderId })
+        .Where(ids => ids.All(id => shard.Replicas.Contains(id) && !snapshot.GetReplica(shard, id).IsDiskLost))
+        .SelectMany(ids => ids);
+}

@@ -1,0 +1,152 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Grpc.Net.Client;
+using Vectron.PlacementDriver.Benchmarks.References;
+using Vectron.PlacementDriver.Benchmarks.Results;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
+
+/// <summary>
+/// Runs the real command line against serving workers. The phases last multiples of <c>--seconds</c>; with its default, the search
+/// for false marks takes ten minutes.
+/// </summary>
+internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running scrub finds missed writes, what it costs, and whether it blames sound copies")
+{
+    private const int Shards = 16;
+    private const int VectorsPerShard = 1_000;
+    private const int LargeShardVectors = 100_000;
+    private const int MissedWrites = 150;
+    private const int VisitsPerRound = 10;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan FaultInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MarkLimit = TimeSpan.FromMinutes(10);
+
+    /// <inheritdoc/>
+    public override async Task RunAsync(ScenarioRun run)
+    {
+        var (markSeconds, quietMs, scrubbedMs) = (new List<double>(), new List<double>(), new List<double>());
+        for (var round = 0; round < run.Rounds; round++)
+        {
+            await using var fixture = await ScrubFixture.StartAsync(Shards, Shards * VectorsPerShard);
+            await MeasureSearchesAsync(fixture, run.Duration, run);
+            quietMs.AddRange(await MeasureSearchesAsync(fixture, 5 * run.Duration, run));
+
+            // Each round has its fault at another point of the scrubber's cycle.
+            await using var scrubber = fixture.StartScrubber();
+            scrubbedMs.AddRange(await MeasureSearchesAsync(fixture, (5 + (5 * round)) * run.Duration, run));
+            markSeconds.AddRange(await MeasureMarksAsync(fixture, scrubber, run));
+            run.ReportProgress(FormattableString.Invariant($"round {round + 1} of {run.Rounds}: all marked after {markSeconds[^1]:F0} s"));
+        }
+
+        run.Record(new Figure("from a fault to the mark, 16 shards of 1,000 vectors that each miss 150 writes", markSeconds, "s") { AtMost = 60 });
+        run.Record(new Figure($"longest of these {markSeconds.Count} times", markSeconds, "s") { Percentile = 1 });
+        foreach (var (name, percentile) in (ReadOnlySpan<(string, double)>)[("median", 0.5), ("99th percentile", 0.99)])
+        {
+            run.Record(new Figure($"search without a scrub, {name}", quietMs, "ms") { Percentile = percentile });
+            run.Record(new Figure($"search during a scrub, {name}", scrubbedMs, "ms") { Percentile = percentile });
+        }
+
+        await MeasureLargeShardAsync(run);
+        await CountFalseMarksAsync(run);
+    }
+
+    // One write for each shard and second keeps all shards due, as in a cluster that is in use.
+    private static async Task<List<double>> MeasureSearchesAsync(ScrubFixture fixture, TimeSpan duration, ScenarioRun run)
+    {
+        var (shards, random, times) = (await fixture.GetShardsAsync(), new Random(1), new List<double>());
+        using var channel = GrpcChannel.ForAddress($"http://{fixture.Workers[0].Address}");
+        var worker = new WorkerService.WorkerServiceClient(channel);
+        using var timer = new PeriodicTimer(SearchInterval);
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < duration && await timer.WaitForNextTickAsync(run.Cancellation);)
+        {
+            fixture.Docs.Write(times.Count % 3 == 0 ? 1 : 0);
+            var shard = shards[times.Count % shards.Count];
+            var request = new SearchRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, K = 10, Vector = { Enumerable.Range(0, shard.Dimension).Select(_ => random.NextSingle() - 0.5f) } };
+            var start = Stopwatch.GetTimestamp();
+            await worker.SearchAsync(request, cancellationToken: run.Cancellation);
+            times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+        }
+
+        return times;
+    }
+
+    private static async Task<List<double>> MeasureMarksAsync(ScrubFixture fixture, ChildProcess scrubber, ScenarioRun run)
+    {
+        var (victim, seconds) = (fixture.Workers[2], new List<double>());
+        await victim.RunCutOffAsync(() => fixture.Docs.Write(Shards * MissedWrites));
+        for (var clock = Stopwatch.StartNew(); seconds.Count < Shards; await Task.Delay(PollInterval, run.Cancellation))
+        {
+            fixture.Docs.Write(Shards / 2);
+            var marks = await fixture.GetMarksAsync();
+            if (clock.Elapsed > MarkLimit || marks.Any(mark => mark.WorkerId != victim.Id))
+            {
+                throw new InvalidOperationException($"the marks after {clock.Elapsed} are {string.Join(' ', marks)}. The scrubber wrote:\n{scrubber.LastLines}");
+            }
+
+            seconds.AddRange(Enumerable.Repeat(clock.Elapsed.TotalSeconds, marks.Length - seconds.Count));
+        }
+
+        return seconds;
+    }
+
+    private static async Task MeasureLargeShardAsync(ScenarioRun run)
+    {
+        await using var fixture = await ScrubFixture.StartAsync(shards: 1, LargeShardVectors);
+        await fixture.Workers[2].RunCutOffAsync(() => fixture.Docs.Write(MissedWrites));
+        var lost = fixture.Docs.VectorIds.Length - fixture.Workers[2].GetVectorIds(fixture.Docs.Name).Length;
+        var (found, sampled) = (new List<int>(), new List<double>());
+        while (found.Count < VisitsPerRound * run.Rounds)
+        {
+            // A scrub that finds something exits with 7.
+            using var report = JsonDocument.Parse(await Programs.RunAsync(
+                ["sh", "-c", "\"$@\" || [ $? = 7 ]", "sh", Programs.CliPath, "scrub", "--all", "--dry-run", "--output", "json", "--timeout", "1m", "--address", fixture.Address], run.Cancellation));
+            found.Add(report.RootElement.GetProperty("copies").EnumerateArray().Sum(copy => copy.GetProperty("missing").GetInt32()));
+            sampled.Add(report.RootElement.GetProperty("sampled").GetInt32());
+            run.ReportProgress($"visit {found.Count} of a large shard found {found[^1]} of {lost} missing vectors");
+        }
+
+        run.Record(new Figure("vectors in the sample of a shard of 100,000", sampled));
+        run.Record(new Figure($"share of {found.Count} visits that notice its {lost} missing vectors", [100.0 * found.Count(count => count > 0) / found.Count], "%"));
+        run.Record(new Figure("share of these vectors that one visit lists", [100 * found.Average() / lost], "%"));
+    }
+
+    // With full snapshots, no restart or move loses a vector. So every mark is false.
+    private static async Task CountFalseMarksAsync(ScenarioRun run)
+    {
+        await using var fixture = await ScrubFixture.StartAsync(Shards, Shards * VectorsPerShard, workers: 4, WorkerKind.FullSnapshots);
+        await using var scrubber = fixture.StartScrubber();
+        await using var load = fixture.Docs.StartLoad();
+        var (marks, random, duration, drained, faults) = (new HashSet<(ulong, ulong)>(), new Random(1), 200 * run.Duration, 0, 0);
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < duration; await Task.Delay(PollInterval, run.Cancellation))
+        {
+            marks.UnionWith(await fixture.GetMarksAsync());
+            if (clock.Elapsed < (faults + 1) * FaultInterval)
+            {
+                continue;
+            }
+
+            if (faults++ % 12 == 0)
+            {
+                await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots, run.Cancellation);
+                await fixture.Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = $"{fixture.Workers[drained++].Id}" }, null, run.Cancellation);
+                run.ReportProgress($"{clock.Elapsed:mm\\:ss} of faults, {marks.Count} false marks");
+            }
+            else if (faults % 2 == 0)
+            {
+                var worker = fixture.Workers[random.Next(drained, fixture.Workers.All.Count)];
+                await worker.StopAsync();
+                await Task.Delay(FaultInterval / 5, run.Cancellation);
+                await worker.StartAsync(run.Cancellation);
+            }
+        }
+
+        run.Record(new Figure(FormattableString.Invariant($"false marks in {duration.TotalMinutes:0.#} min of writes, updates, deletes, restarts and moves"), [marks.Count]) { AtMost = 0 });
+        run.Record(new Figure("calls of the scrub meanwhile", [fixture.Workers.All.Sum(worker => worker.CallCount)]));
+        run.Record(new Figure("membership changes meanwhile", [(await fixture.GetShardsAsync()).Sum(shard => (double)shard.Epoch - 1)]));
+    }
+}

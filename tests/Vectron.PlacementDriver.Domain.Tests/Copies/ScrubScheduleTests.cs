@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Health;
+using Vectron.PlacementDriver.Domain.Tests.Serialization;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Copies;
+
+/// <summary>Tests what a shard remembers of its scrubs, and when it is due for the next one.</summary>
+public sealed class ScrubScheduleTests
+{
+    private const long DayMs = 86_400_000;
+
+    private readonly TestCluster cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 3 });
+
+    public ScrubScheduleTests()
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        cluster.CreateCollection("docs");
+        ReportIndexes(0, 0, 0);
+    }
+
+    [Fact]
+    public void FindDue_TakesWrittenShardsFirst_AndTheRestDaily()
+    {
+        ReportIndexes(0, 10, 0);
+        FindDue().Should().Equal(2, 1, 3);
+
+        foreach (var id in (ulong[])[3, 2, 1])
+        {
+            cluster.UnixMs += 1_000;
+            cluster.Apply(Scrub(id));
+        }
+
+        ReportIndexes(0, 20, 0);
+        FindDue().Should().BeEmpty("a shard gets a pause between two visits");
+        FindDue(afterMs: 10_000).Should().Equal(2);
+        FindDue(afterMs: DayMs).Should().Equal(2, 3, 1);
+        FindDue(afterMs: 3 * DayMs / 2).Should().Equal([3, 2, 1], "busy shards must not starve the quiet ones");
+    }
+
+    [Fact]
+    public void FindDue_TakesDoubtsAndWaitingRemovalsFirst_ButOnlyOnceAheadOfWrittenShards()
+    {
+        ReportIndexes(10, 10, 10);
+        cluster.SetReasons(3, CopyReason.Doubt, 2);
+        FindDue().Should().Equal(3, 1, 2);
+
+        cluster.Apply(Scrub(3, checkedIds: [1, 2]));
+        FindDue(afterMs: 10_000).Should().Equal(1, 2, 3);
+
+        Array.ForEach<ulong>([1, 2, 3], id => cluster.Apply(Scrub(id)));
+        FindDue(afterMs: 10_000).Should().BeEmpty();
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        FindDue().Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void FindDue_RepeatsAVisitThatMissedAReplica_AndChecksARestartedWorker()
+    {
+        cluster.Apply(Scrub(1));
+        cluster.Apply(Scrub(2, checkedIds: [1, 2]));
+        cluster.Apply(Scrub(3));
+        FindDue(afterMs: 10_000).Should().Equal(2);
+
+        cluster.UnixMs += 10_000;
+        cluster.Register(3);
+        FindDue().Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void FindDue_SkipsShardsWithOneCopy()
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("replication_factor", 1)]));
+        cluster.CreateCollection("single");
+        cluster.ReportLeaders();
+
+        FindDue().Should().BeEquivalentTo([1, 2, 3]);
+    }
+
+    [Fact]
+    public void Overdue_IsReportedAfterTwoDays_OnlyForWrittenShards_UntilAScrubIsClean()
+    {
+        ReportIndexes(10, 10, 0);
+        cluster.UnixMs += DayMs;
+        cluster.Apply(Scrub(2));
+        cluster.Current.GetFinding("scrub-overdue").Should().BeNull();
+
+        cluster.UnixMs += DayMs;
+        ReportIndexes(10, 10, 0);
+        cluster.Current.GetFinding("scrub-overdue")!.ShardIds.Should().Equal(1);
+        HealthReport.Of(cluster.Current).LongestUnscrubbedMs.Should().Be(2 * DayMs);
+
+        cluster.Apply(new RecordScrub([Scrub(1).Shards[0] with { Result = null }]));
+        cluster.Apply(Scrub(1, checkedIds: [1, 2]));
+        cluster.Apply(Scrub(1, differences: [new(1, 2, "a")]));
+        cluster.Current.GetFindingsText("scrub-overdue").Should().Contain("their scrubs found a problem");
+
+        cluster.Apply(Scrub(1));
+        cluster.Current.GetFinding("scrub-overdue").Should().BeNull();
+        HealthReport.Of(cluster.Current).LongestUnscrubbedMs.Should().Be(DayMs);
+    }
+
+    [Fact]
+    public void Difference_EndsOnlyWithAScrubThatKnewOfItAndReadBothReplicas()
+    {
+        var concurrentScrub = Scrub(1);
+        cluster.Apply(Scrub(1, differences: [new(1, 2, "a")]));
+
+        cluster.Apply(concurrentScrub);
+        cluster.Apply(Scrub(1, checkedIds: [1, 3]));
+        cluster.Shard(1).Scrub!.Lacks(1, 2).Should().BeTrue();
+        cluster.Shard(1).Scrub!.CleanUnixMs.Should().Be(0);
+
+        cluster.Apply(Scrub(1));
+        cluster.Shard(1).Scrub!.Differences.Should().BeNull();
+    }
+
+    [Fact]
+    public void Records_SurviveASnapshot()
+    {
+        cluster.Apply(Scrub(1));
+        cluster.Apply(Scrub(2, differences: [new(1, 2, "a"), new(2, 1)]));
+        cluster.Apply(Scrub(3, checkedIds: [1]));
+
+        SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(cluster.Current))).Should().BeEquivalentTo(cluster.Current);
+    }
+
+    private RecordScrub Scrub(ulong shardId, ImmutableArray<ulong>? checkedIds = null, ImmutableArray<CopyDifference>? differences = null)
+    {
+        var shard = cluster.Shard(shardId);
+        var result = new ScrubResult(cluster.Current.Revision, ScrubSchedule.GetAppliedIndex(cluster.Current, shard), [], differences ?? []);
+        return new RecordScrub([new ScrubbedShard(shardId, shard.Epoch, checkedIds ?? shard.Replicas, [], result)]);
+    }
+
+    private IEnumerable<ulong> FindDue(long afterMs = 0) => ScrubSchedule.FindDue(cluster.Current, cluster.UnixMs + afterMs, limit: 10).Select(shard => shard.Id);
+
+    private void ReportIndexes(params ulong[] indexes)
+    {
+        for (var workerId = 1UL; workerId <= 3; workerId++)
+        {
+            cluster.Apply(TestCluster.Heartbeat(workerId) with
+            {
+                RunningShards = [1, 2, 3],
+                Leaders = [new(1, 1), new(2, 1), new(3, 1)],
+                Progress = [.. indexes.Select((index, i) => new ShardProgressReport((ulong)i + 1, index, 1))],
+            });
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+/// <content>The advice about copies. A scrub stands for the repair that makes it clean, too.</content>
+public sealed partial class AdviceTests
+{
+    private const long DayMs = 86_400_000;
+
+    private static Advice[] CopyAdvice =>
+    [
+        new("copies-marked", "worker confirm", () => Apply(Written(), new MarkCopies(3, [1])), fleet => Confirm(fleet, 3)),
+        new("index-poor", "then scrub again", () => Scrub(Written(), poorIndexIds: [2]), fleet => Scrub(fleet)),
+        new("copies-differ", "then scrub again", () => Scrub(Written(), differences: [new(1, 2, "a")]), fleet => Scrub(fleet)),
+        new("copies", "workers that announce full_snapshots", Written, fleet => Scrub(AnnounceFullSnapshots(fleet))),
+        new("copies", "worker confirm 3", () => WithReason(CopyReason.Gap), fleet => Confirm(fleet, 3)),
+        new("copies-unproven", "a clean scrub ends the doubt", () => WithReason(CopyReason.Doubt), fleet => Scrub(fleet)),
+        new("shards-over-replicated", "vectron-pd scrub", () => Run(Place(Written(), 1), 2), fleet => Scrub(fleet)),
+        new("scrub-due", "scrub --all", () => Apply(Run(Apply(Written(), new DeclareRestore("")), 1), new LeaveFreeze(Force: true)), fleet => Scrub(Run(fleet, 1))),
+        new("scrub-overdue", "scrub --all --follow", () => After(Written(), 2 * DayMs), fleet => Scrub(fleet)),
+        new("search-only", "run 'vectron-pd scrub'", () => Distrust(Run(Register(new Fleet("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()), fleet => Scrub(fleet)),
+        new("trust-replicas", "trust_replicas=0", () => Running(), fleet => Distrust(fleet)),
+        new("shards-over-replicated", "vectron-pd moves", () => Place(Running(), 1), _ => { }),
+    ];
+
+    private static Fleet Written() => Run(Distrust(new Fleet("a a a")).CreateCollection(), 1);
+
+    private static Fleet WithReason(CopyReason reason)
+    {
+        var fleet = Run(Distrust(AnnounceFullSnapshots(new Fleet("a a a"))).CreateCollection(), 1);
+        fleet.Cluster.SetReasons(1, reason, 3);
+        return fleet;
+    }
+
+    private static Fleet After(Fleet fleet, long durationMs)
+    {
+        fleet.Cluster.UnixMs += durationMs;
+        return Run(fleet, 1);
+    }
+
+    private static Fleet Scrub(Fleet fleet, ImmutableArray<ulong>? poorIndexIds = null, ImmutableArray<CopyDifference>? differences = null) => Apply(fleet, new RecordScrub(
+    [
+        .. fleet.Shards.Select(shard => new ScrubbedShard(
+            shard.Id, shard.Epoch, [.. shard.Replicas, .. fleet.State.SearchOnlyWorkerIds], poorIndexIds ?? [], new ScrubResult(fleet.State.Revision, 0, [], differences ?? []))),
+    ]));
+
+    private static void Confirm(Fleet fleet, ulong workerId) =>
+        Apply(fleet, new ConfirmCopies(workerId, fleet.State.Revision, [.. fleet.Shards.Select(shard => new CheckedShard(shard.Id, shard.Epoch))]));
+}

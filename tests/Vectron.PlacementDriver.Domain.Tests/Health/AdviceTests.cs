@@ -1,0 +1,134 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Takeover;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+/// <summary>A sound cluster has no findings, and doing what a finding advises makes it go away.</summary>
+public sealed partial class AdviceTests
+{
+    // Long enough for elections, and for the moves that the advice allows.
+    private const int MinutesToSettle = 20;
+
+    private static Advice[] All => [.. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice];
+
+    public static TheoryData<string, string> Names
+    {
+        get
+        {
+            var names = new TheoryData<string, string>();
+            Array.ForEach(All, advice => names.Add(advice.Check, advice.Words));
+            return names;
+        }
+    }
+
+    [Fact]
+    public void EveryCheck_HasItsAdviceTested() => HealthReport.CheckNames.Except(All.Select(advice => advice.Check)).Should().BeEmpty();
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void FollowingTheAdvice_ClearsTheFinding(string check, string words)
+    {
+        var advice = All.Single(each => each.Check == check && each.Words == words);
+        var fleet = advice.Cause();
+        HealthReport.Of(fleet.State).Findings.Where(finding => finding.CheckName == check).Select(finding => finding.Advice).Should().ContainMatch($"*{words}*");
+
+        advice.Follow(fleet);
+        for (var minute = 0; minute < MinutesToSettle && fleet.State.GetFindingsText(check).Length > 0; minute++)
+        {
+            fleet.RunMinutes(1);
+        }
+
+        fleet.State.GetFindingsText(check).Should().BeEmpty();
+        fleet.RunMinutes(1);
+        fleet.State.GetFindingsText(check).Should().BeEmpty("the finding must not come back");
+    }
+
+    [Fact]
+    public void SoundCluster_HasNoFindings() => HealthReport.Of(Distrust(AnnounceFullSnapshots(new Fleet("a a a a")).CreateCollection()).State).Findings.Should().BeEmpty();
+
+    [Fact]
+    public void OneWorker_HasNoErrorOnceTheAdviceIsFollowed()
+    {
+        var fleet = new Fleet("a").CreateCollection();
+        fleet.State.GetFindingsText("replication-factor").Should().EndWith(
+            "run 'vectron-pd settings set replication_factor=1' for new collections, and 'vectron-pd placement set COLLECTION --replication-factor 1' for 'docs'");
+
+        LowerFactorToOne(fleet);
+
+        HealthReport.Of(fleet.State).IsDegraded.Should().BeFalse();
+    }
+
+    [Fact]
+    public void Outage_IsNotAnsweredWithALowerFactor() =>
+        Stop(new Fleet("a a a").CreateCollection(), 3).State.GetFindingsText("replication-factor").Should().EndWith("bring the missing workers back, or start more");
+
+    [Theory]
+    [InlineData(FeatureLevels.ImportedWorkers, false)]
+    [InlineData(FeatureLevels.ImportedWorkers - 1, true)]
+    public void ImportedWorker_ChangesItsLocationOnlyAfterItHasReportedOne(int featureLevel, bool reportsFirstLocation)
+    {
+        var cluster = new TestCluster(featureLevel);
+        cluster.Apply(ImportSamples.ValidImport).IsAccepted.Should().BeTrue();
+
+        cluster.Apply(TestCluster.Registration(7, "a") with { Resources = new WorkerResources(4, 16L << 30, Fleet.DiskBytes) }).Id.Should().Be(7);
+        (cluster.Current.GetFinding("worker-changed") is not null).Should().Be(reportsFirstLocation);
+
+        cluster.Register(7, "b");
+        cluster.Current.GetFinding("worker-changed").Should().NotBeNull();
+    }
+
+    private static Fleet Running(string locations = "a a a a") => new Fleet(locations).CreateCollection();
+
+    private static Fleet Apply(Fleet fleet, params Command[] commands)
+    {
+        Array.ForEach(commands, command => fleet.Cluster.Apply(command).Should().Match<CommandOutcome>(outcome => outcome.IsAccepted));
+        return fleet;
+    }
+
+    private static Fleet Run(Fleet fleet, int minutes)
+    {
+        fleet.RunMinutes(minutes);
+        return fleet;
+    }
+
+    // The workers become silent, but are not down yet.
+    private static Fleet Stop(Fleet fleet, params ulong[] workerIds)
+    {
+        fleet.StopWorkers(workerIds);
+        fleet.Workers.RunFor(fleet.State.Settings.UnhealthyAfterMs + 10_000);
+        return fleet;
+    }
+
+    private static Fleet Register(Fleet fleet, ulong workerId, string zone, params string[] capabilities) =>
+        Apply(fleet, TestCluster.Registration((int)workerId, zone, capabilities) with { Resources = new WorkerResources(4, 16L << 30, Fleet.DiskBytes) });
+
+    private static Fleet AnnounceFullSnapshots(Fleet fleet)
+    {
+        foreach (var worker in fleet.State.Workers.Values)
+        {
+            Run(Register(fleet, worker.Id, worker.Location.Zone, WorkerCapability.FullSnapshots), 1);
+        }
+
+        return fleet;
+    }
+
+    private static Fleet Set(Fleet fleet, string setting, long value) => Apply(fleet, new UpdateSettings([new SettingValue(setting, value)]));
+
+    private static Fleet Distrust(Fleet fleet) => Set(fleet, "trust_replicas", 0);
+
+    private static Fleet Place(Fleet fleet, int factor, params string[] zones) =>
+        Apply(fleet, new SetCollectionPlacement("docs", factor, new CollectionPlacement([], [.. zones], []), Forced: true));
+
+    private static void LowerFactorToOne(Fleet fleet) => Place(Set(fleet, "replication_factor", 1), 1);
+
+    /// <summary>One piece of advice.</summary>
+    /// <param name="Check">The check that gives it.</param>
+    /// <param name="Words">The part of the advice that <paramref name="Follow"/> carries out.</param>
+    /// <param name="Cause">Builds a cluster with the finding.</param>
+    /// <param name="Follow">Does what the words say.</param>
+    private sealed record Advice(string Check, string Words, Func<Fleet> Cause, Action<Fleet> Follow);
+}
