@@ -66,6 +66,21 @@ public sealed class MaintenanceCommandTests
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Contain(2);
     }
 
+    [Fact]
+    public async Task Wait_WhileAWorkerNamesNoLeader_NeitherEndsForItNorLetsAnotherStop()
+    {
+        await using var fixture = await LiveWorkersFixture.StartAsync();
+        fixture.Workers[0].SetIsolated(true);
+        await fixture.Workers.SendHeartbeatsAsync();
+
+        (await fixture.RunAsync("worker", "maintenance", "1", "0", "--wait", "--wait-timeout", "500ms")).ExitCode.Should().Be(8);
+        (await StartMaintenanceAsync(fixture, 2)).ExitCode.Should().Be(7);
+
+        fixture.Workers[0].SetIsolated(false);
+        (await fixture.RunAsync("worker", "maintenance", "1", "0", "--wait")).ExitCode.Should().Be(0);
+        (await StartMaintenanceAsync(fixture, 2)).ExitCode.Should().Be(0);
+    }
+
     private static Task<CliRun> StartMaintenanceAsync(LiveWorkersFixture fixture, ulong workerId) =>
         fixture.RunAsync("worker", "maintenance", $"{workerId}", "10m", "--wait", "--route-ttl", "10ms");
 }

@@ -58,6 +58,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         DrainWorkerRequest drain => (await client.DrainWorkerAsync(drain)).Value,
         RemoveWorkerRequest remove => (await client.RemoveWorkerAsync(remove)).Value,
         Protocol.Admin.V1.SetMaintenanceRequest maintenance => (await client.Admin.SetMaintenanceAsync(maintenance)).Value,
+        Protocol.Admin.V1.CanStopRequest canStop => (await client.Admin.CanStopAsync(canStop)).Value,
         RebalanceRequest rebalance => (await client.RebalanceAsync(rebalance)).Value,
         ListWorkersRequest list => (await client.ListWorkersAsync(list)).Value,
         CreateCollectionRequest create => (await client.CreateCollectionAsync(create)).Value,

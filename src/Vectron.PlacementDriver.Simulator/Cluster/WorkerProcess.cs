@@ -43,7 +43,7 @@ internal sealed class WorkerProcess(
 
     /// <summary>Whether the worker is able to host replicas.</summary>
     public bool IsUsable => this is { IsUp: true, IsCutOff: false, IsLeaving: false }
-        && worker is { Lie: WorkerLie.None, CanStartReplicas: true, Profile.IsSearchOnly: false };
+        && worker is { Lie: WorkerLie.None, CanStartReplicas: true, IsIsolated: false, Profile.IsSearchOnly: false };
 
     /// <summary>Starts the process, unless it is already running.</summary>
     /// <param name="delay">How long the start takes.</param>

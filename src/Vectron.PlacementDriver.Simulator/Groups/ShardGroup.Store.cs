@@ -20,7 +20,8 @@ internal sealed partial class ShardGroup
     /// <summary>
     /// Whether some running member has vectors that this worker lacks. That member would give better search results.
     /// </summary>
-    public bool HasWorseCopy(ulong workerId) => log.Count > 0 && !IsLiveWithoutGaps(workerId) && memberIds.Any(IsLiveWithoutGaps);
+    public bool HasWorseCopy(ulong workerId) =>
+        !IsLiveWithoutGaps(workerId) && GetMissingEntries(workerId).Any(gap => !gap.IsEmpty) && memberIds.Any(IsLiveWithoutGaps);
 
     /// <summary>
     /// Whether a worker is an initial member that is still catching up, because it started late or with an empty disk.

@@ -2,7 +2,6 @@ using System.Globalization;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
@@ -42,33 +41,24 @@ internal sealed class RollingRestart(
     private void StartMaintenance(WorkerProcess process) => SetMaintenance(
         process,
         (cluster.Timeline.GetUtcNow() + step.For + MaintenanceMargin).ToUnixTimeMilliseconds(),
-        () => cluster.Timeline.Schedule(CachedRoutes.TimeToLive + RoutesInFlight, () => CheckRoutes(process, [.. cluster.Collections])));
+        () => cluster.Timeline.Schedule(CachedRoutes.TimeToLive + RoutesInFlight, () => RestartIfApproved(process)));
 
-    private void CheckRoutes(WorkerProcess process, string[] collections)
-    {
-        if (collections.Length == 0)
+    private void RestartIfApproved(WorkerProcess process) => sendWithRetry(
+        new CanStopRequest { WorkerIds = { process.Id.ToString(CultureInfo.InvariantCulture) } },
+        result =>
         {
-            Restart(process);
-            return;
-        }
-
-        sendWithRetry(new GetCollectionStatusRequest { Name = collections[0] }, result =>
-        {
-            var address = process.Worker.Profile.GrpcAddress;
-            if (result.Response is GetCollectionStatusResponse status
-                && status.Shards.Any(shard => shard.LeaderGrpcAddress == address || shard.ReplicaGrpcAddresses.Contains(address)))
+            if (result.Response is CanStopResponse { CanStop: true, ShardsRouted: 0, ShardsLosingQuorumWithMaintenance: 0 })
             {
-                cluster.Log($"worker {process.Id} is still in a route of '{status.Name}'");
+                Restart(process);
+            }
+            else if (result.Status == StatusCode.OK)
+            {
+                cluster.Log($"worker {process.Id} may not stop yet");
                 StartMaintenance(process);
             }
-            else if (result.Status is StatusCode.OK or StatusCode.NotFound)
-            {
-                CheckRoutes(process, collections[1..]);
-            }
 
-            return result.Status is StatusCode.OK or StatusCode.NotFound;
+            return result.Status == StatusCode.OK;
         });
-    }
 
     private void Restart(WorkerProcess process)
     {

@@ -72,6 +72,9 @@ internal sealed record Scenario
     /// </summary>
     public int LossPerMille { get; init; }
 
+    /// <summary>How long a restarted worker takes to open a replica that has data.</summary>
+    public TimeSpan OpenTime { get; init; }
+
     /// <summary>How long the gateway keeps the routes of a collection.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan RouteCache { get; init; } = CachedRoutes.TimeToLive;
@@ -110,6 +113,7 @@ internal sealed record Scenario
         SupportsSplits = CanSplit && number <= Workers + Spare,
         Zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length],
         ReportsDiskId = ReportsDiskIds,
+        OpenTime = OpenTime,
         MemoryBytes = (Kind == WorkerKind.Today ? 12L + (number % 3) : 13L) << 20,
         ReportsMembershipLate = (number + Seed) % 2 == 0,
     };

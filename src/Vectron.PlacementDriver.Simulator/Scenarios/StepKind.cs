@@ -28,6 +28,9 @@ internal enum StepKind
     /// </summary>
     Cut,
 
+    /// <summary>Disconnects workers from all other workers but not from the driver, forever or for the step's duration.</summary>
+    Isolate,
+
     /// <summary>Makes workers send false reports, forever or for the step's duration.</summary>
     Lie,
 

@@ -135,6 +135,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Cut:
                 ApplyForDuration(step, isActive => SetCutOff(process, isActive));
                 break;
+            case StepKind.Isolate:
+                ApplyForDuration(step, process.Worker.SetIsolated);
+                break;
             case StepKind.Lie:
                 ApplyForDuration(step, isActive => process.Worker.Lie = isActive ? step.Lie : WorkerLie.None);
                 break;

@@ -161,6 +161,15 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
+    /// <summary>Cuts the worker off from its groups, or reconnects it. Meanwhile its heartbeats name no leader.</summary>
+    public void SetIsolated(bool isIsolated)
+    {
+        lock (gate)
+        {
+            worker.SetIsolated(isIsolated);
+        }
+    }
+
     /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
     public string[] GetVectorIds(string collection) => WithLock(() => worker.RunningShards
         .Where(shardId => worker.FindAssignment(shardId)!.Collection == collection)

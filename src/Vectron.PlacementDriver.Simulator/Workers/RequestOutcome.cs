@@ -6,7 +6,7 @@ internal enum RequestOutcome
     /// <summary>The vector was written or found.</summary>
     Served,
 
-    /// <summary>The worker does not run the shard.</summary>
+    /// <summary>The worker does not run the shard, or still opens it.</summary>
     NotHere,
 
     /// <summary>

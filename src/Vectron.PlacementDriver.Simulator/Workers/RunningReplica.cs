@@ -14,6 +14,12 @@ internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
     /// </summary>
     public ulong IndexAtStart { get; } = indexAtStart;
 
+    /// <summary>When the replica will have rebuilt its index from its disk; null once it has.</summary>
+    public DateTimeOffset? OpensAt { get; set; }
+
+    /// <summary>Whether the replica still rebuilds its index. Meanwhile it neither votes nor serves.</summary>
+    public bool IsOpening => OpensAt is not null;
+
     /// <summary>
     /// The position of the first log entry that a search-only worker received. Null until the worker connects to
     /// the shard's leader, and always null for other kinds of workers.

@@ -84,7 +84,7 @@ internal sealed partial class SimulatedWorker
         {
             replica.Assignment = assignment;
             // Start the replica again, in case it tried to join its group before the group existed.
-            groups.Start(assignment.ShardId, Id);
+            UpdateParticipation(assignment.ShardId, replica);
             return true;
         }
 
@@ -99,7 +99,11 @@ internal sealed partial class SimulatedWorker
 
         groups.SetSendsVectors(assignment.ShardId, Id, Profile.HasVectorsInSnapshots);
         disk.OwnerId = Id;
-        runningReplicas[assignment.ShardId] = new RunningReplica(assignment, indexOnDisk);
+        replica = runningReplicas[assignment.ShardId] = new RunningReplica(assignment, indexOnDisk)
+        {
+            OpensAt = indexOnDisk > 0 && Profile.OpenTime > TimeSpan.Zero ? lastHeartbeatAt + Profile.OpenTime : null,
+        };
+        UpdateParticipation(assignment.ShardId, replica);
         return true;
     }
 
@@ -129,7 +133,6 @@ internal sealed partial class SimulatedWorker
                 return StartOutcome.DifferentInitialMembers;
             }
 
-            groups.Start(assignment.ShardId, Id);
             tally.CountRestarted();
             return StartOutcome.Running;
         }
@@ -152,7 +155,6 @@ internal sealed partial class SimulatedWorker
 
     private StartOutcome JoinGroup(Assignment assignment)
     {
-        groups.Start(assignment.ShardId, Id);
         disk.Directories[assignment.ShardId] = ImmutableSortedDictionary<ulong, string>.Empty;
         tally.CountJoined();
         return StartOutcome.Running;

@@ -42,19 +42,21 @@ internal sealed partial class SimulatedWorker
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
     public bool HasCompleteCopyOf(ulong shardId) =>
-        runningReplicas.TryGetValue(shardId, out var replica) ? replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id) : groups.GetEntryCount(shardId) == 0;
+        runningReplicas.TryGetValue(shardId, out var replica)
+            ? !replica.IsOpening && (replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id))
+            : groups.GetEntryCount(shardId) == 0;
 
     /// <summary>
-    /// The searchable vectors of a shard. Null if the worker does not run the shard, or is search-only and has not yet
-    /// connected to the shard's leader.
+    /// The searchable vectors of a shard. Null if the worker does not run the shard, still opens it, or is search-only and
+    /// has not yet connected to the shard's leader.
     /// </summary>
     public StoredVector[]? FindSearchableVectors(ulong shardId) => runningReplicas.GetValueOrDefault(shardId) switch
     {
         { FirstCopiedPosition: { } position } => groups.GetVectorsWrittenSince(shardId, position),
-        not null when !Profile.IsSearchOnly => groups.GetStoredVectors(shardId, Id),
+        { IsOpening: false } when !Profile.IsSearchOnly => groups.GetStoredVectors(shardId, Id),
         _ => null,
     };
 
     private RequestOutcome? FindRefusal(ulong shardId, ulong epoch) =>
-        !AcceptsEpoch(shardId, epoch) ? RequestOutcome.StaleEpoch : runningReplicas.ContainsKey(shardId) ? null : RequestOutcome.NotHere;
+        !AcceptsEpoch(shardId, epoch) ? RequestOutcome.StaleEpoch : runningReplicas.GetValueOrDefault(shardId) is { IsOpening: false } ? null : RequestOutcome.NotHere;
 }

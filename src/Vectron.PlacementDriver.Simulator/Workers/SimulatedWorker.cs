@@ -84,6 +84,7 @@ internal sealed partial class SimulatedWorker(
             MemoryUsagePercent = 10,
             DiskUsagePercent = 50,
         };
+        FinishOpening(now);
         ReportMembership(heartbeat, now);
         shardsWithReportedLeader.Clear();
         foreach (var (shardId, replica) in runningReplicas)
@@ -235,7 +236,7 @@ internal sealed partial class SimulatedWorker(
 
     private ShardProgressInfo CreateProgress(ulong shardId, RunningReplica replica)
     {
-        var index = groups.GetAppliedIndex(shardId, Id);
+        var index = TakesPart(replica) ? groups.GetAppliedIndex(shardId, Id) : groups.GetIndexOnDisk(shardId, Id);
         return new()
         {
             ShardId = shardId,

@@ -40,6 +40,9 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// </summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long a replica with data takes to open after a restart. A real one took 43 s for 20,000 vectors.</summary>
+    public TimeSpan OpenTime { get; init; }
+
     /// <summary>The worker's zone; may be empty.</summary>
     public string Zone { get; init; } = "";
 

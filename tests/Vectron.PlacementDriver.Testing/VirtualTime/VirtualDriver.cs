@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using Google.Protobuf;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
@@ -16,6 +18,7 @@ using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Settings;
@@ -216,6 +219,10 @@ public sealed class VirtualDriver : IDisposable
             ListCollectionsRequest names => GetCompletedResult(service.ListCollections(names, context)),
             ListWorkersForCollectionRequest holders => GetCompletedResult(service.ListWorkersForCollection(holders, context)),
             SetMaintenanceRequest maintenance => GetCompletedResult(ActivatorUtilities.CreateInstance<Server.Rpc.Workers.WorkerService>(nodeServices).SetMaintenance(maintenance, context)),
+
+            // The service computes forecasts on another thread.
+            CanStopRequest canStop => OperationsResponses.Of(
+                StopForecaster.Forecast(Current, [.. canStop.WorkerIds.Select(id => ulong.Parse(id, CultureInfo.InvariantCulture))]), Current.Revision),
             ImportClusterRequest import => GetCompletedResult(new ImportService(nodeServices.GetRequiredService<ReplicationCalls>()).ImportCluster(import, context)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not supported by the virtual driver", nameof(request)),
         };

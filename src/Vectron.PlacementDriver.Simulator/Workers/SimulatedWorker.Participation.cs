@@ -1,0 +1,51 @@
+namespace Vectron.PlacementDriver.Simulator.Workers;
+
+/// <summary>
+/// When a worker's replicas take part in their groups. A replica that still opens, or is isolated, is reported as running
+/// without a leader. To its group it is a stopped member.
+/// </summary>
+internal sealed partial class SimulatedWorker
+{
+    private DateTimeOffset lastHeartbeatAt;
+
+    /// <summary>Whether the worker reaches the driver and the gateways, but no other worker.</summary>
+    public bool IsIsolated { get; private set; }
+
+    /// <summary>Cuts the worker off from its groups, or reconnects it. A restart does not change that.</summary>
+    public void SetIsolated(bool isIsolated)
+    {
+        IsIsolated = isIsolated;
+        foreach (var (shardId, replica) in runningReplicas)
+        {
+            UpdateParticipation(shardId, replica);
+        }
+    }
+
+    private bool TakesPart(RunningReplica replica) => !IsIsolated && !replica.IsOpening;
+
+    private void UpdateParticipation(ulong shardId, RunningReplica replica)
+    {
+        if (TakesPart(replica))
+        {
+            groups.Start(shardId, Id);
+        }
+        else
+        {
+            groups.Stop(shardId, Id);
+        }
+    }
+
+    // The worker has no clock of its own, so a replica finishes opening with a heartbeat.
+    private void FinishOpening(DateTimeOffset now)
+    {
+        lastHeartbeatAt = now;
+        foreach (var (shardId, replica) in runningReplicas)
+        {
+            if (replica.OpensAt <= now)
+            {
+                replica.OpensAt = null;
+                UpdateParticipation(shardId, replica);
+            }
+        }
+    }
+}

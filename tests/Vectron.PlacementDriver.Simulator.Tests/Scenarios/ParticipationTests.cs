@@ -1,0 +1,69 @@
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Simulator.Scenarios;
+using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
+
+/// <summary>Workers open their shards slowly or are cut off from their groups while a gateway calls them.</summary>
+public sealed class ParticipationTests
+{
+    private static readonly Scenario ShortCaches = new()
+    {
+        Workers = 3,
+        RouteCache = TimeSpan.FromSeconds(1),
+        ResolveCache = TimeSpan.Zero,
+        End = new ScenarioEndState { Within = TimeSpan.FromMinutes(10), Quiet = TimeSpan.FromMinutes(2) },
+    };
+
+    private static readonly Scenario LowerFactorBesideIsolatedMembers = ShortCaches with
+    {
+        Workers = 5,
+        Collections = 0,
+        Idle = true,
+        Steps =
+        [
+            new() { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "replication_factor", Value = 5 },
+            new() { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "shards_per_collection", Value = 4 },
+            new() { At = TimeSpan.FromSeconds(1), Do = StepKind.Create, Collection = "docs" },
+            new() { At = TimeSpan.FromMinutes(1), Do = StepKind.Isolate, Workers = "1-2" },
+            new() { At = TimeSpan.FromMinutes(2), Do = StepKind.SetFactor, Collection = "docs", Value = 3 },
+        ],
+    };
+
+    [Theory]
+    [InlineData(WorkerKind.Today)]
+    [InlineData(WorkerKind.FullSnapshots)]
+    public void Play_RollingRestartOfWorkersThatOpenSlowly_WaitsForEachAndNoSearchFails(WorkerKind kind)
+    {
+        var scenario = ShortCaches.WithWorkerKind(kind) with
+        {
+            Idle = true,
+            OpenTime = TimeSpan.FromSeconds(70),
+            Steps = [new() { At = TimeSpan.FromSeconds(30), Do = StepKind.RestartInTurn, Workers = "all" }],
+        };
+
+        var report = VirtualScenario.Play(scenario);
+
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        report.EventLog.Should().ContainMatch("*worker 2 may not stop yet");
+        (report.Searches.FailedCount, report.FanOutSearches.FailedCount).Should().Be((0, 0));
+        report.Requests.GetCount(RequestOutcome.NoLeader).Should().BeLessThan(10, "only three elections interrupt reads");
+    }
+
+    [Fact]
+    public void Play_LowerFactorBesideIsolatedMembers_KeepsTheMembersThatTakePart()
+    {
+        var report = VirtualScenario.Play(LowerFactorBesideIsolatedMembers);
+
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+    }
+
+    [Fact]
+    public void Play_LowerFactorBesideIsolatedMembersAtLevel4_RemovesAMemberThatIsNeeded()
+    {
+        var report = VirtualScenario.Play(LowerFactorBesideIsolatedMembers, featureLevel: FeatureLevels.Participation - 1);
+
+        report.MissedGoals.Should().ContainMatch("*has replicas [1, 2, ?, ?]*", "two of four members are no majority, so the group stays like this");
+    }
+}
