@@ -46,6 +46,17 @@ public sealed class LeaderPlannerTests
     }
 
     [Fact]
+    public void Plan_GivesNoLeadershipToAReplicaThatNamesNoLeader()
+    {
+        var (cluster, _) = CreateCluster(WorkerCapability.LeaderTransfer);
+        SetCompleteCopies(cluster, 1, 2, 3);
+
+        cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [.. cluster.Worker(2).Shards] });
+
+        LeaderPlanner.Plan(cluster.Current).Should().NotBeEmpty().And.OnlyContain(preference => preference.LeaderId == 3);
+    }
+
+    [Fact]
     public void Plan_LeaderMightBeEmpty_TransfersLeadershipRegardlessOfBalance()
     {
         var (cluster, _) = CreateCluster(1, WorkerCapability.LeaderTransfer);

@@ -105,7 +105,7 @@ public static class LeaderPlanner
     }
 
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        snapshot.GetReplica(shard, workerId).Health.Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
+        snapshot.GetReplica(shard, workerId) is { OutsideSinceUnixMs: null } replica && replica.Health.Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
 
     // A leader sends its data to members that are far behind. So a replica that might be empty should not lead,
     // unless all the other replicas might be empty too.
