@@ -21,7 +21,7 @@ public sealed class ReplicaFieldTests
             .Where(file => file.Root.DescendantNodes().OfType<IdentifierNameSyntax>().Any(IsReadOfRawField))
             .Select(file => Path.GetFileName(file.Path))
             .Should().BeEquivalentTo(
-                "Replica.cs", "Worker.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
+                "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
                 "RegisterWorker.cs", "Level4Evidence.cs", "Level4Records.cs", "Level4Upgrade.cs");
 
     [Fact]

@@ -115,7 +115,7 @@ public static class SteadyHeartbeat
     // When that member returns, the state must already show how far the others have got.
     private static bool LeavesMemberBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
     {
-        foreach (var id in before.FeatureLevel < FeatureLevels.CopyReasons || after.FindWorker(sender.Id)!.Indexes == sender.Indexes ? [] : sender.Shards)
+        foreach (var id in before.FeatureLevel < FeatureLevels.CopyReasons ? [] : sender.Shards)
         {
             foreach (var member in before.GetReplicas(before.Shards[id]))
             {
