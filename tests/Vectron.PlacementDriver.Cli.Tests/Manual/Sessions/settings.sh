@@ -21,4 +21,4 @@ basename "$(vectron-pd backup list backups --newest)" | shows roughly backups.md
 stop node
 vectron-placementdriver() { command vectron-placementdriver "${@/…/-data-dir=held-back}"; }
 as=node example upgrading.md '-max-feature-level 4' >>node.log &
-await prints 'feature level 3' vectron-pd status
+await prints 'feature level 4' vectron-pd status
