@@ -43,6 +43,9 @@ public sealed class LiveCollection
         }
     }
 
+    /// <summary>The shard that a vector belongs to.</summary>
+    public ulong GetShardId(string vectorId) => routes.ShardOf(vectorId).Id;
+
     /// <summary>Writes new vectors with random values.</summary>
     /// <returns>The ids of the new vectors.</returns>
     /// <exception cref="InvalidOperationException">Most workers of a shard are stopped.</exception>

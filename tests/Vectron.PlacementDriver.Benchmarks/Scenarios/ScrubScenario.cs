@@ -43,7 +43,7 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
             run.ReportProgress(FormattableString.Invariant($"round {round + 1} of {run.Rounds}: all marked after {markSeconds[^1]:F0} s"));
         }
 
-        run.Record(new Figure("from a fault to the mark, 16 shards of 1,000 vectors that each miss 150 writes", markSeconds, "s") { AtMost = 60 });
+        run.Record(new Figure("from a fault to the mark, 16 shards of 1,000 vectors that each miss about 150 writes", markSeconds, "s") { AtMost = 60 });
         run.Record(new Figure($"longest of these {markSeconds.Count} times", markSeconds, "s") { Percentile = 1 });
         foreach (var (name, percentile) in (ReadOnlySpan<(string, double)>)[("median", 0.5), ("99th percentile", 0.99)])
         {
@@ -79,11 +79,14 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
     {
         var (victim, seconds) = (fixture.Workers[2], new List<double>());
         await victim.RunCutOffAsync(() => fixture.Docs.Write(Shards * MissedWrites));
-        for (var clock = Stopwatch.StartNew(); seconds.Count < Shards; await Task.Delay(PollInterval, run.Cancellation))
+
+        // Writes spread unevenly, so a shard may get few enough to catch up from its log.
+        var damaged = fixture.Docs.VectorIds.Except(victim.GetVectorIds(fixture.Docs.Name)).Select(id => (fixture.Docs.GetShardId(id), victim.Id)).ToHashSet();
+        for (var clock = Stopwatch.StartNew(); seconds.Count < damaged.Count; await Task.Delay(PollInterval, run.Cancellation))
         {
             fixture.Docs.Write(Shards / 2);
             var marks = await fixture.GetMarksAsync();
-            if (clock.Elapsed > MarkLimit || marks.Any(mark => mark.WorkerId != victim.Id))
+            if (clock.Elapsed > MarkLimit || !damaged.IsSupersetOf(marks))
             {
                 throw new InvalidOperationException($"the marks after {clock.Elapsed} are {string.Join(' ', marks)}. The scrubber wrote:\n{scrubber.LastLines}");
             }
