@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Simulator.Groups;
@@ -47,7 +48,10 @@ public sealed class LiveWorker : IAsyncDisposable
         if (listener is null)
         {
             listener = await WorkerListener.StartAsync(endpoint, cancellationToken);
-            worker.Profile = worker.Profile with { GrpcAddress = listener.Address, RaftAddress = $"worker-{Guid.NewGuid():N}.simulated:7201" };
+
+            // Nobody dials the raft address, but it must be new. It is on loopback, or doctor would report workers on several machines.
+            var raftAddress = $"127.{string.Join('.', RandomNumberGenerator.GetBytes(3))}:7201";
+            worker.Profile = worker.Profile with { GrpcAddress = listener.Address, RaftAddress = raftAddress };
         }
 
         var response = await driver.RegisterWorkerAsync(worker.CreateRegistrationRequest(time.GetUtcNow()), cancellationToken: cancellationToken);
