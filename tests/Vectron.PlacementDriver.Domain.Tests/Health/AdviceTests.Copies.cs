@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -19,6 +20,9 @@ public sealed partial class AdviceTests
         new("copies", "worker confirm 3", () => WithReason(CopyReason.Gap), fleet => Confirm(fleet, 3)),
         new("copies-unproven", "a clean scrub ends the doubt", () => WithReason(CopyReason.Doubt), fleet => Scrub(fleet)),
         new("shards-over-replicated", "vectron-pd scrub", () => Run(Place(Written(), 1), 2), fleet => Scrub(fleet)),
+        new("shards-over-replicated", "--accept-loss", WithRemovalThatMightLoseVectors, fleet => Apply(
+            fleet, new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = true })),
+        new("scrub-overdue", "follow its advice", () => Scrub(After(Written(), 2 * DayMs), differences: [new(1, 2, "a")]), fleet => Scrub(fleet)),
         new("scrub-due", "scrub --all", () => Apply(Run(Apply(Written(), new DeclareRestore("")), 1), new LeaveFreeze(Force: true)), fleet => Scrub(Run(fleet, 1))),
         new("scrub-overdue", "scrub --all --follow", () => After(Written(), 2 * DayMs), fleet => Scrub(fleet)),
         new("search-only", "run 'vectron-pd scrub'", () => Distrust(Run(Register(new Fleet("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()), fleet => Scrub(fleet)),
@@ -34,6 +38,8 @@ public sealed partial class AdviceTests
         fleet.Cluster.SetReasons(1, reason, 3);
         return fleet;
     }
+
+    private static Fleet WithRemovalThatMightLoseVectors() => Scrub(Place(Written(), 1), differences: [new(1, 2, "a"), new(2, 3, "b"), new(3, 1, "c")]);
 
     private static Fleet After(Fleet fleet, long durationMs)
     {
