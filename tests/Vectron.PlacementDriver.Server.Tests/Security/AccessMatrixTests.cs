@@ -90,6 +90,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [PeerPrefix + "Propose"] = "p",
         [PeerPrefix + "Describe"] = "p",
         [PeerPrefix + "CompareState"] = "p",
+        [PeerPrefix + "ChangeMembers"] = "p",
         [PeerPrefix + "AskTerm"] = "p",
         ["/grpc.health.v1.Health/Check"] = "*",
         ["/grpc.health.v1.Health/Watch"] = "*",
