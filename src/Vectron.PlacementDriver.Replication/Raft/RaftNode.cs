@@ -149,9 +149,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <param name="time">The clock for timeouts.</param>
     /// <param name="beforeFlush">Awaited before a follower flushes; may be null.</param>
     /// <exception cref="DataDirectoryException">The directory cannot be used; the message says why.</exception>
-    /// <exception cref="ArgumentException">
-    /// The number of initial members is not one, three or five, or this node is not one of them.
-    /// </exception>
+    /// <exception cref="ArgumentException">There are not one, three or five initial members, or this node is not one of them.</exception>
     public static RaftNode Open(
         ReplicationOptions options, IReplicatedState state, ILoggerFactory loggerFactory, TimeProvider time,
         Func<CancellationToken, Task>? beforeFlush = null)
