@@ -57,11 +57,11 @@ public sealed class ShardVoteTests
     }
 
     [Fact]
-    public void Differences_LeaveOutWhatAStaleReplicaHolds_ButNotWhatItLacks()
+    public void Differences_LeaveOutStaleValues_ButNotVectorsThatOnlyAStaleReplicaHolds()
     {
         var vote = Vote("vvv", ["--1", "112", "111", "111", "111"]);
 
-        vote.Differences.Should().Equal(new Dictionary<(int, int), string> { [(2, 0)] = "1", [(2, 1)] = "1" });
+        vote.Differences.Should().Equal(new Dictionary<(int, int), string> { [(0, 2)] = "0", [(1, 2)] = "0", [(2, 0)] = "1", [(2, 1)] = "1" });
         vote.Findings.Select(findings => (findings.Sampled, findings.HeldPercent)).Should().Equal((4, 100), (4, 100), (4, 60));
     }
 

@@ -21,8 +21,10 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord()
     {
-        // An empty sample says nothing about a search-only worker, which may be receiving no writes at all.
-        var checkedCopies = Copies.Where(copy => copy.Failure is null && (copy.Sampled > 0 || !copy.SearchOnly)).ToArray();
+        // An empty sample says nothing about a written shard, whose indexes may be lost. Nor does it about a search-only
+        // worker, which may be receiving no writes at all.
+        var isBlind = Shard.ScrubStart?.AppliedIndex > 0 && Copies.All(copy => copy.Sampled == 0);
+        var checkedCopies = Copies.Where(copy => copy.Failure is null && (copy.Sampled > 0 || !(copy.SearchOnly || isBlind))).ToArray();
         var findings = Copies.Where(copy => copy.HeldPercent is not null && (copy.Marked || ShouldMark(copy))).Select(copy => new CopyFinding
         {
             WorkerId = copy.WorkerId,

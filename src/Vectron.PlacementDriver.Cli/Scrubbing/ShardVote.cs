@@ -48,7 +48,8 @@ internal sealed class ShardVote
     public ImmutableArray<CopyFindings> Findings { get; }
 
     /// <summary>
-    /// Which replica lacks a vector or a value that another one holds, with the shortest such id. What is stale does not count.
+    /// Which replica lacks a vector or a value that another one holds, with the shortest such id. Stale values do not
+    /// count. A vector that only stale replicas hold does, because the others may have lost it together.
     /// </summary>
     public IReadOnlyDictionary<(int Replica, int Holder), string> Differences => differences;
 
@@ -81,7 +82,7 @@ internal sealed class ShardVote
                 : unblamed.Any(other => versions[other] != versions[i] && !isKnownEmpty[other]) ? findings.Differing
                 : null;
             list?.Add(reading.Id);
-            foreach (var holder in unblamed.Where(holder => reading.IsHeldBy(holder) && versions[holder] != versions[i]))
+            foreach (var holder in (isDeleted && !reading.IsHeldBy(i) ? stale : unblamed).Where(holder => reading.IsHeldBy(holder) && versions[holder] != versions[i]))
             {
                 differences[(i, holder)] = differences.GetValueOrDefault((i, holder)) is { } known && known.Length <= reading.Id.Length ? known : reading.Id;
             }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 
@@ -27,9 +28,9 @@ internal sealed class DifferingCopyChecker : ShardChecker
             $"'vectron-pd scrub --output json' lists the vectors, for example for collection {QuotedText.Of(shards[0].Collection)}: write or delete them again, then scrub again");
     }
 
-    // What a marked replica lacks is reported with its mark.
+    // What a marked replica lacks, or a stale one holds, is reported with its mark.
     private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) => (shard.Scrub?.Differences ?? [])
-        .Where(difference => !snapshot.GetReplica(shard, difference.WorkerId).IsMarked)
+        .Where(difference => !snapshot.GetReplica(shard, difference.WorkerId).IsMarked && snapshot.GetReplica(shard, difference.HolderId).Reason != CopyReason.Stale)
         .Select(difference => new[] { difference.WorkerId, difference.HolderId })
         .Where(ids => ids.All(id => shard.Replicas.Contains(id) && !snapshot.GetReplica(shard, id).IsDiskLost))
         .SelectMany(ids => ids);

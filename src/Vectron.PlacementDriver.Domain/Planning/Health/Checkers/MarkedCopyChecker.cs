@@ -34,6 +34,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
             Severity.Error,
             $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} vectors{(hasStaleCopy ? " or later changes" : "")} on {Wording.FormatWorkers(workers)}"
                 + (fullyMarkedShardIds.Length == 0 ? "" : $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, so gateways use marked ones"),
-            "refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'");
+            (fullyMarkedShardIds.Length == 0 ? "" : "where all replicas are marked, each may hold vectors that a refill would overwrite, so write those shards' vectors again from their source. Otherwise ")
+                + "refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'");
     }
 }
