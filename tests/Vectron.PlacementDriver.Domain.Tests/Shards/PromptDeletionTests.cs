@@ -132,6 +132,18 @@ public sealed class PromptDeletionTests
     }
 
     [Fact]
+    public void Doctor_NamesTheFoldersOfAWorkerThatStartsTooSlowlyToSeeTheDeletion()
+    {
+        cluster.DeleteCollection("docs");
+        cluster.Register(3);
+        cluster.UnixMs += cluster.Current.Settings.UnhealthyAfterMs;
+        cluster.SendHeartbeat(3);
+        Beat(1, 2, 1, 2);
+
+        cluster.Current.GetFindingsText("deleted-shard-folders").Should().Match("worker 3 at * collection 'docs' (shard-1, shard-2)*");
+    }
+
+    [Fact]
     public void Doctor_WorkerReturnsWithTheShardsRunning_NamesNoFolders()
     {
         DeleteWhileWorker3IsAway();

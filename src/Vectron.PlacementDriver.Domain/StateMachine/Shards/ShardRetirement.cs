@@ -91,6 +91,7 @@ internal static class ShardRetirement
         {
             if (!runningShardIds.Contains(id) && draft.FindShard(id) is { } shard && HadTimeToStart(draft, worker, shard))
             {
+                LeftFolders.Record(draft, shard, worker.IsBasic ? [] : [worker.Id]);
                 Release(draft, shard, worker.Id);
             }
         }
@@ -162,7 +163,7 @@ internal static class ShardRetirement
             }
         }
 
-        LeftFolders.Record(draft, shard);
+        LeftFolders.Record(draft, shard, shard.Hosts);
         draft.RemoveShard(shard);
         draft.MarkListsChanged(shard, requiresAction: true);
     }

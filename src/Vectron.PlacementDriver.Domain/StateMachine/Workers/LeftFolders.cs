@@ -18,8 +18,8 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
     /// <summary>How long the record is kept after the worker has returned, in milliseconds.</summary>
     public const long KeptMs = 86_400_000;
 
-    /// <summary>Records the folders of a shard that leaves the state, for each host that has not released it.</summary>
-    internal static void Record(PlacementDraft draft, Shard shard)
+    /// <summary>Records the folder of a shard that leaves the lists of hosts that may not be running it.</summary>
+    internal static void Record(PlacementDraft draft, Shard shard, IEnumerable<ulong> hostIds)
     {
         if (draft.FeatureLevel < FeatureLevels.PromptDeletion
             || (draft.FindCollection(shard.Collection) is not null && !ShardRetirement.IsSuperseded(draft, shard)))
@@ -27,7 +27,7 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
             return;
         }
 
-        foreach (var hostId in shard.Hosts.Except(shard.ReleasedBy))
+        foreach (var hostId in hostIds.Except(shard.ReleasedBy))
         {
             if (draft.FindWorker(hostId) is { IsRetired: false } worker && (worker.LeftFolders?.Folders ?? []) is { Length: < MaxFolders } folders)
             {
