@@ -112,13 +112,13 @@ public sealed class FirstRoutesTests : IAsyncLifetime
             await client.ListCollectionsAsync(new ListCollectionsRequest());
             calls.AddRange(Enumerable.Range(0, PerConnection).Select(_ => client.GetCollectionStatusAsync(Status).ResponseAsync));
             await Eventually.TrueAsync(() => WaitingCount == calls.Count);
-            (await client.GetCollectionStatusAsync(Status)).Shards.Should().HaveCount(16);
+            await AssertRefusedAsync(client);
         }
 
         for (var window = 0; window < 20; window++)
         {
             time.Advance(TimeSpan.FromMilliseconds(50));
-            (await Client.GetCollectionStatusAsync(Status)).Shards.Should().HaveCount(16);
+            await AssertRefusedAsync(Client);
         }
 
         server.Services.GetRequiredService<AdmissionLimiters>().IsShedding.Should().BeFalse();
@@ -136,6 +136,10 @@ public sealed class FirstRoutesTests : IAsyncLifetime
 
         (await FluentActions.Awaiting(() => call).Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("stopping");
     }
+
+    private static async Task AssertRefusedAsync(PlacementService.PlacementServiceClient client) =>
+        (await FluentActions.Awaiting(() => client.GetCollectionStatusAsync(Status).ResponseAsync).Should().ThrowAsync<RpcException>())
+            .Which.StatusCode.Should().Be(StatusCode.Unavailable);
 
     // Puts the node's clock ahead, so that the deadline is near for the node, but far away for the client.
     private async Task<AsyncUnaryCall<GetCollectionStatusResponse>> CallNearTheDeadlineAsync(bool reusesName = false)

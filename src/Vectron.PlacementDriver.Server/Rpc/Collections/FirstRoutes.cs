@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 /// </summary>
 internal sealed class FirstRoutes
 {
-    /// <summary>The most calls that wait on one node. Further calls are answered as if their deadline were near.</summary>
+    /// <summary>The most calls that wait on one node. Further calls get UNAVAILABLE, because a gateway would cache early routes.</summary>
     public const int MaxWaitingCalls = 1_000;
 
     /// <summary>How often a waiting call looks at the state.</summary>
@@ -57,7 +57,7 @@ internal sealed class FirstRoutes
     /// <param name="snapshot">The state that the call has read. Every later state is linearizable too.</param>
     /// <param name="name">The collection.</param>
     /// <param name="call">The call.</param>
-    /// <exception cref="RpcException">UNAVAILABLE: the routes would still lead to deleted vectors, or the node is stopping.</exception>
+    /// <exception cref="RpcException">UNAVAILABLE: the routes would still lead to deleted vectors, too many calls wait, or the node is stopping.</exception>
     public ValueTask<PlacementSnapshot> WaitAsync(PlacementSnapshot snapshot, string name, ServerCallContext call) =>
         newCollections.FindHold(snapshot, name) is var hold and not RouteHold.None ? WaitAsync(snapshot, name, hold, call) : new(snapshot);
 
@@ -71,7 +71,12 @@ internal sealed class FirstRoutes
         var mayWait = CountWaiting(connectionId, +1);
         try
         {
-            while (hold != RouteHold.None && mayWait && call.Deadline - time.GetUtcNow().UtcDateTime > DeadlineMargin)
+            if (!mayWait)
+            {
+                throw RpcStatus.Unavailable($"collection {QuotedText.Of(name)} is not ready, and too many calls are waiting for routes; try again in a few seconds");
+            }
+
+            while (hold != RouteHold.None && call.Deadline - time.GetUtcNow().UtcDateTime > DeadlineMargin)
             {
                 await Task.Delay(PollInterval, time, cancellation.Token);
                 snapshot = replication.Current;
