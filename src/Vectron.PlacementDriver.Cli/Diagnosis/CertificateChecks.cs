@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
@@ -22,7 +23,7 @@ internal static class CertificateChecks
         try
         {
             var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(file);
+            chain.ImportFromPem(PemFile.Read(file));
             return chain.Min(certificate => (long?)new DateTimeOffset(certificate.NotAfter).ToUnixTimeMilliseconds());
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)

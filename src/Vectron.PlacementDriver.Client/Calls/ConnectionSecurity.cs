@@ -102,9 +102,10 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
             try
             {
                 var issuers = new X509Certificate2Collection();
-                issuers.ImportFromPemFile(security.CertificateFile);
-                issuers.ImportFromPemFile(security.CaFile);
-                certificate = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(security.CertificateFile, security.KeyFile), issuers, offline: true);
+                issuers.ImportFromPem(PemFile.Read(security.CertificateFile));
+                issuers.ImportFromPem(PemFile.Read(security.CaFile));
+                var leaf = X509Certificate2.CreateFromPem(PemFile.Read(security.CertificateFile), PemFile.Read(security.KeyFile ?? security.CertificateFile));
+                certificate = SslStreamCertificateContext.Create(leaf, issuers, offline: true);
             }
             catch (Exception exception) when (certificate is not null && exception is IOException or CryptographicException or ArgumentException)
             {
@@ -143,7 +144,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
     private X509Chain CreateTrustChain()
     {
         var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
-        chain.ChainPolicy.CustomTrustStore.ImportFromPemFile(security.CaFile);
+        chain.ChainPolicy.CustomTrustStore.ImportFromPem(PemFile.Read(security.CaFile));
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.1"));
         return chain;
     }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -70,7 +71,7 @@ internal sealed class TlsMaterial
     {
         try
         {
-            return X509Certificate2.CreateFromPemFile(certificatePath, keyPath);
+            return X509Certificate2.CreateFromPem(PemFile.Read(certificatePath), PemFile.Read(keyPath));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -54,6 +54,18 @@ public sealed class CertificateChainTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Chain_JoinedFromFilesWithByteOrderMarks_IsAccepted()
+    {
+        var (certificate, key) = await root.IssueChainFilesAsync("anna", "vectron://1/operator/anna");
+        var parts = TrustedAuthorities.ReadCertificates(certificate).Select(part => $"\uFEFF{part.ExportCertificatePem()}\r\n").ToArray();
+        var joined = root.WriteFile("joined.pem", string.Concat(parts));
+        await using var client = CreateClient((joined, key));
+
+        TrustedAuthorities.ReadCertificates(joined).Should().HaveSameCount(parts);
+        (await client.ListCollectionsAsync(new ListCollectionsRequest())).Value.Collections.Should().BeEmpty();
+    }
+
+    [Fact]
     public async Task Client_WithoutItsIntermediate_IsToldWhatIsMissing()
     {
         var (certificate, key) = await root.IssueChainFilesAsync("anna", "vectron://1/operator/anna");

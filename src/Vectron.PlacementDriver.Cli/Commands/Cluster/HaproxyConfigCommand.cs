@@ -50,7 +50,7 @@ internal static class HaproxyConfigCommand
 
         var targets = members.OrderBy(member => member.NodeId).Select((member, i) => TrySplit(member.GrpcAddress) is var (host, port)
             ? new ProxyTarget(member.NodeId, host, port, httpPorts[i % httpPorts.Length])
-            : throw new RefusedException($"node {member.NodeId} has not announced a usable gRPC address: start it and retry, or remove it")).ToArray();
+            : throw new RefusedException($"node {member.NodeId} has not announced a usable gRPC address: retry a few seconds after it has started, or remove it")).ToArray();
         return targets.GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort)).FirstOrDefault(group => group.Count() > 1)?.ToArray() is [var first, var second, ..]
             ? throw new UsageException(
                 $"nodes {first.NodeId} and {second.NodeId} both run on {first.Host}, so port {first.HttpPort} cannot check both: "
