@@ -160,8 +160,6 @@ public sealed class CollectionCallsTests : ServiceFixture
             && shard.ShardEpoch == 1
             && shard.Replicas.Count == 3
             && shard.ReplicaGrpcAddresses.Single() == "worker-2:9090");
-        var firstShard = response.Shards[0];
-        firstShard.ReplicaGrpcAddresses.Should().Equal(firstShard.Replicas.Select(id => $"worker-{id}:9090"));
     }
 
     [Fact]

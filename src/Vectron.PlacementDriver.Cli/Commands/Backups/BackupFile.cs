@@ -9,7 +9,7 @@ internal static class BackupFile
     private const string FormatName = "vectron placement driver snapshot";
 
     // The format version of a backup equals its feature level, so this constant must equal the newest feature level.
-    private const int MaxFormatVersion = 4;
+    private const int MaxFormatVersion = 5;
 
     /// <summary>The file name that means standard input or output.</summary>
     public const string StandardStreamName = "-";
