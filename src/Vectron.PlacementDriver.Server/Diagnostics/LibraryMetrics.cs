@@ -17,8 +17,8 @@ internal static class LibraryMetrics
     // By default, the exporter preallocates 2,000 series for each instrument. Most instruments need only a few.
     private const int MaxSeries = 100;
 
-    // These instruments have labels with many values: methods, status codes, or types of errors.
-    private static readonly string[] HighCardinalityPrefixes = ["vectron.pd.rpc.duration", "kestrel.", "dotnet.exceptions"];
+    // These instruments have labels with many values: methods, status codes, checks, or types of errors.
+    private static readonly string[] HighCardinalityPrefixes = ["vectron.pd.rpc.duration", "vectron.pd.violations", "kestrel.", "dotnet.exceptions"];
 
     /// <summary>Returns the export configuration for an instrument of any meter; null to use the defaults.</summary>
     public static MetricStreamConfiguration? ConfigureView(Instrument instrument) =>
