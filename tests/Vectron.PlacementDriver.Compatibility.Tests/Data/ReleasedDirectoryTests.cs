@@ -94,6 +94,10 @@ public sealed class ReleasedDirectoryTests
         _ = await node.GetCollectionNamesAsync();
         _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "last:6201", RaftAddress = "last:7201" });
         using var http = new HttpClient();
-        return MetricsSurface.Describe(await http.GetStringAsync(new Uri($"http://{node.Addresses.Http}/metrics")));
+        var metrics = await http.GetStringAsync(new Uri($"http://{node.Addresses.Http}/metrics"));
+
+        // The exporter adds this label when it drops series. That is a fault, so the golden files do not list it.
+        metrics.Should().NotContain("otel_metric_overflow");
+        return MetricsSurface.Describe(metrics);
     }
 }
