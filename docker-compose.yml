@@ -40,7 +40,7 @@ x-settings: &settings
   # Nodes refuse unencrypted traffic beyond loopback unless the network is declared trusted. Here the nodes use only the
   # compose network, and their ports are published only on loopback. docs/security.md shows how to turn TLS on.
   VECTRON_PD_INSECURE: "true"
-  # Hourly backups of the placement, not of the vectors: docs/backups.md.
+  # Hourly backups of the placement, not of the vectors: docs/recovery.md.
   VECTRON_PD_BACKUP_DIR: /backups
   # Passed through from the host's environment, if set. See docs/upgrading.md, "Keep the way back open".
   VECTRON_PD_MAX_FEATURE_LEVEL:
@@ -86,7 +86,7 @@ services:
       - 127.0.0.1:6003:6001
       - 127.0.0.1:8003:8001
 
-  # Keeps workers and gateways on a node that works: docs/gateways.md. It does not depend on the nodes, so it stays up without them.
+  # Keeps workers and gateways on a node that works: docs/connect.md. It does not depend on the nodes, so it stays up without them.
   pd:
     image: haproxy:2.6.22
     restart: unless-stopped

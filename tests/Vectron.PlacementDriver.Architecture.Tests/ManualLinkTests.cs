@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 public sealed partial class ManualLinkTests
 {
     private static readonly string[] SourceFolders = ["src", "tests", "protos"];
-    private static readonly string[] SourcePatterns = ["*.cs", "*.proto", "*.yml", "*.sh"];
+    private static readonly string[] SourcePatterns = ["*.cs", "*.proto", "*.yml", "*.sh", "*.service"];
 
     [Fact]
     public void PageLinks_PointToExistingFilesAndHeadings() =>
@@ -19,8 +19,9 @@ public sealed partial class ManualLinkTests
     public void PagePathsInCode_PointToExistingPages() =>
         SourceFolders
             .SelectMany(folder => SourcePatterns.SelectMany(pattern => Repository.GetFiles(folder, pattern)))
+            .Append(Path.Combine(Repository.Root, "docker-compose.yml"))
             .SelectMany(file => PagePathRegex().Matches(File.ReadAllText(file))
-                .Where(match => !File.Exists(Path.Combine(Repository.Root, match.Value)))
+                .Where(match => !IsValidLink(ManualPage.All[0], match.Value))
                 .Select(match => $"{Repository.GetRelativePath(file)}: {match.Value}"))
             .Should().BeEmpty();
 
@@ -28,7 +29,7 @@ public sealed partial class ManualLinkTests
     public void Readme_LinksToEveryPageOfTheManual() =>
         Repository.GetFiles("docs", "*.md").Select(Repository.GetRelativePath)
             .Except(ManualPage.All[0].RelativeLinks)
-            .Should().Equal(["docs/changing-decisions.md"], "the README links to every page except this one, which the contributing guide links to");
+            .Should().BeEmpty();
 
     private static bool IsValidLink(ManualPage page, string link)
     {
@@ -39,6 +40,6 @@ public sealed partial class ManualLinkTests
             : ManualPage.All.FirstOrDefault(other => other.FullPath == target)?.HasAnchor(parts[1]) == true;
     }
 
-    [GeneratedRegex(@"\bdocs/[a-z-]+\.md\b")]
+    [GeneratedRegex(@"\bdocs/[a-z/-]+\.md\b(?:#[a-z][a-z-]*)?")]
     private static partial Regex PagePathRegex();
 }

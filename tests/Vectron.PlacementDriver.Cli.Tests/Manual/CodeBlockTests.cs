@@ -8,7 +8,7 @@ public sealed class CodeBlockTests
         ["needs Docker; .ci/compose starts and upgrades this cluster"] =
         [
             ("README.md", "docker compose --profile demo up"),
-            ("compose.md", "docker compose --profile demo up"),
+            ("getting-started.md", "docker compose --profile demo up"),
             ("upgrading.md", "docker compose build"),
         ],
         ["needs a registry, three hosts or Kubernetes"] =
@@ -35,7 +35,7 @@ public sealed class CodeBlockTests
         ],
         ["is a benchmark that takes minutes"] = [("performance.md", "bench scenario table"), ("performance.md", "--workers 10000")],
         ["is read by DeploymentManualTests"] = [("hosts.md", "network_mode: host"), ("hosts.md", "kind: StatefulSet")],
-        ["is run by ScheduledBackupTests, with TLS"] = [("backups.md", "backup list ."), ("backups.md", "freeze leave")],
+        ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
         ["is a diagram or a pattern"] = [("architecture.md", "one of them leads"), ("security.md", "CLUSTER_ID/ROLE/NAME")],
     };
 

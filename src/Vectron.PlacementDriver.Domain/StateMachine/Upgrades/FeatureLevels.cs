@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Upgrades;
 /// </para>
 /// <para>
 /// To add a feature, define a constant here that is one higher than the newest released level, and guard the code with
-/// <c>state.FeatureLevel >= FeatureLevels.Name</c>. <c>docs/changing-decisions.md</c> shows each step.
+/// <c>state.FeatureLevel >= FeatureLevels.Name</c>. <c>docs/development/changing-decisions.md</c> shows each step.
 /// </para>
 /// </remarks>
 public static class FeatureLevels

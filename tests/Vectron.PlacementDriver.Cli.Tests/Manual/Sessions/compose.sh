@@ -6,15 +6,15 @@ await_ready pd{1,2,3}:8001
 await prints ^pd vectron-pd leader --address pd:6001
 docker compose up demo
 await_leaders demo 96
-example compose.md 'export COMPOSE_PROFILES'
+example getting-started.md 'export COMPOSE_PROFILES'
 await prints '112 full\); 0 without leader' pd status
 
 # Move all replicas in one round, and none afterwards.
 pd scheduling pause rebalance
 pd settings set max_moves_per_leader=16 max_moves_per_worker=100
-example roughly compose.md 'worker drain 4'
+example roughly getting-started.md 'worker drain 4'
 pd explain 97
-example gateways.md 'haproxy-config --address'
+example connect.md 'haproxy-config --address'
 haproxy -c -f haproxy.cfg
 pd leader transfer 2
 
@@ -23,13 +23,13 @@ pd() {
   if [ "$1" = status ]; then await prints '^pd[13]:' pd leader && await_ready pd{1,3}:8001; fi
   docker compose exec -T pd1 vectron-pd "$@"
 }
-example roughly compose.md 'pd leader'
+example roughly getting-started.md 'pd leader'
 await_ready pd2:8001
 
 example recovery.md 'docker compose exec -T'
 pd backup check saved.jsonl
-example compose.md 'docker volume rm'
-example compose.md 'pd restore'
+example getting-started.md 'docker volume rm'
+example getting-started.md 'pd restore'
 sleep() { await pd freeze leave --dry-run; }
-example compose.md 'freeze leave'
-prints '^passed' example compose.md 'docker compose stop demo'
+example getting-started.md 'freeze leave'
+prints '^passed' example getting-started.md 'docker compose stop demo'

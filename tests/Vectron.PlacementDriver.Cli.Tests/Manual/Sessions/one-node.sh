@@ -12,7 +12,7 @@ as=simulator extra='--beat 500ms' example getting-started.md '--workers 5' &
 simulation=$!
 await_leaders simulator 32
 prints '^0 of 1000 local lookups differ' example api.md 'gateway localhost:6001'
-example getting-started.md 'collections create products'
+example getting-started.md 'route products'
 stop simulator
 wait $simulation
 

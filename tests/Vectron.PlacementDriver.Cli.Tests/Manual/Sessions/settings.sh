@@ -2,7 +2,7 @@
 unset VECTRON_PD_ELECTION_TIMEOUT_{MIN,MAX}
 exits=2 example configuration.md '-heartbeat-interval 2s'
 
-example backups.md 'VECTRON_PD_BACKUP_DIR='
+example recovery.md 'VECTRON_PD_BACKUP_DIR='
 VECTRON_PD_BACKUP_DIR=.$VECTRON_PD_BACKUP_DIR VECTRON_PD_DATADIR=data start_node node -backup-interval 1s
 await_newest_level
 await grep 'Check the settings' node.log
@@ -15,7 +15,7 @@ vectron-pd collections create docs --dimension 4 --replication-factor 1
 await grep 'now hosting: shard 1 of docs' worker.log
 
 await compgen -G 'backups/*.jsonl'
-basename "$(vectron-pd backup list backups --newest)" | shows roughly backups.md '-cluster-1-'
+basename "$(vectron-pd backup list backups --newest)" | shows roughly recovery.md '-cluster-1-'
 
 # The flag that keeps a downgrade possible. The manual leaves out the node's other flags.
 stop node
