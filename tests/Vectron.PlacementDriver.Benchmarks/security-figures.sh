@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures two results in docs/reliability.md: certificate rotation under load, and each kind of HTTP abuse in the tests.
+# Measures certificate rotation under load, and each kind of HTTP abuse in the tests.
 # security-figures.sh [rotation|abuse|all] [ROTATIONS] [SECONDS]. The defaults are 30 rotations and 10 s for each kind of
 # abuse, which takes about five minutes. Run it on an idle machine, because it compares latencies.
 set -euo pipefail

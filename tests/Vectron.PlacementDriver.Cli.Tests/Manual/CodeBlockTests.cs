@@ -19,6 +19,8 @@ public sealed class CodeBlockTests
             ("hosts.md", "/eviction"),
             ("hosts.md", "initContainers"),
         ],
+        ["needs Vectron's own programs"] = [("connect.md", "bin/worker"), ("connect.md", "bin/apigateway")],
+        ["is run by .ci/packages"] = [("api.md", "dotnet add")],
         ["needs root and systemd"] =
         [
             ("installation.md", "sudo tar"),

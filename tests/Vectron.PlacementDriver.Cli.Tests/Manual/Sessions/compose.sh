@@ -6,6 +6,7 @@ await_ready pd{1,2,3}:8001
 await prints ^pd vectron-pd leader --address pd:6001
 docker compose up demo
 await_leaders demo 96
+example roughly README.md 'route products'
 example getting-started.md 'export COMPOSE_PROFILES'
 await prints '112 full\); 0 without leader' pd status
 
@@ -13,7 +14,6 @@ await prints '112 full\); 0 without leader' pd status
 pd scheduling pause rebalance
 pd settings set max_moves_per_leader=16 max_moves_per_worker=100
 example roughly getting-started.md 'worker drain 4'
-pd explain 97
 example connect.md 'haproxy-config --address'
 haproxy -c -f haproxy.cfg
 pd leader transfer 2
@@ -26,8 +26,6 @@ pd() {
 example roughly getting-started.md 'pd leader'
 await_ready pd2:8001
 
-example recovery.md 'docker compose exec -T'
-pd backup check saved.jsonl
 example getting-started.md 'docker volume rm'
 example getting-started.md 'pd restore'
 sleep() { await pd freeze leave --dry-run; }

@@ -13,10 +13,11 @@ simulation=$!
 await_leaders simulator 32
 prints '^0 of 1000 local lookups differ' example api.md 'gateway localhost:6001'
 example getting-started.md 'route products'
+example connect.md 'route trial'
 stop simulator
 wait $simulation
 
 stop node
-example roughly recovery.md 'diff pd-data 8 9'
+prints '^\+ .*"appliedIndex":9' vectron-placementdriver diff pd-data 8 9
 vectron-placementdriver inspect pd-data 8
 vectron-placementdriver dump pd-data 8 >dump.jsonl

@@ -7,7 +7,6 @@ as=simulator vectron-simulator simulate --workers 5 --beat 500ms --duration 10m 
 await_leaders simulator 16
 await prints '16 full' vectron-pd status
 
-VECTRON_PD_ADDRESS=pd2:6001 vectron-pd import pd-old:6001 --dry-run | shows roughly migration.md 'could be imported'
 VECTRON_PD_ADDRESS=pd2:6001 example migration.md 'import pd-old:6001 --dry-run'
 stop new
 
@@ -21,6 +20,5 @@ vectron-pd worker drain 1
 plan=$(vectron-pd plan --output json | grep -oP '"hash": *"\K\w+')
 send STOP simulator
 vectron-pd plan apply "$plan" --yes
-example roughly placement.md 'Initial placement'
 example roughly placement.md 'explain 1 --worker 4'
-example roughly placement.md 'vectron-pd moves'
+prints 'moves in progress' vectron-pd moves

@@ -10,7 +10,7 @@ example recovery.md 'backup check saved.jsonl'
 stop node3
 await_ready localhost:8001
 example recovery.md 'third.jsonl'
-exits=2 example roughly recovery.md 'salvaged.jsonl'
+prints 'Nothing was written' vectron-placementdriver salvage pd-data/node-3 salvaged.jsonl
 
 stop node2
 cli_timeout=10s
@@ -22,4 +22,4 @@ stop node1 KILL
 start_node new -cluster-id 2 -data-dir new
 await_ready localhost:8001
 await_newest_level
-example roughly recovery.md 'restore saved.jsonl'
+prints 'The cluster is frozen' vectron-pd restore third.jsonl --yes

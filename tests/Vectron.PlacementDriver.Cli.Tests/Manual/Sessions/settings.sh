@@ -7,7 +7,7 @@ VECTRON_PD_BACKUP_DIR=.$VECTRON_PD_BACKUP_DIR VECTRON_PD_DATADIR=data start_node
 await_newest_level
 await grep 'Check the settings' node.log
 grep -o 'Check the settings.*' node.log | shows configuration.md 'Check the settings'
-exits=2 example configuration.md 'settings set'
+example configuration.md 'settings set'
 
 as=worker example workers.md 'worker localhost:6001' >>worker.log &
 await prints '1 up' vectron-pd status

@@ -14,7 +14,6 @@ rm -r pd-data/three/node-2
 as=node2 node 2 >>node2.log &
 await grep 'was admitted with incarnation' node{1,3}.log
 message=$(sed -n 's/.*\(Node 2 was admitted.*\)/\1/p' node{1,3}.log | tail -n 1)
-shows recovery.md 'was admitted with incarnation' <<<"$message"
 
 # The manual's incarnation is an example, so replace it with the real one. On a slow machine, the leader may be readmitting the node itself.
 incarnation=${message##* }

@@ -23,5 +23,5 @@ call() {
 call DeleteCollection '\0\0\0\0\6\n\4docs' --header "authorization: Bearer $(cat tls/tom.token)"
 await grep 'Audit: .*DeleteCollection' pd1.log
 call DrainWorker '\0\0\0\0\3\n\0011' --cert tls/edge.pem --key tls/edge.key
-await grep 'Audit: .*DrainWorker' pd1.log
-grep -o 'Audit: .*' pd1.log | shows security.md 'Audit: operator/tom'
+await grep 'Audit: gateway/edge .* was denied access to .*DrainWorker' pd1.log
+grep -o 'Audit: operator.*' pd1.log | shows security.md 'Audit: operator/tom'

@@ -1,7 +1,7 @@
 # Workers that behave like Vectron's own. One has missed writes, and another is restarted.
 start_node node -shards-per-collection 2
 await_newest_level
-as=workers vectron-simulator serve --outage --vectors 1000 --dimension 4 >>workers.log &
+as=workers extra='--vectors 1000 --dimension 4' example getting-started.md 'serve --outage' >>workers.log &
 await grep 'Serving for' workers.log
 await vectron-pd can-stop 2
 exits=7 example roughly vectron-workers.md 'scrub docs'

@@ -1,0 +1,23 @@
+using System.Text.RegularExpressions;
+
+namespace Vectron.PlacementDriver.Architecture.Tests;
+
+/// <summary>Checks that the pages of the manual stay short, and describe only the present version.</summary>
+public sealed partial class ManualStyleTests
+{
+    private const int MaxPageBytes = 15_000;
+
+    private static readonly string[] Pages = [Path.Combine(Repository.Root, "README.md"), .. Repository.GetFiles("docs", "*.md")];
+
+    [Fact]
+    public void EveryPage_IsAtMost15Kilobytes() =>
+        Pages.Where(page => new FileInfo(page).Length > MaxPageBytes).Select(Repository.GetRelativePath).Should().BeEmpty();
+
+    [Fact]
+    public void FeatureLevelsAndEarlierReleases_AreNamedOnlyInTheUpgradeGuide() =>
+        Pages.Where(page => EarlierVersionRegex().IsMatch(File.ReadAllText(page))).Select(Repository.GetRelativePath).Should().Equal("docs/upgrading.md");
+
+    // A level's number may follow a link, as in "[feature level](upgrading.md) 2".
+    [GeneratedRegex(@"\blevels?(?:\]\([^)]*\))?\s+\d|\b(?:first|earlier)\s+(?:release|version)", RegexOptions.IgnoreCase)]
+    private static partial Regex EarlierVersionRegex();
+}
