@@ -83,7 +83,7 @@ await_leaders() { await grep -E "shards $2 with a leader.* lookups [1-9]" "$1.lo
 dotnet() {
   local program
   case "$*" in
-    test\ *) return ;;
+    test*) return ;;
     run\ *src/Vectron.PlacementDriver.Server\ *) program=vectron-placementdriver ;;
     run\ *src/Vectron.PlacementDriver.Cli\ *) program=vectron-pd ;;
     run\ *src/Vectron.PlacementDriver.Simulator\ *) program=vectron-simulator ;;
