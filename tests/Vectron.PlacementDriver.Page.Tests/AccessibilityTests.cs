@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Page.Tests;
 /// <summary>
 /// Checks every view with the axe accessibility checker, in light and dark mode, at desktop and phone sizes.
 /// </summary>
-[Collection(AccessibilityCollection.Name)]
-public sealed class AccessibilityTests(SharedPageFixtures fixtures) : IClassFixture<SharedPageFixtures>
+[Collection(Browser.CollectionName)]
+public sealed class AccessibilityTests(Browser browser)
 {
     // With these options, axe gives full details only for violations. It lists just one element per rule that passes.
     private static readonly AxeRunOptions ViolationsOnlyOptions = new() { ResultTypes = [ResultType.Violations] };
@@ -37,7 +37,7 @@ public sealed class AccessibilityTests(SharedPageFixtures fixtures) : IClassFixt
     private async Task CheckAccessibilityAsync(string view, ColorScheme scheme, int width)
     {
         Browser.SkipIfNotInstalled();
-        var fixture = await fixtures.GetOrCreateAsync(width, scheme: scheme);
+        await using var fixture = await PageFixture.OpenAsync(browser, width: width, scheme: scheme);
         fixture.SetWorkerHealth(1, isHealthy: false);
         fixture.SetWorkerHealth(2, isHealthy: false);
         await fixture.NavigateAsync(view);

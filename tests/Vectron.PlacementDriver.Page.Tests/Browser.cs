@@ -24,10 +24,14 @@ public sealed class Browser : IAsyncLifetime
     [
         "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
         "--disable-background-networking", "--disable-component-update", "--disable-sync",
+
+        // Otherwise, each page that a test loads would start a new process.
+        "--disable-site-isolation-trials", "--renderer-process-limit=1",
     ];
 
     private IPlaywright? playwright;
     private IBrowser? browser;
+    private IPage? sharedPage;
 
     public async Task InitializeAsync()
     {
@@ -46,13 +50,23 @@ public sealed class Browser : IAsyncLifetime
     public static void SkipIfNotInstalled() =>
         Skip.If(ExecutablePath is null, "Chromium is not installed: install Debian's chromium package, or set CHROMIUM to its path");
 
-    /// <summary>Opens a new, isolated browser context.</summary>
-    public Task<IBrowserContext> NewContextAsync(int width, int height, ColorScheme scheme) =>
-        browser!.NewContextAsync(new BrowserNewContextOptions
-        {
-            ViewportSize = new ViewportSize { Width = width, Height = height },
-            ColorScheme = scheme,
-        });
+    /// <summary>Returns the window that the tests share. Opening a window takes longer than most tests do.</summary>
+    public async Task<IPage> GetSharedPageAsync(int width, int height, ColorScheme scheme)
+    {
+        // Without a GPU, an endless animation would keep a processor busy.
+        sharedPage ??= await browser!.NewPageAsync(new BrowserNewPageOptions { ReducedMotion = ReducedMotion.Reduce });
+        await sharedPage.SetViewportSizeAsync(width, height);
+        await sharedPage.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = scheme });
+        return sharedPage;
+    }
+
+    /// <summary>Closes the shared window, so that the next test gets a new one.</summary>
+    public async Task CloseSharedPageAsync()
+    {
+        var page = sharedPage;
+        sharedPage = null;
+        await (page?.CloseAsync() ?? Task.CompletedTask);
+    }
 
     public async Task DisposeAsync()
     {

@@ -5,8 +5,13 @@ namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>Tests the connection status in the page's header.</summary>
 [Collection(Browser.CollectionName)]
-public sealed class ConnectionTests(Browser browser)
+public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
 {
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    // A window cannot get its real clock back.
+    public Task DisposeAsync() => browser.CloseSharedPageAsync();
+
     [SkippableFact]
     public async Task StatusLine_NodeSendsNoUpdates_ShowsConnectionLostOnlyAfterTheConnectionCloses()
     {

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>The layout neither cuts off text nor leaves empty space.</summary>
 [Collection(Browser.CollectionName)]
-public sealed class LayoutTests(Browser browser, SharedPageFixtures fixtures) : IClassFixture<SharedPageFixtures>
+public sealed class LayoutTests(Browser browser)
 {
     [SkippableFact]
     public async Task Moves_LongestWaitReason_IsNotCutOff()
@@ -70,7 +70,7 @@ public sealed class LayoutTests(Browser browser, SharedPageFixtures fixtures) : 
     public async Task View_InputPlaceholders_AreNotCutOff(string view)
     {
         Browser.SkipIfNotInstalled();
-        var fixture = await fixtures.GetOrCreateAsync(width: 1400);
+        await using var fixture = await PageFixture.OpenAsync(browser);
         await fixture.NavigateAsync(view);
 
         // Allow 16 px for the search field's clear button.
@@ -103,7 +103,7 @@ public sealed class LayoutTests(Browser browser, SharedPageFixtures fixtures) : 
     public async Task Tabs_OnAPhone_AreAllOnTheScreen(int width)
     {
         Browser.SkipIfNotInstalled();
-        var fixture = await fixtures.GetOrCreateAsync(width, height: 844);
+        await using var fixture = await PageFixture.OpenAsync(browser, width: width, height: 844);
         await fixture.NavigateAsync("overview");
         var tabs = fixture.Page.Locator(".tabs a");
 
@@ -140,7 +140,7 @@ public sealed class LayoutTests(Browser browser, SharedPageFixtures fixtures) : 
     public async Task Map_OnAPhone_ShowsEachShardsIdAndReplicas()
     {
         Browser.SkipIfNotInstalled();
-        var fixture = await fixtures.GetOrCreateAsync(390, height: 844);
+        await using var fixture = await PageFixture.OpenAsync(browser, width: 390, height: 844);
 
         await fixture.NavigateAsync("shards");
 

@@ -10,23 +10,14 @@ internal sealed class PageFixture : IAsyncDisposable
 {
     private static readonly string[] Zones = ["eu-1a", "eu-1b", "eu-1c"];
 
-    private readonly IBrowserContext context;
-
-    private PageFixture(InMemoryReplicationHost replication, RunningServer server, IBrowserContext context, IPage page)
+    private PageFixture(InMemoryReplicationHost replication, RunningServer server, IPage page)
     {
         Replication = replication;
         Server = server;
-        this.context = context;
         Page = page;
-        page.Console += (_, message) =>
-        {
-            if (message.Type is "error" or "warning")
-            {
-                BrowserErrors.Enqueue($"{message.Type}: {message.Text}");
-            }
-        };
-        page.PageError += (_, error) => BrowserErrors.Enqueue(error);
-        page.Request += (_, request) => RequestedUrls.Enqueue(new Uri(request.Url));
+        page.Console += OnConsoleMessage;
+        page.PageError += OnPageError;
+        page.Request += OnRequest;
     }
 
     public InMemoryReplicationHost Replication { get; }
@@ -58,8 +49,7 @@ internal sealed class PageFixture : IAsyncDisposable
         await Eventually.TrueAsync(() => replication.Current.Peers.Count == 1);
         // Use a long heartbeat timeout, so that no worker becomes unhealthy during a slow test.
         replication.Restore(replication.Current with { Settings = replication.Current.Settings with { UnhealthyAfterMs = 3_600_000 } });
-        var context = await browser.NewContextAsync(width, height, scheme);
-        var fixture = new PageFixture(replication, server, context, await context.NewPageAsync());
+        var fixture = new PageFixture(replication, server, await browser.GetSharedPageAsync(width, height, scheme));
         await fixture.PopulateClusterAsync(workerCount, collectionCount);
         return fixture;
     }
@@ -84,9 +74,27 @@ internal sealed class PageFixture : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await context.DisposeAsync();
+        Page.Console -= OnConsoleMessage;
+        Page.PageError -= OnPageError;
+        Page.Request -= OnRequest;
+
+        // The next server may get the same port, and with it the same storage.
+        await Page.EvaluateAsync("location.protocol === 'http:' && localStorage.clear()");
+        await Page.GotoAsync("about:blank");
         await Server.DisposeAsync();
     }
+
+    private void OnConsoleMessage(object? sender, IConsoleMessage message)
+    {
+        if (message.Type is "error" or "warning")
+        {
+            BrowserErrors.Enqueue($"{message.Type}: {message.Text}");
+        }
+    }
+
+    private void OnPageError(object? sender, string error) => BrowserErrors.Enqueue(error);
+
+    private void OnRequest(object? sender, IRequest request) => RequestedUrls.Enqueue(new Uri(request.Url));
 
     private async Task PopulateClusterAsync(int workerCount, int collectionCount)
     {

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>Tests the web page in a real browser.</summary>
 [Collection(Browser.CollectionName)]
-public sealed class PageTests(Browser browser, SharedPageFixtures fixtures, ITestOutputHelper output) : IClassFixture<SharedPageFixtures>
+public sealed class PageTests(Browser browser, ITestOutputHelper output)
 {
     private const int PhoneWidth = 390;
 
@@ -208,7 +208,7 @@ public sealed class PageTests(Browser browser, SharedPageFixtures fixtures, ITes
     public async Task View_OnAPhone_NeedsNoHorizontalScrolling(string view)
     {
         Browser.SkipIfNotInstalled();
-        var fixture = await fixtures.GetOrCreateAsync(PhoneWidth, height: 844);
+        await using var fixture = await PageFixture.OpenAsync(browser, width: PhoneWidth, height: 844);
         await fixture.NavigateAsync(view);
 
         (await fixture.Page.EvaluateAsync<int>("document.documentElement.scrollWidth")).Should().BeLessThanOrEqualTo(PhoneWidth);

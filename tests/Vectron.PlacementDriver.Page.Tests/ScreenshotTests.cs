@@ -22,8 +22,8 @@ public sealed class ScreenshotTests(Browser browser)
         Skip.If(OutputFolder is null, "VECTRON_SCREENSHOTS is not set");
         foreach (var scheme in (ColorScheme[])[ColorScheme.Light, ColorScheme.Dark])
         {
-            await using var context = await browser.NewContextAsync(1200, 860, scheme);
-            var page = await context.NewPageAsync();
+            await browser.CloseSharedPageAsync();
+            var page = await browser.GetSharedPageAsync(1200, 860, scheme);
             await page.GotoAsync($"{PageAddress}/ui/#/{view}");
             await Assertions.Expect(page.Locator(".live")).ToContainTextAsync("live from node");
             if (view.Contains('/', StringComparison.Ordinal))
