@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -21,6 +20,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
     private readonly SortedDictionary<ulong, FakeRaftGroup> groups = [];
     private readonly SortedDictionary<(ulong Worker, ulong Shard), ulong> epochs = [];
     private readonly SortedDictionary<ulong, long> lastMembershipReportMs = [];
+    private readonly ParsedAssignmentLists assignmentLists = new();
 
     // For each shard epoch, the workers that were marked silent when the driver changed the shard's members.
     private readonly SortedDictionary<(ulong Shard, ulong Epoch), ulong[]> silentWorkersAtEpoch = [];
@@ -187,13 +187,12 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
 
     private void ApplyAssignments(ulong id)
     {
-        var list = cluster.GetAssignments(id).EnumerateArray().ToArray();
-        if (list.Length == 0)
+        var assigned = assignmentLists.Parse(id, cluster.GetAssignmentsJson(id));
+        if (assigned.Count == 0)
         {
             return;
         }
 
-        var assigned = list.ToDictionary(assignment => assignment.GetProperty("shard_info").GetProperty("shard_id").GetUInt64());
         foreach (var (shard, group) in GetRunningShards(id).Where(entry => !assigned.ContainsKey(entry.Shard)).ToArray())
         {
             if (group.Members.Contains(id))
@@ -210,10 +209,8 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
         }
     }
 
-    private void StartReplica(ulong id, ulong shard, JsonElement assignment)
+    private void StartReplica(ulong id, ulong shard, ParsedAssignmentLists.Assignment assignment)
     {
-        var shardInfo = assignment.GetProperty("shard_info");
-        ulong[] replicas = [.. shardInfo.GetProperty("replicas").EnumerateArray().Select(entry => entry.GetUInt64())];
         if (FailingToStart.Contains(id) && !(groups.TryGetValue(shard, out var existingGroup) && existingGroup.RunningWorkers.Contains(id)))
         {
             return;
@@ -221,29 +218,28 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
 
         if (!groups.TryGetValue(shard, out var group))
         {
-            if (!assignment.GetProperty("bootstrap").GetBoolean())
+            if (!assignment.Bootstrap)
             {
                 return;
             }
 
-            groups[shard] = group = new FakeRaftGroup(replicas);
+            groups[shard] = group = new FakeRaftGroup(assignment.Replicas);
         }
 
         group.RunningWorkers.Add(id);
-        epochs[(id, shard)] = shardInfo.GetProperty("epoch").GetUInt64();
+        epochs[(id, shard)] = assignment.Epoch;
         if (group.Leader == id && group.HasQuorum(IsLive))
         {
-            ReconcileMembers(id, shard, group, replicas);
-            ApplyPreferredLeader(id, shardInfo, group);
+            ReconcileMembers(id, shard, group, assignment.Replicas);
+            ApplyPreferredLeader(id, assignment.PreferredLeader, group);
         }
     }
 
-    private void ApplyPreferredLeader(ulong id, JsonElement shardInfo, FakeRaftGroup group)
+    private void ApplyPreferredLeader(ulong id, ulong? preferredLeader, FakeRaftGroup group)
     {
-        if (cluster.Worker(id).Capabilities.Contains(WorkerCapability.LeaderTransfer)
-            && shardInfo.TryGetProperty("preferred_leader", out var preferred))
+        if (cluster.Worker(id).Capabilities.Contains(WorkerCapability.LeaderTransfer) && preferredLeader is { } preferred)
         {
-            group.TransferLeadership([preferred.GetUInt64()], IsLive);
+            group.TransferLeadership([preferred], IsLive);
         }
     }
 

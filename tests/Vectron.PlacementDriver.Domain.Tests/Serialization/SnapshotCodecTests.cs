@@ -22,26 +22,11 @@ public sealed class SnapshotCodecTests
         SampleSnapshot.Serialize(SnapshotCodec.Read(new OneByteAtATimeStream(SampleBytes))).Should().Equal(SampleBytes);
 
     [Fact]
-    public void Read_TruncatedAnywhere_Throws()
-    {
-        for (var length = 0; length < SampleBytes.Length; length++)
-        {
-            var truncated = new MemoryStream(SampleBytes, 0, length);
-            FluentActions.Invoking(() => SnapshotCodec.Read(truncated)).Should().Throw<UnreadableStateException>();
-        }
-    }
+    public void Read_TruncatedOrFlippedAtEveryThirteenthByte_Throws() => ShouldRefuseDamage(step: 13);
 
     [Fact]
-    public void Read_AnyBitFlipped_Throws()
-    {
-        for (var position = 0; position < SampleBytes.Length; position++)
-        {
-            var damaged = (byte[])SampleBytes.Clone();
-            damaged[position] ^= (byte)(1 << (position % 8));
-            FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream(damaged)))
-                .Should().Throw<UnreadableStateException>("byte {0} is damaged", position);
-        }
-    }
+    [Trait("Category", "Long")]
+    public void Read_TruncatedOrFlippedAtAnyByte_Throws() => ShouldRefuseDamage(step: 1);
 
     [Fact]
     public void Read_NewerVersion_ReportsTheUnsupportedVersion()
@@ -68,6 +53,20 @@ public sealed class SnapshotCodecTests
     public void Read_TrailingBytes_Throws() =>
         FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream([.. SampleBytes, .. "{}\n"u8])))
             .Should().Throw<UnreadableStateException>();
+
+    private static void ShouldRefuseDamage(int step)
+    {
+        for (var position = 0; position < SampleBytes.Length; position += step)
+        {
+            FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream(SampleBytes, 0, position)))
+                .Should().Throw<UnreadableStateException>("the snapshot ends before byte {0}", position);
+
+            var damaged = (byte[])SampleBytes.Clone();
+            damaged[position] ^= (byte)(1 << (position % 8));
+            FluentActions.Invoking(() => SnapshotCodec.Read(new MemoryStream(damaged)))
+                .Should().Throw<UnreadableStateException>("byte {0} is damaged", position);
+        }
+    }
 
     private sealed class OneByteAtATimeStream(byte[] bytes) : MemoryStream(bytes)
     {
