@@ -102,6 +102,21 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
 
     public async Task<CopyDescription[]> GetCopiesAsync() => [.. (await GetShardsAsync()).SelectMany(shard => shard.Copies)];
 
+    /// <summary>Lets the driver know that every shard was written, without waiting 10 s for it to log the heartbeats.</summary>
+    public Task ReportWritesAsync() => Eventually.ResultAsync(
+        async () =>
+        {
+            await Workers.SendHeartbeatsAsync();
+            var withoutDelay = Replication.Current with { Settings = Replication.Current.Settings with { UnhealthyAfterMs = 0 } };
+            if (Replication.BufferedHeartbeats.BuildDueCommand(withoutDelay, Replication.NowUnixMs) is { } heartbeats)
+            {
+                Replication.Apply(heartbeats);
+            }
+
+            return await GetShardsAsync();
+        },
+        shards => !shards.Any(shard => shard.NeverWritten));
+
     /// <summary>Stops a worker, runs an action, and starts the worker again.</summary>
     public async Task RunWhileStoppedAsync(LiveWorker worker, Action action)
     {

@@ -64,8 +64,7 @@ public sealed class LowerFactorCommandTests
         var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kind);
         await fixture.RunAsync("scheduling", "pause", "all");
         fixture.Docs.Write(20);
-        await fixture.Workers.SendHeartbeatsAsync();
-        await Eventually.ResultAsync(fixture.GetShardsAsync, shards => !shards.Any(shard => shard.NeverWritten));
+        await fixture.ReportWritesAsync();
         return fixture;
     }
 

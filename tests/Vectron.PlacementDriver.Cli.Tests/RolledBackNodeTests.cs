@@ -11,6 +11,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class RolledBackNodeTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Node_WithTheOnlyCopyOfAWrite_RefusesCallsFailsVerifyAndCanBeSalvaged()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Scrubbing;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
@@ -66,8 +65,7 @@ public sealed class ScrubVerdictTests
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         (await ConfirmAsync(fixture, "1")).ExitCode.Should().Be(0, "the shards were never written");
         var ids = fixture.Docs.Write(20);
-        await fixture.Workers.SendHeartbeatsAsync();
-        await Eventually.ResultAsync(() => fixture.GetShardsAsync(), shards => !shards.Any(shard => shard.NeverWritten));
+        await fixture.ReportWritesAsync();
         Array.ForEach(ids, fixture.Workers[1].LoseVector);
         Array.ForEach(ids, fixture.Workers[2].LoseVector);
 
@@ -138,7 +136,7 @@ public sealed class ScrubVerdictTests
         await fixture.RunAsync("settings", "set", "trust_replicas=1");
         fixture.Docs.Write(20);
         await fixture.Workers.AddAsync(1, kind);
-        await Eventually.ResultAsync(() => fixture.GetShardsAsync(), shards => !shards.Any(shard => shard.NeverWritten));
+        await fixture.ReportWritesAsync();
 
         CliRun[] runs =
         [

@@ -57,7 +57,6 @@ public sealed class MonitoringTests
                 (folder, ["check", "rules", "panels.yml"]),
                 (MonitoringFiles.Folder, ["check", "rules", "alerts.yml"]),
                 (MonitoringFiles.Folder, ["check", "config", "prometheus.yml"]),
-                (MonitoringFiles.Folder, ["test", "rules", "alerts.test.yml"]),
             })
             {
                 var (exitCode, output) = await Promtool.RunAsync(workingDirectory, arguments);
@@ -68,6 +67,17 @@ public sealed class MonitoringTests
         {
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Alerts_FireAsTheirPromtoolTestsExpect()
+    {
+        Skip.If(Promtool.Path is null, "promtool is not installed (it is in the Debian package 'prometheus')");
+
+        var (exitCode, output) = await Promtool.RunAsync(MonitoringFiles.Folder, ["test", "rules", "alerts.test.yml"]);
+
+        exitCode.Should().Be(0, output);
     }
 
     // Sends both write and read requests to every node, so that every metric gets a value.

@@ -12,19 +12,32 @@ public sealed class CommandHistoryTests
 
     public static TheoryData<int> ReleasedLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Distinct()];
 
+    public static TheoryData<int> LaterLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct()];
+
     [Theory]
     [MemberData(nameof(ReleasedLevels))]
     public void Replay_AtAReleasedFeatureLevel_HasTheSameEffectsAsTheRelease(int level)
     {
-        var histories = ReadHistories(level).ToArray();
-        var effectsPath = GetEffectsPath(level);
-        if (GoldenFiles.IsRecording && !File.Exists(effectsPath))
+        if (GoldenFiles.IsRecording && !File.Exists(GetEffectsPath(level)))
         {
-            RecordedEffects.Write(effectsPath, histories);
+            RecordedEffects.Write(GetEffectsPath(level), ReadEarlierHistories(level).Concat(ReadHistories(level)));
             return;
         }
 
-        var differences = RecordedEffects.Compare(effectsPath, histories).ToArray();
+        AssertSameEffects(level, [.. ReadHistories(level)], skipped: ReadEarlierHistories(level));
+    }
+
+    [Theory]
+    [MemberData(nameof(LaterLevels))]
+    [Trait("Category", "Long")]
+    public void Replay_OfEarlierHistoriesAtALaterLevel_HasTheSameEffectsAsTheRelease(int level) =>
+        AssertSameEffects(level, [.. ReadEarlierHistories(level)], skipped: []);
+
+    private static void AssertSameEffects(int level, CommandHistory[] histories, IEnumerable<CommandHistory> skipped)
+    {
+        var differences = RecordedEffects.Compare(GetEffectsPath(level), histories, skipped).ToArray();
+
+        Assert.NotEmpty(histories);
         Assert.True(
             differences.Length == 0,
             $"{differences.Length} of {histories.Length} histories differ from the release at feature level {level}.\n{string.Join("\n", differences.Take(5))}\n{FailureAdvice}");
@@ -32,10 +45,10 @@ public sealed class CommandHistoryTests
 
     private static string GetEffectsPath(int level) => GoldenFiles.GetPath($"histories/level-{level}.effects.gz");
 
-    // Returns the histories of the given feature level and of all earlier levels. Each level has its own file. All the
-    // histories must run at the given level, so each history of an earlier level gets an extra first entry that raises
-    // the level. The histories of the given level already contain such an entry.
-    private static IEnumerable<CommandHistory> ReadHistories(int level) => Enumerable.Range(1, level).SelectMany(historyLevel =>
-        CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{historyLevel}.entries.gz"))
-            .Select(history => historyLevel == level ? history : history.WithFeatureLevel(level)));
+    private static IReadOnlyList<CommandHistory> ReadHistories(int level) =>
+        CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{level}.entries.gz"));
+
+    // A level's recording starts with the histories of all earlier levels. Each gets a first entry that raises the level.
+    private static IEnumerable<CommandHistory> ReadEarlierHistories(int level) =>
+        Enumerable.Range(1, level - 1).SelectMany(ReadHistories).Select(history => history.WithFeatureLevel(level));
 }

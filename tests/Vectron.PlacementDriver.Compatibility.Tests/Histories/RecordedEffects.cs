@@ -34,10 +34,13 @@ internal static class RecordedEffects
     /// <summary>
     /// Replays the histories and finds, in each history, the first entry whose effect differs from the recording.
     /// </summary>
+    /// <param name="path">The recording.</param>
+    /// <param name="histories">The histories to replay.</param>
+    /// <param name="skipped">The histories that come before them in the recording.</param>
     /// <returns>A description of the difference for each history that differs.</returns>
-    public static IEnumerable<string> Compare(string path, IEnumerable<CommandHistory> histories)
+    public static IEnumerable<string> Compare(string path, IEnumerable<CommandHistory> histories, IEnumerable<CommandHistory> skipped)
     {
-        using var recordedLines = CommandHistory.ReadGzipLines(path).GetEnumerator();
+        using var recordedLines = CommandHistory.ReadGzipLines(path).Skip(skipped.Sum(history => history.Entries.Count + 1)).GetEnumerator();
         foreach (var history in histories)
         {
             var replay = new HistoryReplay();
