@@ -11,6 +11,9 @@ internal interface IConsensus
     /// <inheritdoc cref="RaftNode.IsLeader"/>
     bool IsLeader { get; }
 
+    /// <summary>Whether the cluster has one member, so that its leader can prove its leadership without a message.</summary>
+    bool HasOneMember { get; }
+
     /// <inheritdoc cref="RaftNode.LeadershipTerm"/>
     long LeadershipTerm { get; }
 

@@ -37,12 +37,11 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
 
         var term = engine.LeadershipTerm;
         var index = engine.CommitIndex;
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipToken);
         try
         {
-            while (!await IsMajorityInTermAsync(term, witness, linked.Token))
+            while (!await IsMajorityInTermAsync(term, witness, cancellationToken, leadershipToken))
             {
-                await Task.Delay(RetryDelay, time, linked.Token);
+                await Task.Delay(RetryDelay, time, leadershipToken).WaitAsync(cancellationToken);
             }
         }
         catch (OperationCanceledException) when (leadershipToken.IsCancellationRequested)
@@ -54,10 +53,9 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         return leadershipToken.IsCancellationRequested || engine.Term != term ? null : index;
     }
 
-    private async ValueTask<bool> IsMajorityInTermAsync(long term, TermWitness witness, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsMajorityInTermAsync(long term, TermWitness witness, CancellationToken cancellationToken, CancellationToken leadershipToken)
     {
         var members = engine.VotingMembers;
-        var pendingRequests = new List<Task<long?>>(members.Count);
         var confirmedCount = 0;
         foreach (var member in members)
         {
@@ -67,9 +65,16 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
             }
         }
 
+        if (confirmedCount * 2 > members.Count)
+        {
+            return true;
+        }
+
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipToken);
+        var pendingRequests = new List<Task<long?>>(members.Count);
         foreach (var member in members)
         {
-            if (confirmedCount * 2 <= members.Count && member.IsRemote && member.NodeId != witness.NodeId)
+            if (member.IsRemote && member.NodeId != witness.NodeId)
             {
                 pendingRequests.Add(member.RequestTermAsync());
             }
@@ -77,7 +82,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
 
         while (confirmedCount * 2 <= members.Count && pendingRequests.Count > 0)
         {
-            var completedRequest = await Task.WhenAny(pendingRequests).WaitAsync(cancellationToken);
+            var completedRequest = await Task.WhenAny(pendingRequests).WaitAsync(linked.Token);
             pendingRequests.Remove(completedRequest);
             confirmedCount += await completedRequest is { } memberTerm && memberTerm <= term ? 1 : 0;
         }

@@ -8,6 +8,9 @@ internal sealed partial class RaftNode
     /// <summary>Whether this node is the leader and has committed an entry of its own term.</summary>
     public bool IsLeader => !LeadershipToken.IsCancellationRequested;
 
+    /// <inheritdoc />
+    public bool HasOneMember => Engine.Members.Count == 1;
+
     /// <summary>Cancelled when this node loses leadership. Already cancelled if it is not the leader.</summary>
     public CancellationToken LeadershipToken =>
         Failure.IsCompleted || HasNewerTerm ? new CancellationToken(canceled: true) : Engine.LeadershipToken;

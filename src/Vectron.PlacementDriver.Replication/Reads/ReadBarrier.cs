@@ -13,6 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 internal sealed class ReadBarrier
 {
     private const int BusyCallerThreshold = 256;
+    private const int UnsharedReadsPerSample = 64;
+
+    // Marks this node's own reads in the metrics, as opposed to read index requests from followers.
+    private const string RequesterTag = "here";
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ReadIndexTimeout = TimeSpan.FromSeconds(2);
@@ -25,6 +29,7 @@ internal sealed class ReadBarrier
     private readonly LeaderMonitor leaderMonitor;
     private readonly Func<string> getUnavailableReason;
     private readonly TimeProvider time;
+    private uint unsharedReadCount;
 
     public ReadBarrier(
         IConsensus node, ReplicatedPlacement placement, LeaderMonitor leaderMonitor, Func<string> getUnavailableReason, TimeProvider time)
@@ -35,9 +40,8 @@ internal sealed class ReadBarrier
         this.getUnavailableReason = getUnavailableReason;
         this.time = time;
 
-        // The metrics tag "here" marks this node's own reads, as opposed to read index requests from followers.
         rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(
-            RunRoundAsync, callerCount => callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero, time, "here");
+            RunRoundAsync, callerCount => callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero, time, RequesterTag);
     }
 
     /// <summary>
@@ -53,6 +57,14 @@ internal sealed class ReadBarrier
     {
         using var span = ReplicationTracing.Source.StartActivity("read barrier");
         var startTimestamp = time.GetTimestamp();
+
+        // A single node has no messages to share. Suspending the call for a round would cost more than answering it.
+        if (node.HasOneMember && await node.ProveLeadershipAsync(witness: default, node.Lifetime) is { } index)
+        {
+            RecordUnsharedRead(startTimestamp);
+            return await WaitForStateAsync(index);
+        }
+
         while (true)
         {
             // Do not pass the caller's token. That would register a cancellation callback for each caller, and there
@@ -70,6 +82,17 @@ internal sealed class ReadBarrier
             }
 
             await leaderMonitor.WaitForChangeAsync(RetryDelay, time, cancellationToken);
+        }
+    }
+
+    // Timing such a read costs more than the proof, so only a sample is timed. The count need not be exact for that.
+    private void RecordUnsharedRead(long startTimestamp)
+    {
+        var tag = ReplicationMetrics.Tag("asked_by", RequesterTag);
+        ReplicationMetrics.Reads.Add(1, tag);
+        if (unsharedReadCount++ % UnsharedReadsPerSample == 0)
+        {
+            ReplicationMetrics.ReadIndexTime.Record(time.GetElapsedTime(startTimestamp).TotalSeconds, tag);
         }
     }
 

@@ -12,6 +12,8 @@ internal sealed class FakeLeader(PlacementStateMachine machine) : IConsensus
 {
     public bool IsLeader => true;
 
+    public bool HasOneMember => false;
+
     public long LeadershipTerm => 1;
 
     public long Term => 1;

@@ -14,6 +14,8 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
 {
     public bool IsLeader => false;
 
+    public bool HasOneMember => false;
+
     public long LeadershipTerm => 0;
 
     public long Term => 1;

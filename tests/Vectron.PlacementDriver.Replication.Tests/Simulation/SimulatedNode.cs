@@ -70,6 +70,8 @@ internal sealed class SimulatedNode : IConsensus
 
     public bool IsLeader => !MaybePreemptAndGetRaft().LeadershipToken.IsCancellationRequested;
 
+    public bool HasOneMember => MaybePreemptAndGetRaft().VotingMembers.Count == 1;
+
     public long LeadershipTerm => MaybePreemptAndGetRaft().LeadershipTerm;
 
     public long Term => MaybePreemptAndGetRaft().Term;
