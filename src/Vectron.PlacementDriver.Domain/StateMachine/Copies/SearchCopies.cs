@@ -121,5 +121,8 @@ internal static class SearchCopies
     }
 
     private static ImmutableArray<ulong> GetWorkerIds(PlacementDraft draft, Shard shard) =>
-        shard.SearchCopies ?? [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasRunSinceCreation)];
+        shard.SearchCopies ?? (draft.SearchOnlyWorkerIds.IsEmpty ? [] : FindWorkersSinceCreation(draft, shard));
+
+    private static ImmutableArray<ulong> FindWorkersSinceCreation(PlacementDraft draft, Shard shard) =>
+        [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasRunSinceCreation)];
 }
