@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>
 /// Protects the node from connections that cause load without making calls. A connection that sends many control frames
 /// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). An address is
-/// penalized for each flood, and for each short-lived connection on which no call was answered. If that keeps
+/// penalized for both, and for each short-lived connection on which no call was answered. If that keeps
 /// happening, new connections from the address are served with an increasing delay. This delay does not apply to
 /// connections that are already open, so other clients behind the same address keep working.
 /// </summary>
@@ -92,13 +92,17 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 
     private async Task PauseOrAbortAsync(ConnectionContext connection, IPAddress clientAddress, TimeSpan delay)
     {
+        // A pause counts too. Otherwise a client could spend the budget of one new connection after the other.
+        GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * Math.Min(1, delay / MaxPause), time);
         if (delay > MaxPause)
         {
-            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood, time);
             refusalLog.Flood(connection.RemoteEndPoint);
             connection.Features.Get<HeartbeatConnection>()?.Disregard();
-            connection.Abort(new ConnectionAbortedException("the connection sends a flood of HTTP/2 frames that belong to no call"));
-            return;
+            var reason = new ConnectionAbortedException("the connection sends a flood of HTTP/2 frames that belong to no call");
+            connection.Abort(reason);
+
+            // Fail the read too. Otherwise the server would still start every call in the frames that were just read.
+            throw reason;
         }
 
         await Task.Delay(delay, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

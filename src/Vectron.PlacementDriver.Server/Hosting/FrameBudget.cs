@@ -36,11 +36,10 @@ internal sealed class FrameBudget(TimeProvider time)
 
     private static readonly TimeSpan MinAgeForFreeReset = TimeSpan.FromMilliseconds(20);
 
-    private long earnedFrames = MaxBurstFrames;
-    private long newFreeResets;
+    private long creditedCallCount;
     private long freeResets;
     private long sentBytes;
-    private double balance;
+    private double balance = MaxBurstFrames;
     private long answeredCallCount;
     private long lastRefillTimestamp = time.GetTimestamp();
     private int checkpointStreamId;
@@ -51,12 +50,7 @@ internal sealed class FrameBudget(TimeProvider time)
     public long AnsweredCallCount => Interlocked.Read(ref answeredCallCount);
 
     /// <summary>Counts an answered call.</summary>
-    public void RecordAnsweredCall()
-    {
-        Interlocked.Increment(ref answeredCallCount);
-        Interlocked.Increment(ref newFreeResets);
-        Interlocked.Add(ref earnedFrames, FramesPerAnsweredCall);
-    }
+    public void RecordAnsweredCall() => Interlocked.Increment(ref answeredCallCount);
 
     /// <summary>
     /// Records the connection's newest stream id, and returns the highest stream id that may be reset for free. Calls up
@@ -87,7 +81,9 @@ internal sealed class FrameBudget(TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        freeResets = Math.Min(MaxFreeResets, freeResets + Interlocked.Exchange(ref newFreeResets, 0));
+        var newCallCount = AnsweredCallCount - creditedCallCount;
+        creditedCallCount += newCallCount;
+        freeResets = Math.Min(MaxFreeResets, freeResets + newCallCount);
         var usedFreeResets = Math.Min(resets, freeResets);
         freeResets -= usedFreeResets;
 
@@ -96,7 +92,7 @@ internal sealed class FrameBudget(TimeProvider time)
         lastRefillTimestamp = now;
         var framesForBytes = Interlocked.Read(ref sentBytes) / SentBytesPerEarnedFrame;
         Interlocked.Add(ref sentBytes, -framesForBytes * SentBytesPerEarnedFrame);
-        balance = Math.Min(MaxBurstFrames, balance + refill + framesForBytes + Interlocked.Exchange(ref earnedFrames, 0)) - frames - ((resets - usedFreeResets) * FramesPerReset);
+        balance = Math.Min(MaxBurstFrames, balance + refill + framesForBytes + (newCallCount * FramesPerAnsweredCall)) - frames - ((resets - usedFreeResets) * FramesPerReset);
         return balance >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-balance / FramesPerSecond);
     }
 }

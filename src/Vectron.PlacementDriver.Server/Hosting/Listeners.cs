@@ -83,9 +83,12 @@ internal static class Listeners
     }
 
     /// <summary>
-    /// Configures how addresses are bound. If binding fails, the error names the command-line flag for that address.
+    /// Configures the sockets. If binding fails, the error names the command-line flag for that address.
     /// </summary>
-    public static void Configure(SocketTransportOptions transport, PlacementDriverOptions options, HttpPort port) =>
+    public static void Configure(SocketTransportOptions transport, PlacementDriverOptions options, HttpPort port)
+    {
+        // By default, even a connection that is about to be refused fills a buffer of 1 MB.
+        transport.MaxReadBufferSize = MaxUnreadBytes;
         transport.CreateBoundListenSocket = endpoint =>
         {
             try
@@ -98,6 +101,7 @@ internal static class Listeners
                     $"cannot listen on {endpoint} ({GetAddressFlag(endpoint, options)}): {exception.Message}", exception);
             }
         };
+    }
 
     /// <summary>
     /// Removes the body size limit for calls between nodes: the peer service alone decides how large a message may be.
@@ -144,8 +148,12 @@ internal static class Listeners
         void ConfigureListener(ListenOptions listener)
         {
             listener.Protocols = protocols;
+
+            // No service is scoped, so requests use the root provider instead of creating and disposing a scope each.
+            var services = new ServiceProvidersFeature { RequestServices = kestrel.ApplicationServices };
             listener.Use(next => connection =>
             {
+                connection.Features.Set<IServiceProvidersFeature>(services);
                 connection.Features.Set(new ListenerFeature(kind));
                 return next(connection);
             });

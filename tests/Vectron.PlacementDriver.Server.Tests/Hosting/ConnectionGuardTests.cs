@@ -1,0 +1,64 @@
+using System.IO.Pipelines;
+using System.Net;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Security;
+
+namespace Vectron.PlacementDriver.Server.Tests.Hosting;
+
+public sealed class ConnectionGuardTests : IDisposable
+{
+    private const int PrefaceBytes = 24;
+
+    private static readonly byte[] PingFrame = [0, 0, 8, 6, 0, 0, 0, 0, 0, .. new byte[8]];
+
+    private readonly FakeTimeProvider time = new();
+    private readonly RefusalLog refusalLog;
+    private readonly ConnectionGuard guard;
+
+    public ConnectionGuardTests()
+    {
+        refusalLog = new RefusalLog(time, NullLogger<RefusalLog>.Instance);
+        guard = new ConnectionGuard(refusalLog, time);
+    }
+
+    public void Dispose() => refusalLog.Dispose();
+
+    [Fact]
+    public async Task Flood_NeverReachesTheServer()
+    {
+        await using var connection = await ConnectAsync(pingCount: 2 * FrameBudget.MaxBurstFrames);
+
+        await FluentActions.Awaiting(() => guard.ServeAsync(connection, ReadAsync)).Should().ThrowAsync<ConnectionAbortedException>();
+    }
+
+    [Theory]
+    [InlineData(FrameBudget.MaxBurstFrames, true)]
+    [InlineData(FrameBudget.MaxBurstFrames + FrameBudget.FramesPerSecond - 1, false)]
+    public async Task NewConnection_AfterOthersOfItsAddress_IsDelayedIfTheyWerePaused(int pingCount, bool isServedAtOnce)
+    {
+        await using var first = await ConnectAsync(pingCount);
+        await using var second = await ConnectAsync(pingCount);
+        await using var third = await ConnectAsync(pingCount: 1);
+        var earlier = Task.WhenAll(guard.ServeAsync(first, ReadAsync), guard.ServeAsync(second, ReadAsync));
+
+        var served = guard.ServeAsync(third, ReadAsync);
+
+        served.IsCompleted.Should().Be(isServedAtOnce);
+        time.Advance(TimeSpan.FromSeconds(2));
+        await Task.WhenAll(earlier, served);
+    }
+
+    private static async Task ReadAsync(ConnectionContext connection) => await connection.Transport.Input.ReadAsync();
+
+    private static async Task<DefaultConnectionContext> ConnectAsync(int pingCount)
+    {
+        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        await pipe.Writer.WriteAsync((byte[])[.. new byte[PrefaceBytes], .. Enumerable.Repeat(PingFrame, pingCount).SelectMany(frame => frame)]);
+        return new DefaultConnectionContext { Transport = new DuplexPipe(pipe.Reader, pipe.Writer), RemoteEndPoint = new IPEndPoint(IPAddress.Loopback, 1) };
+    }
+
+    private sealed record DuplexPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+}
