@@ -15,16 +15,16 @@ internal static partial class DurableFile
     /// </summary>
     public const string TempSuffix = ".tmp";
 
-    private const int BufferSize = 1 << 20;
+    private const int DefaultBufferSize = 1 << 20;
     private const int ReadOnlyFlag = 0;
 
     /// <summary>Creates a file in write-through mode: a flush either puts the data on disk or throws.</summary>
-    public static FileStream Create(string path) => new(path, new FileStreamOptions
+    public static FileStream Create(string path, int bufferSize = DefaultBufferSize) => new(path, new FileStreamOptions
     {
         Mode = FileMode.Create,
         Access = FileAccess.ReadWrite,
         Share = FileShare.None,
-        BufferSize = BufferSize,
+        BufferSize = bufferSize,
         Options = FileOptions.WriteThrough,
     });
 
@@ -34,7 +34,7 @@ internal static partial class DurableFile
         var tempPath = path + TempSuffix;
         try
         {
-            using (var stream = Create(tempPath))
+            using (var stream = Create(tempPath, bufferSize: 0))
             {
                 stream.Write(content);
                 stream.Flush();

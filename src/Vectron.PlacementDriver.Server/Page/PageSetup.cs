@@ -21,13 +21,12 @@ internal static class PageSetup
     /// <summary>Maps the page's static files, its update feed and its API endpoints.</summary>
     public static IEndpointRouteBuilder MapPage(this IEndpointRouteBuilder endpoints)
     {
-        var assets = endpoints.ServiceProvider.GetRequiredService<PageAssets>();
         var feed = endpoints.ServiceProvider.GetRequiredService<PageFeed>();
         var api = endpoints.ServiceProvider.GetRequiredService<PageApi>();
         endpoints.MapMethods("/", StaticFileMethods, RedirectToRoot);
         endpoints.MapMethods(RootPath + "{**file}", StaticFileMethods, context => context.Request.Path.Value?.Length < RootPath.Length
             ? RedirectToRoot(context) // The page's relative links need the trailing slash.
-            : assets.ServeAsync(context, context.GetRouteValue("file") as string is { Length: > 0 } file ? file : PageAssets.IndexFileName));
+            : context.RequestServices.GetRequiredService<PageAssets>().ServeAsync(context, context.GetRouteValue("file") as string is { Length: > 0 } file ? file : PageAssets.IndexFileName));
         endpoints.MapGet(RootPath + "api/feed", feed.ServeAsync);
         endpoints.MapGet(RootPath + "api/shards/{id}", api.ServeExplanationAsync);
         endpoints.MapGet(RootPath + "api/progress", api.ServeProgressAsync);
