@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
+using Vectron.PlacementDriver.Replication.Members;
 
 namespace Vectron.PlacementDriver.Replication;
 
@@ -65,6 +67,9 @@ public interface IReplicationHost
     /// </summary>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken);
+
+    /// <summary>Changes the cluster's members or its leader. A follower forwards the request.</summary>
+    Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken);
 
     /// <summary>
     /// Calls the observer with the current state, and then with each new state and its changes, in order. If the

@@ -195,7 +195,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
         survey.QueryAllAsync(cancellationToken);
 
-    /// <summary>Changes the cluster's members or its leader. A follower forwards the request.</summary>
+    /// <inheritdoc/>
     public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>
         memberChanges.ChangeAsync(request, cancellationToken);
 

@@ -4,8 +4,10 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
+using Vectron.PlacementDriver.Replication.Members;
 
 namespace Vectron.PlacementDriver.Testing;
 
@@ -131,6 +133,10 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ImmutableArray<MemberReport>>(
             [new MemberReport(Status.NodeId, "node-1.test:7001", new string('a', 32)) { Status = Status, Version = "0.0.0", MaxFeatureLevel = MaxFeatureLevel }]);
+
+    /// <inheritdoc/>
+    public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("an in-memory cluster always has one member");
 
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer)
     {

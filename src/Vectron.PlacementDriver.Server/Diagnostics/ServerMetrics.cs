@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using Grpc.Core;
@@ -12,6 +11,8 @@ internal sealed class ServerMetrics
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Vectron.PlacementDriver";
+
+    private static readonly string[] StatusNames = Enum.GetNames<StatusCode>();
 
     private readonly IReplicationHost replication;
     private readonly Histogram<double> callDuration;
@@ -43,7 +44,7 @@ internal sealed class ServerMetrics
 
     /// <summary>Records the duration and status of a completed call.</summary>
     public void RecordCall(string method, StatusCode status, TimeSpan elapsed) => callDuration.Record(
-        elapsed.TotalSeconds, new TagList { { "method", method }, { "status", status.ToString() } });
+        elapsed.TotalSeconds, new KeyValuePair<string, object?>("method", method), new KeyValuePair<string, object?>("status", StatusNames[(int)status]));
 
     private void CreateStatusGauge(Meter meter, string name, string description, Func<RaftNodeStatus, long> getValue) =>
         meter.CreateObservableGauge(name, () => getValue(replication.Status), description: description);

@@ -28,10 +28,6 @@ internal sealed partial class PlacementService
     }
 
     /// <inheritdoc/>
-    public override Task<GetCollectionStatusResponse> GetCollectionStatus(
-        GetCollectionStatusRequest request, ServerCallContext context)
-    {
-        var name = CollectionRequests.RequireValidName(request.Name);
-        return calls.ReadRoutesAsync(context, snapshot => statusCache.GetStatus(snapshot, RequireCollection(snapshot, name)), name);
-    }
+    public override Task<GetCollectionStatusResponse> GetCollectionStatus(GetCollectionStatusRequest request, ServerCallContext context) =>
+        calls.ReadRoutesAsync(context, CollectionRequests.RequireValidName(request.Name), statusCache.GetStatus);
 }

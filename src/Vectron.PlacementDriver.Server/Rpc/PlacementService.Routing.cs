@@ -12,32 +12,22 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 internal sealed partial class PlacementService
 {
     /// <inheritdoc/>
-    public override Task<GetWorkerResponse> GetWorker(GetWorkerRequest request, ServerCallContext context)
-    {
-        var name = CollectionRequests.RequireValidName(request.Collection);
-        return calls.ReadRoutesAsync(context, snapshot =>
+    public override Task<GetWorkerResponse> GetWorker(GetWorkerRequest request, ServerCallContext context) =>
+        calls.ReadRoutesAsync(context, CollectionRequests.RequireValidName(request.Collection), (snapshot, collection) =>
         {
-            var (shard, worker) = ShardRouter.Find(snapshot, RequireCollection(snapshot, name), request.VectorId);
+            var (shard, worker) = ShardRouter.Find(snapshot, collection, request.VectorId);
             return worker is null
-                ? throw RpcStatus.Unavailable($"shard {shard.Id} of collection {QuotedText.Of(name)} has no healthy replica")
+                ? RpcStatus.Refuse<GetWorkerResponse>(context, StatusCode.Unavailable, $"shard {shard.Id} of collection {QuotedText.Of(collection.Name)} has no healthy replica")
                 : RouteDescription.Of(shard, worker, time.GetUtcNow());
-        }, name);
-    }
+        });
 
     /// <inheritdoc/>
-    public override Task<ListWorkersForCollectionResponse> ListWorkersForCollection(
-        ListWorkersForCollectionRequest request, ServerCallContext context)
-    {
-        var name = CollectionRequests.RequireValidName(request.Collection);
-        return calls.ReadRoutesAsync(context, snapshot =>
+    public override Task<ListWorkersForCollectionResponse> ListWorkersForCollection(ListWorkersForCollectionRequest request, ServerCallContext context) =>
+        calls.ReadRoutesAsync(context, CollectionRequests.RequireValidName(request.Collection), (snapshot, collection) =>
         {
-            var workers = ShardRouter.FindWorkers(snapshot, RequireCollection(snapshot, name));
+            var workers = ShardRouter.FindWorkers(snapshot, collection);
             return workers.IsEmpty
-                ? throw RpcStatus.Unavailable($"collection {QuotedText.Of(name)} has no healthy replica")
+                ? RpcStatus.Refuse<ListWorkersForCollectionResponse>(context, StatusCode.Unavailable, $"collection {QuotedText.Of(collection.Name)} has no healthy replica")
                 : new ListWorkersForCollectionResponse { GrpcAddresses = { workers.Select(worker => worker.GrpcAddress) } };
-        }, name);
-    }
-
-    private static Collection RequireCollection(PlacementSnapshot snapshot, string name) =>
-        snapshot.FindCollection(name) ?? throw CollectionRequests.CreateNotFoundError(name);
+        });
 }

@@ -1,3 +1,5 @@
+using Grpc.AspNetCore.Server.Model;
+using Grpc.Core;
 using Grpc.Reflection;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
@@ -17,7 +19,8 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>Sets up the gRPC services for clients.</summary>
 internal static class RpcSetup
 {
-    private static readonly Google.Protobuf.Reflection.ServiceDescriptor[] ServiceDescriptors =
+    // Not a field, because descriptors take time and memory to build, and most nodes are never asked for them.
+    private static Google.Protobuf.Reflection.ServiceDescriptor[] ServiceDescriptors =>
     [
         Contract.PlacementService.Descriptor,
         Admin.MemberService.Descriptor,
@@ -35,24 +38,7 @@ internal static class RpcSetup
     /// <summary>Registers the placement and admin services, and gRPC reflection.</summary>
     public static IServiceCollection AddPlacementRpc(this IServiceCollection services)
     {
-        services.AddGrpc().AddServiceOptions<PlacementService>(service =>
-        {
-            service.MaxReceiveMessageSize = Listeners.MaxMessageBytes;
-            service.Interceptors.Add<RpcInterceptor>();
-        });
-        services.AddGrpc().AddServiceOptions<MemberService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<ClusterService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<WorkerService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<CollectionService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<OperationsService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<DryRunService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<WatchService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<BackupService>(service => service.Interceptors.Add<RpcInterceptor>());
-        services.AddGrpc().AddServiceOptions<ImportService>(service =>
-        {
-            service.MaxReceiveMessageSize = Listeners.MaxMessageBytes;
-            service.Interceptors.Add<RpcInterceptor>();
-        });
+        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = Listeners.MaxMessageBytes);
         return services
             .AddSingleton<WatchFeed>()
             .AddSingleton<AdmissionLimiters>()
@@ -62,6 +48,14 @@ internal static class RpcSetup
             .AddSingleton<WorkerService>()
             .AddSingleton<CollectionService>()
             .AddSingleton<OperationsService>()
+            .AddSingleton<MemberService>()
+            .AddSingleton<ClusterService>()
+            .AddSingleton<WatchService>()
+            .AddSingleton<BackupService>()
+            .AddSingleton<ImportService>()
+            .AddSingleton<DryRunService>()
+            .AddSingleton<InterceptingBinder>()
+            .AddSingleton<IServiceMethodProvider<InterceptingBinder>>(provider => provider.GetRequiredService<InterceptingBinder>())
             .AddSingleton<ReplicationCalls>()
             .AddSingleton<ForecastRunner>()
             .AddSingleton<StaleReads>()
@@ -75,29 +69,34 @@ internal static class RpcSetup
             .AddSingleton<RaftAddressIndex>()
             .AddSingleton<WorkerAddressChecker>()
             // Register reflection manually, because AddGrpcReflection would also list the services of other listeners.
-            .AddSingleton(new ReflectionServiceImpl(ServiceDescriptors))
-            .AddSingleton(new ReflectionV1ServiceImpl(ServiceDescriptors));
+            .AddSingleton(_ => new ReflectionServiceImpl(ServiceDescriptors))
+            .AddSingleton(_ => new ReflectionV1ServiceImpl(ServiceDescriptors));
     }
 
     /// <summary>Maps the placement and admin services, health checks and gRPC reflection.</summary>
     public static void MapPlacementRpc(this IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapGrpcService<PlacementService>();
-        endpoints.MapGrpcService<MemberService>();
-        endpoints.MapGrpcService<ClusterService>();
-        endpoints.MapGrpcService<WorkerService>();
-        endpoints.MapGrpcService<CollectionService>();
-        endpoints.MapGrpcService<OperationsService>();
-        endpoints.MapGrpcService<WatchService>();
-        endpoints.MapGrpcService<BackupService>();
-        endpoints.MapGrpcService<ImportService>();
-        endpoints.MapGrpcService<DryRunService>();
-
-        // Create these now, so that they record changes before the first call.
-        _ = endpoints.ServiceProvider.GetRequiredService<WatchFeed>();
-        _ = endpoints.ServiceProvider.GetRequiredService<FirstRoutes>();
+        endpoints.MapGrpcService<InterceptingBinder>();
         endpoints.MapGrpcHealthChecksService();
         endpoints.MapGrpcService<ReflectionServiceImpl>();
         endpoints.MapGrpcService<ReflectionV1ServiceImpl>();
+    }
+
+    /// <summary>Creates the placement and admin services, and adds their methods to a binder.</summary>
+    public static void BindServices(ServiceBinderBase binder, IServiceProvider services)
+    {
+        Contract.PlacementService.BindService(binder, Get<PlacementService>());
+        Admin.MemberService.BindService(binder, Get<MemberService>());
+        Admin.ClusterService.BindService(binder, Get<ClusterService>());
+        Admin.WorkerService.BindService(binder, Get<WorkerService>());
+        Admin.CollectionService.BindService(binder, Get<CollectionService>());
+        Admin.OperationsService.BindService(binder, Get<OperationsService>());
+        Admin.WatchService.BindService(binder, Get<WatchService>());
+        Admin.BackupService.BindService(binder, Get<BackupService>());
+        Admin.ImportService.BindService(binder, Get<ImportService>());
+        Admin.DryRunService.BindService(binder, Get<DryRunService>());
+
+        T Get<T>()
+            where T : notnull => services.GetRequiredService<T>();
     }
 }

@@ -10,13 +10,11 @@ internal static class SecuritySetup
     public static IServiceCollection AddSecurity(this IServiceCollection services, Credentials? credentials)
     {
         services.AddSingleton<AuditLog>().AddSingleton<AuditInterceptor>().AddSingleton<RefusalLog>();
-        services.AddGrpc(grpc => grpc.Interceptors.Add<AuditInterceptor>());
         if (credentials is null)
         {
             return services;
         }
 
-        services.AddGrpc(grpc => grpc.Interceptors.Add<WorkerIdentityInterceptor>());
         return services
             .AddSingleton(credentials)
             .AddSingleton<CallerAuthenticator>()

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Grpc.Core;
-using Grpc.Core.Interceptors;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -13,11 +12,18 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// its Raft address, which is permanently bound to the worker's id. The credential does not name the id, so it can be
 /// issued before the worker has one. The driver needs no extra state to check the credential.
 /// </summary>
-internal sealed class WorkerIdentityInterceptor(IReplicationHost replication) : Interceptor
+internal sealed class WorkerIdentityInterceptor(IReplicationHost replication)
 {
-    /// <inheritdoc/>
-    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
-        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
+    /// <summary>Wraps a unary method.</summary>
+    public UnaryServerMethod<TRequest, TResponse> Intercept<TRequest, TResponse>(UnaryServerMethod<TRequest, TResponse> next)
+        where TRequest : class
+        where TResponse : class => async (request, context) =>
+    {
+        await EnsureOwnRequestAsync(request, context);
+        return await next(request, context);
+    };
+
+    private async ValueTask EnsureOwnRequestAsync(object request, ServerCallContext context)
     {
         if (CallerAuthenticator.GetIdentity(context) is { Role: Role.Worker } caller)
         {
@@ -38,8 +44,6 @@ internal sealed class WorkerIdentityInterceptor(IReplicationHost replication) : 
                     break;
             }
         }
-
-        return await continuation(request, context);
     }
 
     private static bool TryParseId(string id, out ulong value) =>
@@ -82,15 +86,5 @@ internal sealed class WorkerIdentityInterceptor(IReplicationHost replication) : 
         return findAddress(replication.Current, id) ?? findAddress(await ReadLatestStateAsync(context), id) ?? "";
     }
 
-    private async ValueTask<PlacementSnapshot> ReadLatestStateAsync(ServerCallContext context)
-    {
-        try
-        {
-            return await replication.ReadAsync(context.Deadline, context.CancellationToken);
-        }
-        catch (ReplicationException failure)
-        {
-            throw new RpcException(new Status(StatusCode.Unavailable, failure.Message));
-        }
-    }
+    private ValueTask<PlacementSnapshot> ReadLatestStateAsync(ServerCallContext context) => replication.ReadAsync(context.Deadline, context.CancellationToken);
 }

@@ -204,7 +204,7 @@ public sealed class VirtualDriver : IDisposable
     {
         var service = nodeServices.GetRequiredService<Service>();
         var context = new InProcessCallContext(request.Descriptor.Name);
-        return request switch
+        IMessage response = request switch
         {
             HeartbeatRequest heartbeat => GetCompletedResult(service.Heartbeat(heartbeat, context)),
             RegisterWorkerRequest register => GetCompletedResult(service.RegisterWorker(register, context)),
@@ -226,6 +226,7 @@ public sealed class VirtualDriver : IDisposable
             ImportClusterRequest import => GetCompletedResult(new ImportService(nodeServices.GetRequiredService<ReplicationCalls>()).ImportCluster(import, context)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not supported by the virtual driver", nameof(request)),
         };
+        return context.Status.StatusCode == StatusCode.OK ? response : throw new RpcException(context.Status);
     }
 
     // The response comes from a cache, in serialized form. Every scenario checks that it is not outdated.

@@ -14,12 +14,9 @@ internal static class AppliedIndexTrailer
     public static void Set(ServerCallContext call, PlacementSnapshot snapshot)
     {
         var trailers = call.ResponseTrailers;
-        for (var i = trailers.Count - 1; i >= 0; i--)
+        if (FindPosition(trailers) is var position and >= 0)
         {
-            if (trailers[i].Key == RpcMetadata.AppliedIndex)
-            {
-                trailers.RemoveAt(i);
-            }
+            trailers.RemoveAt(position);
         }
 
         trailers.Add(GetOrCreateTrailer(snapshot.AppliedIndex));
@@ -28,15 +25,21 @@ internal static class AppliedIndexTrailer
     /// <summary>Sets the trailer unless it is already set.</summary>
     public static void SetIfMissing(ServerCallContext call, PlacementSnapshot snapshot)
     {
-        foreach (var trailer in call.ResponseTrailers)
+        if (FindPosition(call.ResponseTrailers) < 0)
         {
-            if (trailer.Key == RpcMetadata.AppliedIndex)
-            {
-                return;
-            }
+            Set(call, snapshot);
+        }
+    }
+
+    private static int FindPosition(Metadata trailers)
+    {
+        var position = trailers.Count - 1;
+        while (position >= 0 && trailers[position].Key != RpcMetadata.AppliedIndex)
+        {
+            position--;
         }
 
-        call.ResponseTrailers.Add(GetOrCreateTrailer(snapshot.AppliedIndex));
+        return position;
     }
 
     private static Metadata.Entry GetOrCreateTrailer(long index)

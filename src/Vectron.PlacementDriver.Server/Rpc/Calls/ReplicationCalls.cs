@@ -4,6 +4,8 @@ using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 
@@ -33,9 +35,18 @@ internal sealed class ReplicationCalls(
         return snapshot;
     }
 
+    /// <summary>Answers a request for a collection's routes, or refuses it if the collection does not exist.</summary>
+    public Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, string name, Func<PlacementSnapshot, Collection, TResponse> answer)
+        where TResponse : class, new() => ReadRoutesAsync(
+            call,
+            snapshot => snapshot.FindCollection(name) is { } collection
+                ? answer(snapshot, collection)
+                : RpcStatus.Refuse<TResponse>(call, StatusCode.NotFound, CollectionRule.CreateNotFoundMessage(name)),
+            name);
+
     /// <summary>Answers one of the reads that gateways route by. These may be <see cref="StaleReads">stale</see>.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="answer">Builds the response from a state, or throws an <see cref="RpcException"/>.</param>
+    /// <param name="answer">Builds the response from a state, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
     /// <param name="collection">The collection whose <see cref="FirstRoutes">first routes</see> a linearizable read waits for; null for none.</param>
     public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
         where TResponse : class

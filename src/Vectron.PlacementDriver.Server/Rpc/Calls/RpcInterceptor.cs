@@ -1,5 +1,5 @@
+using System.Buffers;
 using Grpc.Core;
-using Grpc.Core.Interceptors;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
@@ -9,11 +9,11 @@ using Vectron.PlacementDriver.Server.Shedding;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Wraps every call of the placement service: refuses calls while the node is stopping, turns errors into statuses,
+/// Wraps every call of the placement and admin services: refuses calls while the node is stopping, turns errors into statuses,
 /// sets trailers, and records metrics and logs.
 /// </summary>
 internal sealed partial class RpcInterceptor(
-    CallGate gate, AdmissionLimiters limiters, IReplicationHost replication, ServerMetrics metrics, TimeProvider time, ILoggerFactory loggerFactory) : Interceptor
+    CallGate gate, AdmissionLimiters limiters, IReplicationHost replication, ServerMetrics metrics, TimeProvider time, ILoggerFactory loggerFactory)
 {
     // Keep the category name of the first release: operators filter by it.
     private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Rpc.CallEdge");
@@ -23,112 +23,120 @@ internal sealed partial class RpcInterceptor(
     private static readonly Metadata.Entry[] RoleTrailers =
         [.. Enum.GetValues<RaftRole>().Select(role => new Metadata.Entry(RpcMetadata.Role, RoleName.Of(role)))];
 
-    /// <inheritdoc/>
-    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
-        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
+    /// <summary>Wraps a unary method. The result never throws: a failed call has its <see cref="ServerCallContext.Status"/> set.</summary>
+    public UnaryServerMethod<TRequest, TResponse> Intercept<TRequest, TResponse>(Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse> next)
+        where TRequest : class
+        where TResponse : class
     {
-        var startTimestamp = time.GetTimestamp();
-        var limiter = limiters.FindRule(context.Method)?.Limiter;
-        limiter?.Enter();
-        var isAdmitted = gate.TryEnter();
-        var status = StatusCode.OK;
-        try
+        var limiter = limiters.FindRule(method.FullName)?.Limiter;
+        var emptyResponse = method.ResponseMarshaller.ContextualDeserializer(new EmptyPayload());
+        return async (request, context) =>
         {
-            return isAdmitted
-                ? await continuation(request, context)
-                : throw CallGate.CreateStoppingException();
-        }
-#pragma warning disable CA1031 // This interceptor is the only place that converts exceptions to gRPC statuses.
-        catch (Exception exception)
-#pragma warning restore CA1031
-        {
-            var error = RpcStatus.From(exception, context, HasDeadlinePassed(context));
-            status = error.StatusCode;
-            LogFailure(context, error, exception);
-            throw error;
-        }
-        finally
-        {
-            SetTrailers(context);
-            if (isAdmitted)
+            var startTimestamp = time.GetTimestamp();
+            limiter?.Enter();
+            var isAdmitted = gate.TryEnter();
+            try
             {
-                gate.Leave();
+                return isAdmitted ? await next(request, context) : throw CallGate.CreateStoppingException();
             }
+#pragma warning disable CA1031 // This interceptor is the only place that converts exceptions to gRPC statuses.
+            catch (Exception exception)
+#pragma warning restore CA1031
+            {
+                SetStatus(method, context, exception);
+                return emptyResponse;
+            }
+            finally
+            {
+                if (isAdmitted)
+                {
+                    gate.Leave();
+                }
 
-            var endTimestamp = time.GetTimestamp();
-            limiter?.Exit(endTimestamp);
-            RecordCompletedCall(context, status, time.GetElapsedTime(startTimestamp, endTimestamp));
-        }
+                var endTimestamp = time.GetTimestamp();
+                limiter?.Exit(endTimestamp);
+                CompleteCall(method, context, time.GetElapsedTime(startTimestamp, endTimestamp));
+            }
+        };
     }
 
     /// <summary>
-    /// Refuses new streams while the node is stopping. The node does not wait for open streams, because each stream
-    /// ends by itself when <see cref="CallGate.ClosingToken"/> is signalled.
+    /// Wraps a streaming method. New streams are refused while the node is stopping. The node does not wait for open
+    /// streams, because each ends by itself when <see cref="CallGate.ClosingToken"/> is signalled.
     /// </summary>
-    /// <inheritdoc/>
-    public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
-        TRequest request,
-        IServerStreamWriter<TResponse> responseStream,
-        ServerCallContext context,
-        ServerStreamingServerMethod<TRequest, TResponse> continuation)
+    public ServerStreamingServerMethod<TRequest, TResponse> Intercept<TRequest, TResponse>(IMethod method, ServerStreamingServerMethod<TRequest, TResponse> next)
+        where TRequest : class
+        where TResponse : class => async (request, responseStream, context) =>
     {
         try
         {
-            if (gate.IsClosed)
-            {
-                throw CallGate.CreateStoppingException();
-            }
-
-            await continuation(request, responseStream, context);
+            await (gate.IsClosed ? throw CallGate.CreateStoppingException() : next(request, responseStream, context));
         }
 #pragma warning disable CA1031 // This interceptor is the only place that converts exceptions to gRPC statuses.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            var error = RpcStatus.From(exception, context, HasDeadlinePassed(context));
-            LogFailure(context, error, exception);
-            throw error;
+            SetStatus(method, context, exception);
+            LogRefusal(method, context);
+        }
+    };
+
+    private void SetStatus(IMethod method, ServerCallContext context, Exception exception)
+    {
+        var error = RpcStatus.From(exception, context, HasDeadlinePassed(context));
+        context.Status = error.Status;
+        foreach (var trailer in error.Trailers)
+        {
+            context.ResponseTrailers.Add(trailer);
+        }
+
+        if (error.StatusCode == StatusCode.Internal)
+        {
+            Log.BrokenCall(logger, exception, method.Name, context.Peer);
         }
     }
 
-    private static string GetMethodName(ServerCallContext context) => context.Method[(context.Method.LastIndexOf('/') + 1)..];
-
-    private void RecordCompletedCall(ServerCallContext context, StatusCode status, TimeSpan elapsed)
+    private void CompleteCall(IMethod method, ServerCallContext context, TimeSpan elapsed)
     {
-        var method = GetMethodName(context);
+        var (httpContext, status) = (context.GetHttpContext(), context.Status.StatusCode);
+        AppliedIndexTrailer.SetIfMissing(context, replication.Current);
+        context.ResponseTrailers.Add(RoleTrailers[(int)replication.Role]);
         elapsed -= elapsed >= FirstRoutes.PollInterval ? FirstRoutes.GetWaitedTime(context) : TimeSpan.Zero;
-        metrics.RecordCall(method, status, elapsed);
+        metrics.RecordCall(method.Name, status, elapsed);
         if (status != StatusCode.Cancelled)
         {
-            context.GetHttpContext().Features.Get<FrameBudget>()?.RecordAnsweredCall();
+            httpContext.Features.Get<FrameBudget>()?.RecordAnsweredCall();
         }
 
-        if (status == StatusCode.OK && elapsed > SlowCallThreshold)
+        if (status != StatusCode.OK)
         {
-            Log.SlowCall(logger, method, context.Peer, (long)elapsed.TotalMilliseconds);
+            // The library writes a message unless the method throws, which would cost more than the whole call. Discard
+            // that message, so that the caller gets a Trailers-Only response, which proxies and clients may retry.
+            httpContext.Response.Body = Stream.Null;
+            LogRefusal(method, context);
+        }
+        else if (elapsed > SlowCallThreshold)
+        {
+            Log.SlowCall(logger, method.Name, context.Peer, (long)elapsed.TotalMilliseconds);
         }
     }
 
     private bool HasDeadlinePassed(ServerCallContext context) =>
         context.Deadline != DateTime.MaxValue && time.GetUtcNow().UtcDateTime >= context.Deadline;
 
-    private void SetTrailers(ServerCallContext context)
+    private void LogRefusal(IMethod method, ServerCallContext context)
     {
-        AppliedIndexTrailer.SetIfMissing(context, replication.Current);
-        context.ResponseTrailers.Add(RoleTrailers[(int)replication.Role]);
+        if (logger.IsEnabled(LogLevel.Debug) && context.Status.StatusCode != StatusCode.Internal)
+        {
+            Log.FailedCall(logger, method.Name, context.Peer, context.Status.StatusCode, context.Status.Detail);
+        }
     }
 
-    private void LogFailure(ServerCallContext context, RpcException error, Exception exception)
+    private sealed class EmptyPayload : DeserializationContext
     {
-        var (method, peer) = (GetMethodName(context), context.Peer);
-        if (error.StatusCode == StatusCode.Internal)
-        {
-            Log.BrokenCall(logger, exception, method, peer);
-        }
-        else
-        {
-            Log.FailedCall(logger, method, peer, error.StatusCode, error.Status.Detail);
-        }
+        public override int PayloadLength => 0;
+
+        public override ReadOnlySequence<byte> PayloadAsReadOnlySequence() => ReadOnlySequence<byte>.Empty;
     }
 
     private static partial class Log

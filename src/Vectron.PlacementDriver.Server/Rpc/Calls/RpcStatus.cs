@@ -17,6 +17,14 @@ internal static class RpcStatus
     /// <summary>The call cannot be served now; trying again, here or on another node, is safe.</summary>
     public static RpcException Unavailable(string message) => new(new Status(StatusCode.Unavailable, message));
 
+    /// <summary>Refuses a unary call without an exception. Use it for refusals that come in floods. Nobody sees the returned message.</summary>
+    public static TResponse Refuse<TResponse>(ServerCallContext call, StatusCode code, string message)
+        where TResponse : new()
+    {
+        call.Status = new Status(code, message);
+        return new TResponse();
+    }
+
     /// <summary>The deadline had passed before anything was done.</summary>
     public static RpcException DeadlineAlreadyPassed() =>
         new(new Status(StatusCode.DeadlineExceeded, "the deadline had passed before the call arrived; nothing was done"));

@@ -63,7 +63,7 @@ internal sealed class StaleReads : BackgroundService
 
     /// <summary>Answers a call from this node's own state, and marks the answer as stale.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="answer">Builds the response, or throws an <see cref="RpcException"/>.</param>
+    /// <param name="answer">Builds the response, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
     /// <returns>
     /// Null if the state is too old or cannot be trusted. Also null if the answer is an error, because a newer state may
     /// have what this one lacks.
@@ -77,19 +77,18 @@ internal sealed class StaleReads : BackgroundService
             return null;
         }
 
-        try
+        var snapshot = replication.Current;
+        var response = answer(snapshot);
+        if (call.Status.StatusCode != StatusCode.OK)
         {
-            var snapshot = replication.Current;
-            var response = answer(snapshot);
-            AppliedIndexTrailer.Set(call, snapshot);
-            call.ResponseTrailers.Add(RpcMetadata.Stale, ((long)age.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
-            Interlocked.Increment(ref answerCount);
-            return response;
-        }
-        catch (RpcException)
-        {
+            call.Status = Status.DefaultSuccess;
             return null;
         }
+
+        AppliedIndexTrailer.Set(call, snapshot);
+        call.ResponseTrailers.Add(RpcMetadata.Stale, ((long)age.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+        Interlocked.Increment(ref answerCount);
+        return response;
     }
 
     /// <inheritdoc/>

@@ -16,7 +16,7 @@ internal sealed class DryRunService(
     WorkerService workers,
     CollectionService collections,
     OperationsService operations,
-    IServiceProvider services) : Protocol.Admin.V1.DryRunService.DryRunServiceBase
+    MemberService members) : Protocol.Admin.V1.DryRunService.DryRunServiceBase
 {
     /// <inheritdoc/>
     public override async Task<DryRunResponse> DryRun(DryRunRequest request, ServerCallContext context)
@@ -49,11 +49,10 @@ internal sealed class DryRunService(
         DryRunRequest.ChangeOneofCase.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
         DryRunRequest.ChangeOneofCase.DeclareRestore => operations.DeclareRestore(request.DeclareRestore, context),
         DryRunRequest.ChangeOneofCase.LeaveFreeze => operations.LeaveFreeze(request.LeaveFreeze, context),
-        DryRunRequest.ChangeOneofCase.ReadmitMember => CreateMemberService().ReadmitMember(request.ReadmitMember, context),
-        DryRunRequest.ChangeOneofCase.AddMember => CreateMemberService().AddMember(request.AddMember, context),
-        DryRunRequest.ChangeOneofCase.RemoveMember => CreateMemberService().RemoveMember(request.RemoveMember, context),
-        DryRunRequest.ChangeOneofCase.TransferLeadership =>
-            CreateMemberService().TransferLeadership(request.TransferLeadership, context),
+        DryRunRequest.ChangeOneofCase.ReadmitMember => members.ReadmitMember(request.ReadmitMember, context),
+        DryRunRequest.ChangeOneofCase.AddMember => members.AddMember(request.AddMember, context),
+        DryRunRequest.ChangeOneofCase.RemoveMember => members.RemoveMember(request.RemoveMember, context),
+        DryRunRequest.ChangeOneofCase.TransferLeadership => members.TransferLeadership(request.TransferLeadership, context),
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
 
@@ -64,8 +63,4 @@ internal sealed class DryRunService(
             DryRunContext.Of(context)!.Response.Notes.Add(note);
         }
     }
-
-    // Create MemberService per call, as the framework does. The other services are injected, but this one needs the
-    // concrete ReplicationHost class, not just the interface.
-    private MemberService CreateMemberService() => ActivatorUtilities.CreateInstance<MemberService>(services);
 }

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Handles operator calls that change the cluster's membership or leader.</summary>
-internal sealed class MemberService(ReplicationHost replication, ReplicationCalls calls)
+internal sealed class MemberService(IReplicationHost replication, ReplicationCalls calls)
     : Protocol.Admin.V1.MemberService.MemberServiceBase
 {
     /// <inheritdoc/>

@@ -1,0 +1,38 @@
+using Grpc.AspNetCore.Server.Model;
+using Grpc.Core;
+using Vectron.PlacementDriver.Server.Security;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>
+/// Gives the gRPC library the methods of the placement and admin services, each already wrapped in the interceptors.
+/// The library's own interceptors would be looked up and awaited one by one in every call.
+/// </summary>
+internal sealed class InterceptingBinder(IServiceProvider services, AuditInterceptor audit, RpcInterceptor rpc, WorkerIdentityInterceptor? workerIdentity = null)
+    : ServiceBinderBase, IServiceMethodProvider<InterceptingBinder>
+{
+    private static readonly object[] Metadata = [new HttpMethodMetadata([HttpMethods.Post], acceptCorsPreflight: true)];
+
+    private ServiceMethodProviderContext<InterceptingBinder>? methods;
+
+    /// <inheritdoc/>
+    public void OnServiceMethodDiscovery(ServiceMethodProviderContext<InterceptingBinder> context)
+    {
+        methods = context;
+        RpcSetup.BindServices(this, services);
+    }
+
+    /// <inheritdoc/>
+    public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
+    {
+        var call = audit.Intercept(method, rpc.Intercept(method, workerIdentity?.Intercept(handler!) ?? handler!));
+        methods!.AddUnaryMethod(method, Metadata, (_, request, context) => call(request, context));
+    }
+
+    /// <inheritdoc/>
+    public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
+    {
+        var call = audit.Intercept(method, rpc.Intercept(method, handler!));
+        methods!.AddServerStreamingMethod(method, Metadata, (_, request, responses, context) => call(request, responses, context));
+    }
+}
