@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
+using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Benchmarks.Load;
 
@@ -9,6 +10,9 @@ namespace Vectron.PlacementDriver.Benchmarks.Load;
 internal sealed record GrpcPayload(string Path, byte[] Message)
 {
     private const int FrameHeaderBytes = 5;
+
+    /// <summary>The status that the call must end with.</summary>
+    public StatusCode ExpectedStatus { get; init; }
 
     /// <summary>Creates a request for a method of the placement service.</summary>
     public static GrpcPayload ForPlacementService(string method, IMessage request) =>

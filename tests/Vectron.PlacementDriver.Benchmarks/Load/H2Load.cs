@@ -67,7 +67,7 @@ internal sealed partial class H2Load(TimeSpan warmUp, TimeSpan duration, Cancell
         var completedCalls = ParseNumber(DoneCountRegex().Match(output).Groups[1]);
         var receivedBytes = ParseNumber(DataBytesRegex().Match(output).Groups[1]);
         var mean = MeanTimeRegex().Match(output);
-        var successRatio = completedCalls == 0 ? 0 : Math.Min(1, receivedBytes / (completedCalls * expectedBytes));
+        var successRatio = completedCalls == 0 ? 0 : expectedBytes == 0 ? 1 : Math.Min(1, receivedBytes / (completedCalls * expectedBytes));
         return new LoadResult(
             callsPerSecond, callsPerSecond * successRatio, ToMilliseconds(ParseNumber(mean.Groups[1]), mean.Groups[2].Value), latencies?.P50 ?? 0, latencies?.P99 ?? 0);
     }

@@ -9,7 +9,7 @@ internal static class ResponseSize
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(10) };
 
     /// <summary>Returns the size of the framed response message in bytes.</summary>
-    /// <exception cref="InvalidOperationException">The call was refused.</exception>
+    /// <exception cref="InvalidOperationException">The call ended with an unexpected status.</exception>
     public static async Task<int> MeasureAsync(string address, GrpcPayload payload, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri($"http://{address}{payload.Path}"))
@@ -22,7 +22,7 @@ internal static class ResponseSize
         request.Headers.TE.Add(new TransferCodingWithQualityHeaderValue("trailers"));
         using var response = await Http.SendAsync(request, cancellationToken);
         var bytes = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-        return GetGrpcStatus(response) == "0"
+        return GetGrpcStatus(response) == $"{(int)payload.ExpectedStatus}"
             ? bytes.Length
             : throw new InvalidOperationException($"{payload.Path} at {address} returned grpc-status {GetGrpcStatus(response)}");
     }

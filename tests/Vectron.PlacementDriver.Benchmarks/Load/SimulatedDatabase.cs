@@ -11,9 +11,12 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Benchmarks.Load;
 
-/// <summary>Runs the simulator's workers and its gateway in real time, with one worker for each node of a driver.</summary>
+/// <summary>Runs the simulator's workers and its gateway in real time. The workers are spread over the nodes of a driver.</summary>
 internal sealed class SimulatedDatabase : IAsyncDisposable
 {
+    /// <summary>The zone of all workers.</summary>
+    public const string Zone = "simulated";
+
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock sync = new();
@@ -28,22 +31,23 @@ internal sealed class SimulatedDatabase : IAsyncDisposable
     /// <summary>Starts the workers.</summary>
     /// <param name="nodes">The nodes' gRPC addresses.</param>
     /// <param name="watches">Whether <see cref="PlacementWorker"/> sends the heartbeats, instead of a ticker.</param>
-    public SimulatedDatabase(ImmutableArray<string> nodes, bool watches)
+    /// <param name="workerCount">The number of workers.</param>
+    public SimulatedDatabase(ImmutableArray<string> nodes, bool watches, int workerCount = 3)
     {
         var groups = new ShardGroups(1, timeline, GroupTimings.Realistic);
-        var workers = nodes.Select((_, index) => new SimulatedWorker(
-            new WorkerProfile($"worker-{index}.simulated:6201", $"worker-{index}.simulated:7201") { Kind = WorkerKind.Today }, new WorkerDisk(), groups, new WorkerTally())).ToArray();
+        var workers = Enumerable.Range(0, workerCount).Select(index => new SimulatedWorker(
+            new WorkerProfile($"worker-{index}.simulated:6201", $"worker-{index}.simulated:7201") { Kind = WorkerKind.Today, Zone = Zone }, new WorkerDisk(), groups, new WorkerTally())).ToArray();
         var routes = new CachedRoutes(timeline, CreateNetwork(nodes[^1]), CachedRoutes.TimeToLive, CachedRoutes.MaxResolveLifetime);
         gateway = new SimulatedGateway(timeline, routes, [], address => Array.Find(workers, worker => worker.Profile.GrpcAddress == address), new Random(1));
         foreach (var (index, worker) in workers.Index())
         {
             if (watches)
             {
-                tasks.Add(RunPlacementWorkerAsync(worker, CreateClient(nodes[index])));
+                tasks.Add(RunPlacementWorkerAsync(worker, CreateClient(nodes[index % nodes.Length])));
             }
             else
             {
-                new WorkerProcess(index + 1, worker, timeline, CreateNetwork(nodes[index]), _ => { }).Start(worker.Profile.HeartbeatInterval * index / workers.Length);
+                new WorkerProcess(index + 1, worker, timeline, CreateNetwork(nodes[index % nodes.Length]), _ => { }).Start(worker.Profile.HeartbeatInterval * index / workers.Length);
             }
         }
 

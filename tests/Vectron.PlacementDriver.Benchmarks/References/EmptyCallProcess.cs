@@ -18,11 +18,14 @@ internal sealed class EmptyCallProcess : IAsyncDisposable
     /// <summary>The address, as host:port.</summary>
     public string Address { get; }
 
+    /// <summary>The process id.</summary>
+    public int ProcessId => process.Id;
+
     /// <summary>Starts the process and waits until it listens.</summary>
     public static async Task<EmptyCallProcess> StartAsync()
     {
         var port = FreePorts.Take();
-        var process = ChildProcess.StartSelf("empty-call", $"{port}");
+        var process = Programs.AreNative ? ChildProcess.Start(FindNativeProgram(), $"{port}") : ChildProcess.StartSelf("empty-call", $"{port}");
         await Eventually.TrueAsync(
             async () =>
             {
@@ -36,4 +39,9 @@ internal sealed class EmptyCallProcess : IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => process.DisposeAsync();
+
+    // Native nodes are compared only with a native server.
+    private static string FindNativeProgram() => Path.Combine(TestedPrograms.Folder!, "emptyserver", "empty-server") is var path && File.Exists(path)
+        ? path
+        : throw new InvalidOperationException($"{path} is missing: run .ci/native {TestedPrograms.Folder} EmptyServer");
 }

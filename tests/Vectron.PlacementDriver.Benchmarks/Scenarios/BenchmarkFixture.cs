@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Three real nodes with one worker and one collection of 16 shards.</summary>
+/// <summary>Real nodes with one worker and one collection of 16 shards.</summary>
 internal sealed class BenchmarkFixture : IAsyncDisposable
 {
     private BenchmarkFixture(ProcessCluster cluster, DriverProcess leader) => (Cluster, Leader) = (cluster, leader);
@@ -36,9 +36,9 @@ internal sealed class BenchmarkFixture : IAsyncDisposable
     public ProcessCluster Cluster { get; }
 
     /// <summary>Starts the nodes, registers the worker and creates the collection.</summary>
-    public static async Task<BenchmarkFixture> StartAsync()
+    public static async Task<BenchmarkFixture> StartAsync(int nodeCount = 3)
     {
-        var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
+        var cluster = await ProcessCluster.StartAsync(nodeCount, "-unhealthy-after", "1h");
         try
         {
             // A new cluster starts at the first feature level, and raises it a moment later.

@@ -18,6 +18,7 @@ internal static class ScenarioCatalog
             EtcdCall = GrpcPayload.EtcdRange(),
             ShouldMeasureColdStart = true,
         },
+        new LookupCostScenario(),
         new CollectionStatusScenario(),
         new ThroughputScenario("register", "registrations", ConcurrentLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1.3) { ShouldMeasureColdStart = true },
         new ThroughputScenario("register-alone", "registrations", SequentialLoad, BenchmarkFixture.RegistrationPayload, minRatioToEtcd: 1),
@@ -37,7 +38,8 @@ internal static class ScenarioCatalog
         new LargeRestartScenario(),
         new ReadOnLeaderScenario(), new ReadUnderWritesScenario(), new ReadOnFollowerScenario(), new SteadyWorkersScenario(), new HeartbeatGrowthScenario(),
         new SnapshotPauseScenario(), new HungNodeScenario(), new LogGrowthScenario(), new RollingRestartScenario(), new OverloadScenario(),
-        new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new SteadyLoadScenario(), new WorkerCrashScenario(),
+        new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new WorkerCrashScenario(),
+        new SteadyLoadScenario("steady", loadPercent: 70), new SteadyLoadScenario("tenants", loadPercent: 0),
         new PlacementQualityScenario(), new AdminCallsScenario(), new FirstWriteScenario(), new NodeOutageScenario(), new ScrubScenario(),
     ];
 

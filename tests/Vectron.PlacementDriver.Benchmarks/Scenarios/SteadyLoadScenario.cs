@@ -4,14 +4,16 @@ using Vectron.PlacementDriver.Benchmarks.Results;
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
-/// Tracks the nodes' resources under heartbeats and lookups at 70 % of the leader's capacity.
-/// <see cref="ScenarioRun.Duration"/> is the length of the whole run. The first third is a warm-up.
+/// Tracks the nodes' resources while <see cref="TenantTurnover">collections come and go</see>.
+/// <see cref="ScenarioRun.Duration"/> is the length of the whole run. Growth is measured in its second half.
 /// </summary>
-internal sealed class SteadyLoadScenario() : Scenario("steady", "memory, handles and threads at 70 % load, for the duration of --seconds")
+/// <param name="name">The name on the command line.</param>
+/// <param name="loadPercent">Heartbeats and lookups to add, in percent of the leader's capacity.</param>
+internal sealed class SteadyLoadScenario(string name, int loadPercent)
+    : Scenario(name, $"memory, handles and threads while collections come and go at {loadPercent} % load, for the duration of --seconds")
 {
-    private const double LoadFraction = 0.7;
     private const int CapacityRounds = 6;
-    private const int WarmUpDivisor = 3;
+    private const int WarmUpDivisor = 2;
     private const int SamplesPerMinute = 12;
 
     private static readonly TimeSpan CapacityRoundDuration = TimeSpan.FromSeconds(10);
@@ -22,10 +24,10 @@ internal sealed class SteadyLoadScenario() : Scenario("steady", "memory, handles
     public override async Task RunAsync(ScenarioRun run)
     {
         await using var fixture = await BenchmarkFixture.StartAsync();
-        var (writeCapacity, readCapacity) = await MeasureCapacityAsync(run, fixture);
-        var load = RunLoadAsync(
-            new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), fixture,
-            Unthrottled with { CallsPerSecond = LoadFraction * writeCapacity }, Unthrottled with { CallsPerSecond = LoadFraction * readCapacity });
+        var (writeCapacity, readCapacity) = loadPercent == 0 ? default : await MeasureCapacityAsync(run, fixture);
+        var calls = loadPercent == 0 ? Task.CompletedTask : AddLoadAsync(run, fixture, writeCapacity * loadPercent / 100, readCapacity * loadPercent / 100);
+        var turnover = TenantTurnover.RunAsync(fixture.Cluster, run.Duration, run.Cancellation);
+        var load = Task.WhenAll(calls, turnover);
         var samples = fixture.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
         var startTimestamp = TimeProvider.System.GetTimestamp();
         for (var sampleCount = 1; await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation)) != load; sampleCount++)
@@ -42,19 +44,28 @@ internal sealed class SteadyLoadScenario() : Scenario("steady", "memory, handles
             }
         }
 
-        var (writeResult, readResult) = await load;
+        await load;
         await fixture.WarnIfLeaderChangedAsync(run);
         var afterWarmUp = samples.Select(nodeSamples => nodeSamples[(nodeSamples.Count / WarmUpDivisor)..]).ToArray();
-        run.Record(new Figure("heartbeats a second", [writeResult.SuccessesPerSecond]));
-        run.Record(new Figure("lookups a second", [readResult.SuccessesPerSecond]));
+        run.Record(new Figure("collections created", [await turnover]));
+        run.Record(new Figure("highest resident memory", [samples.Max(nodeSamples => nodeSamples.Max(sample => sample.Megabytes))], "MB") { AtMost = loadPercent == 0 ? 130 : null });
         run.Record(new Figure("largest growth of memory", [afterWarmUp.Max(nodeSamples => ComputePercentGrowth(nodeSamples, sample => sample.Megabytes))], "%") { AtMost = 1 });
         run.Record(new Figure("largest growth of memory, excluding mapped files", [afterWarmUp.Max(nodeSamples => ComputePercentGrowth(nodeSamples, sample => sample.AnonymousMegabytes))], "%") { AtMost = 1 });
         run.Record(new Figure("resident memory per node at the end", [.. afterWarmUp.Select(nodeSamples => nodeSamples[^1].Megabytes)], "MB"));
         run.Record(new Figure("memory per node at the end, excluding mapped files", [.. afterWarmUp.Select(nodeSamples => nodeSamples[^1].AnonymousMegabytes)], "MB"));
         run.Record(new Figure("growth of handles per node", [.. afterWarmUp.Select(nodeSamples => ComputeGrowth(nodeSamples, sample => sample.Handles))]));
         run.Record(new Figure("growth of threads per node", [.. afterWarmUp.Select(nodeSamples => ComputeGrowth(nodeSamples, sample => sample.Threads))]));
-        run.Record(new Chart("steady-memory", "Memory at 70 % load", "minutes", "MB resident", false, [.. samples.Select((nodeSamples, i) => new ChartLine(
+        run.Record(new Chart($"{Name}-memory", $"Memory at {loadPercent} % load", "minutes", "MB resident", false, [.. samples.Select((nodeSamples, i) => new ChartLine(
             $"node {i + 1}", [.. nodeSamples.Where((_, sampleIndex) => sampleIndex % SamplesPerMinute == 0).Select(sample => new ChartPoint(sample.Seconds / 60, sample.Megabytes))]))]));
+    }
+
+    private static async Task AddLoadAsync(ScenarioRun run, BenchmarkFixture fixture, double writesPerSecond, double readsPerSecond)
+    {
+        var (writes, reads) = await RunLoadAsync(
+            new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), fixture,
+            Unthrottled with { CallsPerSecond = writesPerSecond }, Unthrottled with { CallsPerSecond = readsPerSecond });
+        run.Record(new Figure("heartbeats a second", [writes.SuccessesPerSecond]));
+        run.Record(new Figure("lookups a second", [reads.SuccessesPerSecond]));
     }
 
     private static async Task<(LoadResult Writes, LoadResult Reads)> RunLoadAsync(H2Load generator, BenchmarkFixture fixture, LoadShape writes, LoadShape reads)
