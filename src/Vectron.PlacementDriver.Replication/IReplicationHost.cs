@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
-using Vectron.PlacementDriver.Replication.Members;
 
 namespace Vectron.PlacementDriver.Replication;
 

@@ -7,7 +7,6 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
-using Vectron.PlacementDriver.Replication.Members;
 
 namespace Vectron.PlacementDriver.Testing;
 

@@ -43,7 +43,7 @@ internal sealed partial class RpcInterceptor(
             catch (Exception exception)
 #pragma warning restore CA1031
             {
-                SetStatus(method, context, exception);
+                SetStatus(method.Name, context, exception);
                 return emptyResponse;
             }
             finally
@@ -55,7 +55,7 @@ internal sealed partial class RpcInterceptor(
 
                 var endTimestamp = time.GetTimestamp();
                 limiter?.Exit(endTimestamp);
-                CompleteCall(method, context, time.GetElapsedTime(startTimestamp, endTimestamp));
+                CompleteCall(method.Name, context, time.GetElapsedTime(startTimestamp, endTimestamp));
             }
         };
     }
@@ -76,12 +76,12 @@ internal sealed partial class RpcInterceptor(
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            SetStatus(method, context, exception);
-            LogRefusal(method, context);
+            SetStatus(method.Name, context, exception);
+            LogRefusal(method.Name, context);
         }
     };
 
-    private void SetStatus(IMethod method, ServerCallContext context, Exception exception)
+    private void SetStatus(string method, ServerCallContext context, Exception exception)
     {
         var error = RpcStatus.From(exception, context, HasDeadlinePassed(context));
         context.Status = error.Status;
@@ -92,17 +92,17 @@ internal sealed partial class RpcInterceptor(
 
         if (error.StatusCode == StatusCode.Internal)
         {
-            Log.BrokenCall(logger, exception, method.Name, context.Peer);
+            Log.BrokenCall(logger, exception, method, context.Peer);
         }
     }
 
-    private void CompleteCall(IMethod method, ServerCallContext context, TimeSpan elapsed)
+    private void CompleteCall(string method, ServerCallContext context, TimeSpan elapsed)
     {
         var (httpContext, status) = (context.GetHttpContext(), context.Status.StatusCode);
         AppliedIndexTrailer.SetIfMissing(context, replication.Current);
         context.ResponseTrailers.Add(RoleTrailers[(int)replication.Role]);
         elapsed -= elapsed >= FirstRoutes.PollInterval ? FirstRoutes.GetWaitedTime(context) : TimeSpan.Zero;
-        metrics.RecordCall(method.Name, status, elapsed);
+        metrics.RecordCall(method, status, elapsed);
         if (status != StatusCode.Cancelled)
         {
             httpContext.Features.Get<FrameBudget>()?.RecordAnsweredCall();
@@ -117,18 +117,18 @@ internal sealed partial class RpcInterceptor(
         }
         else if (elapsed > SlowCallThreshold)
         {
-            Log.SlowCall(logger, method.Name, context.Peer, (long)elapsed.TotalMilliseconds);
+            Log.SlowCall(logger, method, context.Peer, (long)elapsed.TotalMilliseconds);
         }
     }
 
     private bool HasDeadlinePassed(ServerCallContext context) =>
         context.Deadline != DateTime.MaxValue && time.GetUtcNow().UtcDateTime >= context.Deadline;
 
-    private void LogRefusal(IMethod method, ServerCallContext context)
+    private void LogRefusal(string method, ServerCallContext context)
     {
         if (logger.IsEnabled(LogLevel.Debug) && context.Status.StatusCode != StatusCode.Internal)
         {
-            Log.FailedCall(logger, method.Name, context.Peer, context.Status.StatusCode, context.Status.Detail);
+            Log.FailedCall(logger, method, context.Peer, context.Status.StatusCode, context.Status.Detail);
         }
     }
 
