@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
+using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
@@ -20,10 +21,12 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
     private const int LargeShardVectors = 100_000;
     private const int MissedWrites = 150;
     private const int VisitsPerRound = 10;
+    private const int MaxRestartsOfTarget = 2;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan FaultInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Downtime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MarkLimit = TimeSpan.FromMinutes(10);
 
     /// <inheritdoc/>
@@ -122,34 +125,53 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
     private static async Task CountFalseMarksAsync(ScenarioRun run)
     {
         await using var fixture = await ScrubFixture.StartAsync(Shards, Shards * VectorsPerShard, workers: 4, WorkerKind.FullSnapshots);
+        await fixture.Client.Admin.PauseSchedulingAsync(new() { Kind = "rebalance" }, null, run.Cancellation);
         await using var scrubber = fixture.StartScrubber();
         await using var load = fixture.Docs.StartLoad();
-        var (marks, random, duration, drained, faults) = (new HashSet<(ulong, ulong)>(), new Random(1), 200 * run.Duration, 0, 0);
+        var (marks, random, duration) = (new HashSet<(ulong, ulong)>(), new Random(1), 200 * run.Duration);
+        var (drains, restarted, moves) = (0, new List<LiveWorker>(), 0);
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < duration; await Task.Delay(PollInterval, run.Cancellation))
         {
             marks.UnionWith(await fixture.GetMarksAsync());
-            if (clock.Elapsed < (faults + 1) * FaultInterval)
-            {
-                continue;
-            }
+            var shards = await fixture.GetShardsAsync();
 
-            if (faults++ % 12 == 0)
+            // A move raises its shard's epoch twice: it adds a member, then removes one.
+            moves = shards.Sum(shard => (int)(shard.Epoch - 1) / 2);
+
+            // One drain follows another. Each gets a new worker, because a shard never takes a former member back.
+            if (drains == 0 || !shards.Any(shard => shard.Copies.Any(copy => copy.WorkerId == fixture.Workers[drains - 1].Id)))
             {
                 await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots, run.Cancellation);
-                await fixture.Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = $"{fixture.Workers[drained++].Id}" }, null, run.Cancellation);
-                run.ReportProgress($"{clock.Elapsed:mm\\:ss} of faults, {marks.Count} false marks");
+                await fixture.Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = $"{fixture.Workers[drains++].Id}" }, null, run.Cancellation);
             }
-            else if (faults % 2 == 0)
+
+            if (clock.Elapsed >= (restarted.Count + 1) * RestartInterval)
             {
-                var worker = fixture.Workers[random.Next(drained, fixture.Workers.All.Count)];
-                await worker.StopAsync();
-                await Task.Delay(FaultInterval / 5, run.Cancellation);
-                await worker.StartAsync(run.Cancellation);
+                restarted.Add(await RestartAsync([.. fixture.Workers.All.Skip(drains - 1)], restarted, random, run.Cancellation));
+                run.ReportProgress($"{clock.Elapsed:mm\\:ss} of faults: {restarted.Count} restarts, {moves} moves, {marks.Count} false marks");
             }
         }
 
+        var calls = fixture.Workers.All.Sum(worker => worker.CallCount);
+        if (moves == 0 || calls == 0)
+        {
+            throw new InvalidOperationException($"{moves} moves and {calls} calls of the scrub are too few to count false marks. The scrubber wrote:\n{scrubber.LastLines}");
+        }
+
         run.Record(new Figure(FormattableString.Invariant($"false marks in {duration.TotalMinutes:0.#} min of writes, updates, deletes, restarts and moves"), [marks.Count]) { AtMost = 0 });
-        run.Record(new Figure("calls of the scrub meanwhile", [fixture.Workers.All.Sum(worker => worker.CallCount)]));
-        run.Record(new Figure("membership changes meanwhile", [(await fixture.GetShardsAsync()).Sum(shard => (double)shard.Epoch - 1)]));
+        run.Record(new Figure("calls of the scrub meanwhile", [calls]));
+        run.Record(new Figure("restarts meanwhile", [restarted.Count]));
+        run.Record(new Figure("moves meanwhile", [moves]));
+    }
+
+    // The newest worker must remain a target for the drain, and the driver gives no replicas to one that restarts too often.
+    private static async Task<LiveWorker> RestartAsync(List<LiveWorker> workers, List<LiveWorker> restarted, Random random, CancellationToken cancellationToken)
+    {
+        var sparesNewest = restarted.Count(worker => worker == workers[^1]) >= MaxRestartsOfTarget;
+        var victim = workers[random.Next(workers.Count - (sparesNewest ? 1 : 0))];
+        await victim.StopAsync();
+        await Task.Delay(Downtime, cancellationToken);
+        await victim.StartAsync(cancellationToken);
+        return victim;
     }
 }
