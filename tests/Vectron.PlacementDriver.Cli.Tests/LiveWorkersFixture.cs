@@ -20,10 +20,10 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
 
     private readonly IAsyncDisposable node;
 
-    private LiveWorkersFixture(IAsyncDisposable node, string address)
+    private LiveWorkersFixture(IAsyncDisposable node, string address, TimeProvider? time = null)
     {
         (this.node, Address) = (node, address);
-        Workers = new LiveWorkers([Address]);
+        Workers = new LiveWorkers([Address], time);
         Client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Address], CallTimeout = Eventually.Limit });
     }
 
@@ -54,13 +54,14 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
 
     /// <summary>Starts the node in the test process, without Raft. That takes a fraction of the time.</summary>
     public static async Task<LiveWorkersFixture> StartInProcessAsync(
-        int featureLevel = FeatureLevels.Newest, string distance = "cosine", int dimension = 4, WorkerKind kind = WorkerKind.Today)
+        int featureLevel = FeatureLevels.Newest, string distance = "cosine", int dimension = 4, WorkerKind kind = WorkerKind.Today, TimeProvider? time = null)
     {
-        var replication = new InMemoryReplicationHost(TimeProvider.System, featureLevel: featureLevel) { MaxFeatureLevel = featureLevel };
-        var server = await RunningServer.StartAsync(replication, TimeProvider.System);
+        time ??= TimeProvider.System;
+        var replication = new InMemoryReplicationHost(time, featureLevel: featureLevel) { MaxFeatureLevel = featureLevel };
+        var server = await RunningServer.StartAsync(replication, time);
         await Eventually.ResultAsync(() => Task.FromResult(replication.Current.Identity), identity => identity is not null);
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 2)])).IsAccepted.Should().BeTrue();
-        var fixture = new LiveWorkersFixture(server, server.Grpc.Authority) { Replication = replication };
+        var fixture = new LiveWorkersFixture(server, server.Grpc.Authority, time) { Replication = replication };
         await fixture.Workers.AddAsync(3, kind);
         fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", dimension, distance);
         return fixture;

@@ -1,9 +1,10 @@
 using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Tests the scrub that <c>placement set</c> runs for a lower factor. Scheduling is paused, so that nothing is removed meanwhile.</summary>
+/// <summary>Tests the scrub that <c>placement set</c> runs for a lower factor. Most pause scheduling, so that nothing is removed meanwhile.</summary>
 public sealed class LowerFactorCommandTests
 {
     [Theory]
@@ -57,11 +58,43 @@ public sealed class LowerFactorCommandTests
         (run.ExitCode, run.Errors.Contains("With --accept-loss nothing is checked", StringComparison.Ordinal)).Should().Be((0, true), run.ToString());
         fixture.Workers[0].CallCount.Should().Be(calls);
         (await fixture.GetShardsAsync()).Should().OnlyContain(shard => shard.RemovalObstacle.Length == 0);
+        (await LowerAsync(fixture)).Output.Should().ContainAll("--accept-loss is withdrawn", "the removal waits in 2 shards").And.NotContain("nothing was changed");
     }
 
-    private static async Task<LiveWorkersFixture> StartAsync(WorkerKind kind = WorkerKind.Today)
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task BusyCollection_IsScrubbedAgain_UntilItHasItsFactor()
     {
-        var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kind);
+        var time = new SkippingClock();
+        await using var fixture = await StartAsync(time: time);
+        await fixture.RunAsync("scheduling", "resume", "all");
+        var lowering = LowerAsync(fixture);
+        await Eventually.ResultAsync(fixture.GetShardsAsync, shards => shards.All(shard => shard.SurplusCheck == SurplusCheck.Done));
+
+        // Removals wait until the workers have run for five minutes. By then the first scrub has long expired.
+        for (var i = 0; i < 62; i++)
+        {
+            await PassHeartbeatAsync(writes: 5);
+        }
+
+        await Eventually.ResultAsync(() => PassHeartbeatAsync(writes: 0), shards => shards.All(shard => shard.Copies.Count == 1));
+        var run = await lowering;
+
+        (run.ExitCode, run.Output.Contains("the removal waits", StringComparison.Ordinal)).Should().Be((0, false), run.ToString());
+        fixture.Workers.All.SelectMany(worker => worker.GetVectorIds("docs")).Distinct().Should().HaveCount(330);
+
+        async Task<ShardCopies[]> PassHeartbeatAsync(int writes)
+        {
+            time.Skip(TimeSpan.FromSeconds(5));
+            fixture.Docs.Write(writes);
+            await fixture.Workers.SendHeartbeatsAsync();
+            return await fixture.GetShardsAsync();
+        }
+    }
+
+    private static async Task<LiveWorkersFixture> StartAsync(WorkerKind kind = WorkerKind.Today, TimeProvider? time = null)
+    {
+        var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kind, time: time);
         await fixture.RunAsync("scheduling", "pause", "all");
         fixture.Docs.Write(20);
         await fixture.ReportWritesAsync();

@@ -72,7 +72,8 @@ public sealed class ScrubVerdictTests
         (await fixture.ScrubAsync("--dry-run")).Should().Be((7, "2:lacking 3:lacking"));
 
         Array.ForEach(ids, fixture.Workers[0].LoseVector);
-        (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Nothing was compared in 2 shards");
+        (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Nothing was compared in 2 shards").And.NotContain("No sampled vector is missing");
+        (await fixture.ScrubAsync()).Should().Be((7, "1:unchecked 2:unchecked 3:unchecked"));
         var refused = await ConfirmAsync(fixture, "1");
         (refused.ExitCode, refused.Errors.Contains("the sample is empty in 2 shards", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());
         (await ConfirmAsync(fixture, "1", "--allow-empty")).ExitCode.Should().Be(0);

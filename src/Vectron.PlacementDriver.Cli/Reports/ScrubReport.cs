@@ -76,16 +76,23 @@ internal sealed record ScrubReport(
     /// <summary>Names the <see cref="EmptyShardIds"/>, of which there must be at least one.</summary>
     public string DescribeEmptyShards() => EmptyShardIds is [var only] ? $"shard {only}" : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
 
+    /// <summary>The copies that are not ok, except for those of the <see cref="EmptyShardIds"/>.</summary>
+    public IEnumerable<CopyResult> GetProblems()
+    {
+        var emptyIds = EmptyShardIds.ToHashSet();
+        return Copies.Where(copy => copy.Status != CopyStatus.Ok && !emptyIds.Contains(copy.ShardId));
+    }
+
     private IEnumerable<string> DescribeFindings()
     {
-        var findings = Copies.Where(copy => copy.Status != CopyStatus.Ok).OrderBy(copy => copy.Status).ToArray();
+        var findings = GetProblems().OrderBy(copy => copy.Status).ToArray();
         return findings.Take(MaxFindingsShown).Select(copy => copy.Describe())
             .Concat(findings.Length > MaxFindingsShown ? [$"and {findings.Length - MaxFindingsShown} more; use --output json to see all"] : []);
     }
 
     private IEnumerable<string> GetAdvice()
     {
-        if (!Clean)
+        if (GetProblems().Any())
         {
             yield return $"Compared {DescribeSample()}; more may be missing.";
         }
@@ -114,9 +121,9 @@ internal sealed record ScrubReport(
             yield return $"Nothing was compared in {DescribeEmptyShards()}: no replica returned a vector. If there should be vectors, every replica has lost them or its index.";
         }
 
-        if (Clean)
+        if (!GetProblems().Any() && (Sampled > 0 || EmptyShardIds.IsEmpty))
         {
-            yield return $"No sampled vector is missing from any copy (vectors: {Sampled}, shards: {Shards}). Sampling cannot prove that a copy is complete.";
+            yield return $"No sampled vector is missing from any copy (vectors: {Sampled}, shards: {Shards - EmptyShardIds.Length}). Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
             {
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run 'vectron-pd worker confirm {worker}'.";

@@ -21,19 +21,33 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
     private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PassPause = TimeSpan.FromSeconds(30);
 
+    // While credentials are being replaced, some nodes may refuse them. If that lasts, only a restart reads the new ones.
+    private static readonly TimeSpan RefusalPatience = TimeSpan.FromMinutes(5);
+
     private readonly Scrubber scrubber = new(client, options, time);
 
-    /// <summary>Runs rounds. Waits for a driver that cannot answer, but gives up on one that refuses the caller.</summary>
+    /// <summary>Runs rounds. Waits for a driver that cannot answer. Gives up on one that refuses the caller from the start, or for minutes.</summary>
     /// <param name="collection">The only collection to scrub; null for all.</param>
     /// <param name="cancellationToken">Ends the scrub.</param>
     public async Task RunAsync(string? collection, CancellationToken cancellationToken)
     {
+        var (wasAccepted, firstRefusal) = (false, (long?)null);
         while (true)
         {
             var pause = RoundPause;
             try
             {
                 pause = await RunRoundAsync(collection, cancellationToken);
+                (wasAccepted, firstRefusal) = (true, null);
+            }
+            catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
+            {
+                if (!wasAccepted || time.GetElapsedTime(firstRefusal ??= time.GetTimestamp()) >= RefusalPatience)
+                {
+                    throw;
+                }
+
+                log.WriteFailure(failure.Message);
             }
             catch (PlacementDriverException failure) when (IsTemporary(failure.StatusCode, collection))
             {
@@ -45,7 +59,7 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
     }
 
     private static bool IsTemporary(StatusCode code, string? collection) =>
-        code is not (StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.InvalidArgument) && (code != StatusCode.NotFound || collection is null);
+        code != StatusCode.InvalidArgument && (code != StatusCode.NotFound || collection is null);
 
     // Returns how long to pause. Where the schedule does not apply, a round is a pass over all shards. A dry run records
     // nothing, so the same shards would stay due for ever.

@@ -34,14 +34,13 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         await Task.WhenAll(comparison, recorder.RunAsync(comparison, time, cancellationToken));
 
         var outcomes = await comparison;
-        var emptyShards = outcomes.Where(outcome => !outcome.Shard.NeverWritten && outcome.Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok }));
         return new ScrubReport(
             options.DryRun,
             shards.Length,
-            [.. outcomes.SelectMany(outcome => outcome.Copies).Select(copy => recorder.HasMarked(copy) ? copy with { Marked = true } : copy)],
+            [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(copy => recorder.HasMarked(copy) ? copy with { Marked = true } : copy)],
             recorder.MarkFailure,
             recorder.RecordFailure,
-            [.. emptyShards.Select(outcome => outcome.Shard.ShardId)]);
+            [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)]);
     }
 
     // Nodes before version 1.1 leave the distance out of their list.

@@ -12,8 +12,17 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Whether the driver stores the whole result. Below feature level 5, it takes only marks for lacking copies.</summary>
     public bool IsStoredInFull => Shard.ScrubStart is not null;
 
-    /// <summary>Whether the outcome changes routes, and so should be recorded without delay.</summary>
-    public bool IsUrgent => Copies.Zip(Shard.Copies).Any(pair => (ShouldMark(pair.First) && !pair.Second.Marked) || pair.First.PoorIndex != pair.Second.PoorIndex);
+    /// <summary>Whether the outcome must be recorded without delay, because it changes routes or a removal relies on its age.</summary>
+    public bool IsUrgent => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done
+        || Copies.Zip(Shard.Copies).Any(pair => (ShouldMark(pair.First) && !pair.Second.Marked) || pair.First.PoorIndex != pair.Second.PoorIndex);
+
+    /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>
+    public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
+
+    /// <summary>The results to report. An empty sample checks nothing, unless no replica has reported a write either.</summary>
+    public IEnumerable<CopyResult> GetReportedCopies() => IsEmpty && Shard.ScrubStart is not { AppliedIndex: 0 }
+        ? Copies.Select(copy => copy with { Status = CopyStatus.Unchecked, Failure = "no replica returned a vector" })
+        : Copies;
 
     /// <summary>Whether the driver is asked to mark a copy.</summary>
     public bool ShouldMark(CopyResult copy) => copy.Status == CopyStatus.Lacking || (copy.Status == CopyStatus.Stale && IsStoredInFull);

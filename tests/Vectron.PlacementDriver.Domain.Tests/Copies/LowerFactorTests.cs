@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -13,6 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 public sealed class LowerFactorTests
 {
     private SingleShardFixture fixture = new();
+    private ulong index = 150;
 
     private TestCluster Cluster => fixture.Cluster;
 
@@ -75,6 +77,52 @@ public sealed class LowerFactorTests
     }
 
     [Theory]
+    [InlineData(50, 1)]
+    [InlineData(51, 3)]
+    public void OldScrub_CountsOnlyWhileTheLogHoldsAllLaterWrites(ulong laterWrites, int remainingCount)
+    {
+        SetFactor(1);
+        fixture.Scrub();
+        Cluster.UnixMs += 25_000;
+
+        WriteUnseen(laterWrites);
+
+        RunMoves().Should().HaveCount(remainingCount);
+        WaitsFor.Should().Be(remainingCount == 1 ? null : MessageCode.RemovalAwaitsScrub);
+    }
+
+    [Theory]
+    [InlineData(2_000)]
+    [InlineData(30_000)]
+    public void BusyShard_GivesUpOneReplicaForEachScrub_AndThenGoesFirstAgain(long routeGraceMs)
+    {
+        Cluster.Apply(new UpdateSettings([new SettingValue("route_grace_ms", routeGraceMs)])).IsAccepted.Should().BeTrue();
+        RunMoves().Should().HaveCount(3, "removals wait for workers that have only just started");
+        SetFactor(1);
+        fixture.Scrub();
+
+        RunMoves(writesPerRound: 20, roundsPerMembership: 6).Should().HaveCount(2);
+        ScrubNeeds.GetSurplusCheck(fixture.State, fixture.Shard).Should().Be(SurplusCheck.Due);
+        ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BeGreaterThan(fixture.Shard.Scrub!.VisitRevision);
+
+        fixture.Scrub();
+
+        RunMoves(writesPerRound: 20, roundsPerMembership: 6).Should().ContainSingle();
+    }
+
+    [Fact]
+    public void ExpiredScrub_WithoutARemoval_DoesNotPutItsShardAheadOfOthers()
+    {
+        SetFactor(1);
+        fixture.Scrub();
+        Cluster.UnixMs += 25_000;
+        WriteUnseen(100);
+
+        ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BeLessThanOrEqualTo(fixture.Shard.Scrub!.VisitRevision);
+        ScrubSchedule.FindDue(fixture.State, Cluster.UnixMs, 1).Should().ContainSingle();
+    }
+
+    [Theory]
     [InlineData(1, CopyVerdict.None)]
     [InlineData(2, CopyVerdict.None)]
     [InlineData(3, CopyVerdict.Lacking)]
@@ -98,7 +146,33 @@ public sealed class LowerFactorTests
 
         WaitsFor.Should().Be(MessageCode.RemovalWouldLoseVectors);
         fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("might lose vectors").And.Contain("--accept-loss");
+        RunMoves(writesPerRound: 20).Should().HaveCount(3);
+        WaitsFor.Should().Be(MessageCode.RemovalWouldLoseVectors, "a finding outlasts its scrub");
+    }
+
+    [Fact]
+    public void AllCopiesMarked_NoAdviceIsToRefill()
+    {
+        SetFactor(1);
+
+        fixture.Scrub([new(1, CopyVerdict.Lacking, 50), new(2, CopyVerdict.Lacking, 50), new(3, CopyVerdict.Lacking, 50)]);
+
+        WaitsFor.Should().Be(MessageCode.AllReplicasMarked);
+        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("write the missing vectors again and confirm").And.NotContain("refill and");
+    }
+
+    [Fact]
+    public void AcceptLoss_ShowsInTheFinding_AndIsWithdrawnByTheSameRulesWithoutIt()
+    {
+        SetFactor(1, acceptsLoss: true);
+        Cluster.Apply(new StartMoves(MovePlanner.Plan(fixture.State))).IsAccepted.Should().BeTrue();
+        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("without --accept-loss");
+
+        SetFactor(1);
+
         RunMoves().Should().HaveCount(3);
+        WaitsFor.Should().Be(MessageCode.RemovalAwaitsScrub);
+        fixture.State.History.Entries.Should().ContainSingle(entry => entry.Text.Code == MessageCode.LossNoLongerAccepted);
     }
 
     [Fact]
@@ -161,12 +235,16 @@ public sealed class LowerFactorTests
     private void SetFactor(int factor, bool? acceptsLoss = null) =>
         Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = acceptsLoss }).IsAccepted.Should().BeTrue();
 
+    // No member ever reports a lag, so any of them may have missed these writes.
+    private void WriteUnseen(ulong count) => fixture.ReportAppliedIndex(index += count, 1, 2, 3);
+
     // Plays the scheduler and obedient workers for several minutes. Returns the remaining replicas.
-    private ulong[] RunMoves()
+    private ulong[] RunMoves(ulong writesPerRound = 0, int roundsPerMembership = 1)
     {
         for (var round = 0; round < 100; round++)
         {
             Cluster.UnixMs += 5_000;
+            index += writesPerRound;
             if (MoveTimeouts.FindShardsToReview(fixture.State, Cluster.UnixMs) is [_, ..] shardIds)
             {
                 Cluster.Apply(new ReviewMoves(shardIds));
@@ -181,7 +259,8 @@ public sealed class LowerFactorTests
             {
                 var shard = fixture.Shard;
                 var leaderId = shard.Replicas.Contains(shard.LeaderId) ? shard.LeaderId : shard.Replicas[0];
-                Cluster.Apply(MoveScenario.CreateHeartbeat(id, shard.Epoch, index: 150, leaderId) with { Memberships = id == leaderId ? [new(1, 7, shard.Replicas)] : [] });
+                var reportsMembers = id == leaderId && round % roundsPerMembership == 0;
+                Cluster.Apply(MoveScenario.CreateHeartbeat(id, shard.Epoch, index, leaderId) with { Memberships = reportsMembers ? [new(1, 7, shard.Replicas)] : [] });
             }
         }
 

@@ -57,7 +57,7 @@ internal sealed class SingleShardFixture
 
     /// <summary>Records a scrub of all replicas. By default, it began just now.</summary>
     public void Scrub(CopyFinding[]? findings = null, CopyDifference[]? differences = null, long? revision = null) => Cluster.Apply(new RecordScrub(
-        [new ScrubbedShard(1, Shard.Epoch, Shard.Replicas, [], new ScrubResult(revision ?? State.Revision, 0, [.. findings ?? []], [.. differences ?? []]))]))
+        [new ScrubbedShard(1, Shard.Epoch, Shard.Replicas, [], new ScrubResult(revision ?? State.Revision, ScrubSchedule.GetAppliedIndex(State, Shard), [.. findings ?? []], [.. differences ?? []]))]))
         .IsAccepted.Should().BeTrue();
 
     public void ReportAppliedIndex(ulong index, params ulong[] workers)

@@ -63,7 +63,7 @@ internal static class ScrubEvents
             world.Apply(new MarkCopies(id, [shard.Id]));
         }
 
-        var result = state.FeatureLevel < FeatureLevels.ContinuousScrubs ? null : new ScrubResult(state.Revision, 0, [], found);
+        var result = state.FeatureLevel < FeatureLevels.ContinuousScrubs ? null : new ScrubResult(state.Revision, ScrubSchedule.GetAppliedIndex(state, shard), [], found);
         world.Apply(new RecordScrub([new ScrubbedShard(shard.Id, shard.Epoch, [.. copies.Select(copy => copy.Id)], [], result)]));
     }
 

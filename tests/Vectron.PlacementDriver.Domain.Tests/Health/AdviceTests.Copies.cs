@@ -19,7 +19,7 @@ public sealed partial class AdviceTests
         new("copies", "workers that announce full_snapshots", Written, fleet => Scrub(AnnounceFullSnapshots(fleet))),
         new("copies", "worker confirm 3", () => WithReason(CopyReason.Gap), fleet => Confirm(fleet, 3)),
         new("copies-unproven", "a clean scrub ends the doubt", () => WithReason(CopyReason.Doubt), fleet => Scrub(fleet)),
-        new("shards-over-replicated", "vectron-pd scrub", () => Run(Place(Written(), 1), 2), fleet => Scrub(fleet)),
+        new("shards-over-replicated", "scrub --all --follow", () => Run(Place(Written(), 1), 2), KeepScrubbing),
         new("shards-over-replicated", "--accept-loss", WithRemovalThatMightLoseVectors, fleet => Apply(
             fleet, new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = true })),
         new("scrub-overdue", "follow its advice", () => Scrub(After(Written(), 2 * DayMs), differences: [new(1, 2, "a")]), fleet => Scrub(fleet)),
@@ -50,8 +50,17 @@ public sealed partial class AdviceTests
     private static Fleet Scrub(Fleet fleet, ImmutableArray<ulong>? poorIndexIds = null, ImmutableArray<CopyDifference>? differences = null) => Apply(fleet, new RecordScrub(
     [
         .. fleet.Shards.Select(shard => new ScrubbedShard(
-            shard.Id, shard.Epoch, [.. shard.Replicas, .. fleet.State.SearchOnlyWorkerIds], poorIndexIds ?? [], new ScrubResult(fleet.State.Revision, 0, [], differences ?? []))),
+            shard.Id, shard.Epoch, [.. shard.Replicas, .. fleet.State.SearchOnlyWorkerIds], poorIndexIds ?? [],
+            new ScrubResult(fleet.State.Revision, ScrubSchedule.GetAppliedIndex(fleet.State, shard), [], differences ?? []))),
     ]));
+
+    private static void KeepScrubbing(Fleet fleet)
+    {
+        for (var round = 0; round < 60 && fleet.Shards.Any(shard => shard.Replicas.Length > shard.ReplicationFactor); round++)
+        {
+            Scrub(fleet).Workers.RunFor(15_000);
+        }
+    }
 
     private static void Confirm(Fleet fleet, ulong workerId) =>
         Apply(fleet, new ConfirmCopies(workerId, fleet.State.Revision, [.. fleet.Shards.Select(shard => new CheckedShard(shard.Id, shard.Epoch))]));

@@ -24,6 +24,18 @@ public sealed class ChangeWarningsTests
         fleet.ApplyAndGetWarnings(new DrainWorker(1)).Should().Equal("No move starts because an operator has paused drain.");
     }
 
+    [Theory]
+    [InlineData(SchedulingKind.Repair, true)]
+    [InlineData(SchedulingKind.Rebalance, false)]
+    public void LowerFactor_WarnsOnlyAboutThePauseThatHoldsItBack(SchedulingKind paused, bool warns)
+    {
+        var fleet = new Fleet("a a a").CreateCollection();
+        fleet.Cluster.Apply(new PauseScheduling(paused, "")).IsAccepted.Should().BeTrue();
+
+        fleet.ApplyAndGetWarnings(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false))
+            .Any(warning => warning.Contains("has paused", StringComparison.Ordinal)).Should().Be(warns);
+    }
+
     [Fact]
     public void Drain_OfTheLastWorkerOfAZone_WarnsOfPoorZoneSpread()
     {

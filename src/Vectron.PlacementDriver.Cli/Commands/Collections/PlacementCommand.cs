@@ -40,7 +40,7 @@ internal static class PlacementCommand
         clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
         clear.CustomParser = result => Choices.Parse(result, clear.Name, RequireRule, UseZoneRule, AvoidZoneRule);
         var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
-        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Remove surplus replicas without a scrub, even if they hold vectors that the others lack" };
+        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Remove surplus replicas without a scrub, even if they hold vectors that the others lack. Setting the rules again without it withdraws that" };
         return new Command("set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
         {
             collection, factor, required, allowedZones, forbiddenZones, clear, force, acceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun, Confirmation.Yes,
@@ -89,11 +89,15 @@ internal static class PlacementCommand
             return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
         }
 
+        var removalScrub = new RemovalScrub(session.Client, name, TimeProvider.System);
+        var withdrawsLoss = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-        var (scrub, scrubWarnings) = scrubOptions is null ? (null, []) : await RemovalScrub.RunAsync(session, name, rules.ReplicationFactor, scrubOptions, cancellationToken);
+        var (scrub, scrubWarnings) = scrubOptions is null ? (null, []) : await removalScrub.RunAsync(rules.ReplicationFactor, scrubOptions, cancellationToken);
         var summary = !oldRules.Equals(rules) ? "changed; to see the moves, run 'vectron-pd moves'"
             : request.AcceptLoss ? "it already has these rules; surplus replicas no longer wait for a scrub"
+            : withdrawsLoss ? "it already has these rules"
             : "nothing was changed: it already has these rules";
+        summary += withdrawsLoss ? ". The earlier --accept-loss is withdrawn" : "";
         return PlacementReport.Of(name, summary, rules) with { Scrub = scrub, Warnings = [.. response.Warnings, .. scrubWarnings] };
     }
 

@@ -47,7 +47,7 @@ internal static class ConfirmCommand
             return ExitCode.Refused;
         }
 
-        foreach (var otherCopy in scrubReport.Copies.Where(copy => copy.Status != CopyStatus.Ok).DistinctBy(copy => copy.WorkerId))
+        foreach (var otherCopy in scrubReport.GetProblems().DistinctBy(copy => copy.WorkerId))
         {
             CommandOutput.WriteError($"warning: {otherCopy.Describe()}");
         }
@@ -69,7 +69,7 @@ internal static class ConfirmCommand
     }
 
     private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty) =>
-        report.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == workerId && copy.Status != CopyStatus.Ok))?.Describe()
+        report.GetProblems().FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId)?.Describe()
         ?? (allowsEmpty || report.EmptyShardIds.IsEmpty
             ? null
             : $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. If no vectors are expected there, add {AllowEmpty.Name}");

@@ -11,11 +11,11 @@ public static class ScrubNeeds
 {
     /// <summary>
     /// The revision since which a doubt or a removal waits for a comparison of all copies. Null if nothing waits, or if
-    /// such a comparison has been recorded.
+    /// such a comparison has been recorded and still counts.
     /// </summary>
     public static long? FindWantedRevision(IPlacementState state, Shard shard)
     {
-        long? revision = SurplusRule.NeedsScrub(state, shard) && !SurplusRule.HasFreshScrub(state, shard) ? Math.Max(1, shard.Surplus?.Revision ?? 0) : null;
+        long? revision = FindRevisionForRemoval(state, shard);
         foreach (var record in shard.CopyRecords ?? [])
         {
             if (shard.Replicas.Contains(record.WorkerId)
@@ -29,6 +29,13 @@ public static class ScrubNeeds
 
         return revision;
     }
+
+    /// <summary>Says where the removal of a shard's surplus replicas stands with its scrub.</summary>
+    public static SurplusCheck GetSurplusCheck(IPlacementState state, Shard shard) =>
+        shard.Surplus is { AcceptsLoss: true } ? SurplusCheck.Waived
+        : !SurplusRule.NeedsScrub(state, shard) ? SurplusCheck.None
+        : !SurplusRule.WasCompared(state, shard) || ExplainWaitingRemoval(state, shard)?.Code == MessageCode.RemovalAwaitsScrub ? SurplusCheck.Due
+        : SurplusCheck.Done;
 
     /// <summary>Explains why a shard keeps its surplus replicas to protect vectors; null if it has none, or one may go.</summary>
     public static CodedMessage? ExplainWaitingRemoval(IPlacementState state, Shard shard) =>
@@ -50,4 +57,10 @@ public static class ScrubNeeds
         !replica.IsProven,
         SurplusRule.CountBetterCopies(replica),
         replica.HasPoorIndex);
+
+    // After a removal, the next one wants a new scrub. Expiry alone does not, or a paused removal would always go first.
+    private static long? FindRevisionForRemoval(IPlacementState state, Shard shard) =>
+        GetSurplusCheck(state, shard) != SurplusCheck.Due || shard.Move is { Phase: MovePhase.Removing } ? null
+        : SurplusRule.WasCompared(state, shard) && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains) ? shard.Scrub.ComparedRevision + 1
+        : Math.Max(1, shard.Surplus?.Revision ?? 0);
 }

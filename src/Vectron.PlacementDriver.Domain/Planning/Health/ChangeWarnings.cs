@@ -44,7 +44,12 @@ public static class ChangeWarnings
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement placement when after.FindCollection(placement.Name) is { } collection =>
                 WarnAboutRules(after, collection).Concat(WarnAboutMoves(
-                    before, after, SchedulingKind.Rebalance, collection.Routes.ShardIds, planning => FindRemainingViolations(planning, collection), cancellationToken)),
+                    before,
+                    after,
+                    before.FindCollection(placement.Name)?.ReplicationFactor == collection.ReplicationFactor ? SchedulingKind.Rebalance : SchedulingKind.Repair,
+                    collection.Routes.ShardIds,
+                    planning => FindRemainingViolations(planning, collection),
+                    cancellationToken)),
             CreateCollection creation when after.FindCollection(creation.Name) is { } collection => WarnAboutCreation(after, collection),
             _ => [],
         },

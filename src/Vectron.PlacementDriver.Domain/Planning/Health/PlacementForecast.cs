@@ -49,7 +49,7 @@ internal static class PlacementForecast
             .Where(shard => SurplusRule.NeedsScrub(snapshot, shard))
             .Select(shard => KeyValuePair.Create(shard.Id, shard with
             {
-                Scrub = new ScrubRecord { ComparedIds = shard.Replicas, ComparedRevision = long.MaxValue, Differences = shard.Scrub?.Differences },
+                Scrub = new ScrubRecord { ComparedIds = shard.Replicas, ComparedRevision = long.MaxValue, ComparedUnixMs = snapshot.ClockUnixMs, Differences = shard.Scrub?.Differences },
             }))),
     };
 

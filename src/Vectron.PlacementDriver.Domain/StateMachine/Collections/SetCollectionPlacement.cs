@@ -23,7 +23,7 @@ public sealed record SetCollectionPlacement(
 {
     /// <summary>
     /// True to remove surplus replicas without a scrub, even if vectors are lost; otherwise null. It holds until they
-    /// are removed or the factor changes again.
+    /// are removed, or until the next such command without it.
     /// </summary>
     public bool? AcceptsLoss { get; init; }
 
@@ -47,11 +47,7 @@ public sealed record SetCollectionPlacement(
             Change(draft, collection, placement);
         }
 
-        if (AcceptsLoss == true)
-        {
-            AcceptLoss(draft, collection);
-        }
-
+        SetAcceptsLoss(draft, collection, AcceptsLoss == true);
         return CommandOutcome.Accepted();
     }
 
@@ -62,7 +58,7 @@ public sealed record SetCollectionPlacement(
         {
             if (draft.FindShard(id) is { } shard && shard.ReplicationFactor != ReplicationFactor)
             {
-                draft.Put(SurplusRule.RequireNewScrub(draft, shard with { ReplicationFactor = ReplicationFactor }, acceptsLoss: false));
+                draft.Put(SurplusRule.RequireNewScrub(draft, shard with { ReplicationFactor = ReplicationFactor }));
             }
         }
 
@@ -77,17 +73,22 @@ public sealed record SetCollectionPlacement(
             collection: Name);
     }
 
-    private void AcceptLoss(PlacementDraft draft, Collection collection)
+    private void SetAcceptsLoss(PlacementDraft draft, Collection collection, bool acceptsLoss)
     {
-        Shard[] waiting = [.. collection.Routes.ShardIds.Select(id => draft.FindShard(id)!).Where(shard => shard.Replicas.Length > ReplicationFactor && shard.Surplus is not { AcceptsLoss: true })];
+        Shard[] waiting =
+        [
+            .. collection.Routes.ShardIds.Select(draft.FindShard).OfType<Shard>()
+                .Where(shard => shard.Replicas.Length > ReplicationFactor && (shard.Surplus?.AcceptsLoss ?? false) != acceptsLoss),
+        ];
         foreach (var shard in waiting)
         {
-            draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss: true));
+            draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
         }
 
         if (waiting.Length > 0)
         {
-            draft.AddHistoryEntry(HistorySubject.Collection, MessageCode.LossAccepted.With(Name, waiting.Length), collection: Name);
+            var code = acceptsLoss ? MessageCode.LossAccepted : MessageCode.LossNoLongerAccepted;
+            draft.AddHistoryEntry(HistorySubject.Collection, code.With(Name, waiting.Length), collection: Name);
         }
     }
 

@@ -116,7 +116,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         if (isComparison && result.Revision >= record.ComparedRevision)
         {
             var comparedIds = shard.Replicas.RemoveAll(id => !scrubbed.CheckedWorkerIds.Contains(id));
-            record = record with { ComparedRevision = result.Revision, ComparedIds = comparedIds, AppliedIndex = result.AppliedIndex };
+            record = record with { ComparedRevision = result.Revision, ComparedIds = comparedIds, AppliedIndex = result.AppliedIndex, ComparedUnixMs = draft.ClockUnixMs };
         }
 
         var isClean = isComparison && record.Differences is null

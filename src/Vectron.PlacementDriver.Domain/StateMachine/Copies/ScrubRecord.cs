@@ -17,6 +17,9 @@ public sealed record ScrubRecord
     /// <summary>The shard's highest applied index at that revision.</summary>
     public ulong AppliedIndex { get; init; }
 
+    /// <summary>When that comparison was recorded, by the cluster clock.</summary>
+    public long ComparedUnixMs { get; init; }
+
     /// <summary>The revision at which the newest visit began.</summary>
     public long VisitRevision { get; init; }
 

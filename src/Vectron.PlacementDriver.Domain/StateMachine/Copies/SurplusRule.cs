@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -11,6 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 internal static class SurplusRule
 {
+    // Enough for one removal, which needs a plan, a heartbeat from each member, and another from the leader.
+    private const long ScrubLifetimeMs = 20_000;
+
     /// <summary>Whether a shard has surplus replicas that only a scrub can release.</summary>
     public static bool NeedsScrub(IPlacementState state, Shard shard) =>
         HasSurplus(shard)
@@ -20,9 +24,17 @@ internal static class SurplusRule
         && !CopyProof.HaveAllFullSnapshots(state, shard)
         && !CopyProof.WasNeverWrittenTo(state, shard);
 
-    /// <summary>Whether a scrub that still counts has compared all replicas that have their disks.</summary>
-    public static bool HasFreshScrub(IPlacementState state, Shard shard) =>
+    /// <summary>Whether a scrub has compared all replicas that have their disks, and began after the last request, restart or lag.</summary>
+    public static bool WasCompared(IPlacementState state, Shard shard) =>
         shard.Scrub?.Covers(shard.Surplus?.Revision ?? 0, shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost)) == true;
+
+    /// <summary>
+    /// Whether such a scrub still counts. It does as long as a member could catch up on all later writes from the log. A busy
+    /// shard passes that point at once, so there the scrub counts for just long enough to remove one replica.
+    /// </summary>
+    public static bool HasFreshScrub(IPlacementState state, Shard shard) => WasCompared(state, shard)
+        && (CopyProof.GetHighestAppliedIndex(state, shard) <= shard.Scrub!.AppliedIndex + CopyEvidence.MaxMissedEntries
+            || state.ClockUnixMs - shard.Scrub.ComparedUnixMs <= ScrubLifetimeMs + RouteGrace.GetDurationMs(state));
 
     /// <summary>Explains why a replica must wait for a scrub, or stays because of one; null if neither.</summary>
     public static CodedMessage? FindObstacle(in Replica leaving)
@@ -33,23 +45,9 @@ internal static class SurplusRule
             return null;
         }
 
-        if (!HasFreshScrub(state, shard))
-        {
-            return MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
-        }
-
-        // Replicas leave one at a time. Judge by those that remain in the end, so that the shard does not stop halfway.
-        ulong[] remainingIds =
-        [
-            .. state.GetReplicas(shard)
-                .Where(other => other.WorkerId != leavingId && !other.IsDiskLost)
-                .OrderBy(other => (other is not { IsProven: true, IsLive: true }, CountBetterCopies(other)))
-                .Take(shard.ReplicationFactor)
-                .Select(other => other.WorkerId),
-        ];
-        return shard.Replicas.Except(remainingIds)
-            .SelectMany(holderId => remainingIds.Where(id => shard.Scrub!.Lacks(id, holderId)).Select(id => MessageCode.RemovalWouldLoseVectors.With(shard.Id, id, holderId)))
-            .FirstOrDefault();
+        // A finding is the better explanation, even if its scrub has expired.
+        return (WasCompared(state, shard) ? FindLoss(state, shard, leavingId) : null)
+            ?? (HasFreshScrub(state, shard) ? null : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection));
     }
 
     /// <summary>Whether an operator's <c>--accept-loss</c> releases a replica. Even then, copies with evidence go first.</summary>
@@ -66,6 +64,22 @@ internal static class SurplusRule
         draft.FeatureLevel >= FeatureLevels.CopyReasons && shard.Replicas.Length > shard.ReplicationFactor
             ? shard with { Surplus = new(draft.CurrentRevision + 1, acceptsLoss ?? shard.Surplus?.AcceptsLoss ?? false) }
             : shard.Surplus is null ? shard : shard with { Surplus = null };
+
+    private static CodedMessage? FindLoss(IPlacementState state, Shard shard, ulong leavingId)
+    {
+        // Replicas leave one at a time. Judge by those that remain in the end, so that the shard does not stop halfway.
+        ulong[] remainingIds =
+        [
+            .. state.GetReplicas(shard)
+                .Where(other => other.WorkerId != leavingId && !other.IsDiskLost)
+                .OrderBy(other => (other is not { IsProven: true, IsLive: true }, CountBetterCopies(other)))
+                .Take(shard.ReplicationFactor)
+                .Select(other => other.WorkerId),
+        ];
+        return shard.Replicas.Except(remainingIds)
+            .SelectMany(holderId => remainingIds.Where(id => shard.Scrub!.Lacks(id, holderId)).Select(id => MessageCode.RemovalWouldLoseVectors.With(shard.Id, id, holderId)))
+            .FirstOrDefault();
+    }
 
     // The replica that a move has added is no surplus: either it or the move's source is about to leave.
     private static bool HasSurplus(Shard shard) =>

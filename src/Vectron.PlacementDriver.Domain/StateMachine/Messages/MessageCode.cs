@@ -146,4 +146,5 @@ internal enum MessageCode
     CopiesStale,
     RemovalAwaitsScrub, RemovalWouldLoseVectors, LossAccepted, ConfirmedCopyOutdated,
     TooFewTakePart, ReplicaTakesNoPart, SourceInCachedRoutes,
+    AllReplicasMarked, LossNoLongerAccepted,
 }

@@ -41,5 +41,6 @@ internal static class RouteGrace
     private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move) =>
         state.FeatureLevel >= FeatureLevels.Participation && GetDurationMs(state) > 0 && state.IsLive(shard, move.SourceId);
 
-    private static long GetDurationMs(IPlacementState state) => state.Settings.RouteGraceMs ?? DefaultMs;
+    /// <summary>How long a source stays out of the routes before it leaves.</summary>
+    public static long GetDurationMs(IPlacementState state) => state.Settings.RouteGraceMs ?? DefaultMs;
 }

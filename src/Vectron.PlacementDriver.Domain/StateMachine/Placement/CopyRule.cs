@@ -62,8 +62,14 @@ internal static class CopyRule
         (IsLegacy(state)
             ? !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId)
             : RemovalTable.Decide(state.GetReplica(shard, workerId), Replacement.None) == RemovalVerdict.KeptForMark)
-        ? MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id)
+        ? state.FeatureLevel >= FeatureLevels.CopyReasons && AreAllMarked(state, shard)
+            ? MessageCode.AllReplicasMarked.With(shard.Id)
+            : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id)
         : null;
+
+    /// <summary>Whether every replica that has its disk is marked. A refill would then overwrite vectors that only one of them holds.</summary>
+    public static bool AreAllMarked(IPlacementState state, Shard shard) =>
+        shard.FindMarkedReplica() != 0 && !state.GetReplicas(shard).Any(replica => replica is { IsMarked: false, IsDiskLost: false });
 
     /// <summary>Whether a replica would be kept if its worker went silent, because its replacement might be empty.</summary>
     public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) => IsLegacy(state)

@@ -79,6 +79,7 @@ internal static class CopyDescriptions
             ? null
             : new ScrubStart { Revision = snapshot.Revision, AppliedIndex = ScrubSchedule.GetAppliedIndex(snapshot, shard) },
         RemovalObstacle = ScrubNeeds.ExplainWaitingRemoval(snapshot, shard)?.ToString() ?? "",
+        SurplusCheck = (Protocol.Admin.V1.SurplusCheck)ScrubNeeds.GetSurplusCheck(snapshot, shard),
         Copies =
         {
             shard.Replicas.Select(id => snapshot.Workers[id])

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -28,7 +29,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
     {
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
         var workers = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersWithMarkedCopy(context.Snapshot, shard)));
-        ulong[] fullyMarkedShardIds = [.. shards.Where(shard => context.Snapshot.GetReplicas(shard).All(replica => replica.IsMarked)).Select(shard => shard.Id)];
+        ulong[] fullyMarkedShardIds = [.. shards.Where(shard => CopyRule.AreAllMarked(context.Snapshot, shard)).Select(shard => shard.Id)];
         var hasStaleCopy = shards.Any(shard => shard.CopyRecords?.Any(record => record.Reason == CopyReason.Stale) == true);
         return new Violation(
             Severity.Error,

@@ -26,17 +26,30 @@ internal sealed class SurplusChecker : ShardChecker
     {
         var snapshot = context.Snapshot;
         var problem = $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor";
-        var shards = shardIds.Select(id => snapshot.Shards[id]).Where(shard => SurplusRule.NeedsScrub(snapshot, shard));
-        if (shards.FirstOrDefault(shard => !SurplusRule.HasFreshScrub(snapshot, shard)) is { } unscrubbed)
+        var shards = shardIds.Select(id => snapshot.Shards[id]).ToLookup(shard => ScrubNeeds.GetSurplusCheck(snapshot, shard));
+        if (shards[SurplusCheck.Due].FirstOrDefault() is { } unscrubbed)
         {
-            return new(Severity.Warning, problem + ", and the removal waits for a scrub", $"run 'vectron-pd scrub' for collection {QuotedText.Of(unscrubbed.Collection)} while all its workers are up");
+            return new(
+                Severity.Warning,
+                problem + ", and the removal waits for a scrub",
+                $"run 'vectron-pd scrub' for collection {QuotedText.Of(unscrubbed.Collection)} while all its workers are up. "
+                    + "Under writes each removal needs a new scrub, so keep 'vectron-pd scrub --all --follow' running");
         }
 
-        return shards.FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null) is { } kept
-            ? new(
+        if (shards[SurplusCheck.Done].FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null) is { } kept)
+        {
+            return new(
                 Severity.Warning,
                 problem + ", and the removal waits because it might lose vectors",
-                $"refill and confirm the workers that should keep collection {QuotedText.Of(kept.Collection)}, or repeat 'vectron-pd placement set' with --accept-loss")
+                (CopyRule.AreAllMarked(snapshot, kept) ? "write the missing vectors again" : "refill")
+                    + $" and confirm the workers that should keep collection {QuotedText.Of(kept.Collection)}, or repeat 'vectron-pd placement set' with --accept-loss");
+        }
+
+        return shards[SurplusCheck.Waived].FirstOrDefault() is { } waived
+            ? new(
+                Severity.Warning,
+                problem + ", and an operator has accepted that the removal may lose vectors",
+                $"run 'vectron-pd moves' to follow it. To withdraw that, repeat 'vectron-pd placement set' for collection {QuotedText.Of(waived.Collection)} without --accept-loss")
             : new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas");
     }
 

@@ -1,0 +1,17 @@
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>Where the removal of a shard's surplus replicas stands with its scrub. The protocol uses the same numbers.</summary>
+public enum SurplusCheck
+{
+    /// <summary>The shard has no surplus replica, or needs no scrub to give one up.</summary>
+    None,
+
+    /// <summary>The next removal waits for a new scrub.</summary>
+    Due,
+
+    /// <summary>A scrub has compared the copies. The next removal may proceed, or waits for something else.</summary>
+    Done,
+
+    /// <summary>An operator has accepted that vectors may be lost.</summary>
+    Waived,
+}
