@@ -18,14 +18,15 @@ internal static class LibraryMetrics
     private const int MaxSeries = 100;
 
     // These instruments have labels with many values: methods, status codes, checks, or types of errors.
-    private static readonly string[] HighCardinalityPrefixes = ["vectron.pd.rpc.duration", "vectron.pd.violations", "kestrel.", "dotnet.exceptions"];
+    private static readonly string[] HighCardinalityNames =
+        ["vectron.pd.rpc.duration", "vectron.pd.violations", "kestrel.connection.duration", "kestrel.tls_handshake.duration", "dotnet.exceptions"];
 
     /// <summary>Returns the export configuration for an instrument of any meter; null to use the defaults.</summary>
     public static MetricStreamConfiguration? ConfigureView(Instrument instrument) =>
         // Drop Kestrel's count of queued requests, because requests never wait in Kestrel's queue. The metric is also
         // costly: it has four labels and is updated twice per call.
         instrument.Name == "kestrel.queued_requests" ? MetricStreamConfiguration.Drop
-        : Array.Exists(HighCardinalityPrefixes, name => instrument.Name.StartsWith(name, StringComparison.Ordinal)) ? null
+        : HighCardinalityNames.Contains(instrument.Name) ? null
         : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? new() { CardinalityLimit = MaxSeries }
         : instrument.Name switch
         {

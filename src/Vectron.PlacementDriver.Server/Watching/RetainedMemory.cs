@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// </summary>
 internal static class RetainedMemory
 {
-    private const long MinBudgetBytes = 8 << 20;
+    private const long MinBudgetBytes = 4 << 20;
     private const int BudgetBytesPerRecord = 128;
 
     // A record with its small arrays, and the tree nodes that lead to it.
