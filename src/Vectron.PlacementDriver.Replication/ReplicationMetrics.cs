@@ -51,7 +51,7 @@ public static class ReplicationMetrics
         "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without writing a log entry, because they changed nothing.");
 
     internal static readonly Histogram<double> ReadIndexTime = CreateDurationHistogram(
-        "vectron.pd.read_index.duration", "Duration of one read-index round, by requester: 'here' (for reads on this node) or 'followers' (this node confirms its leadership for reads on its followers). Concurrent linearizable reads share a round.");
+        "vectron.pd.read_index.duration", "Duration of one read-index round, by requester: 'here' (for reads on this node) or 'followers' (this node confirms its leadership for reads on its followers). Concurrent linearizable reads share a round. A single node needs none, and times one read in 64 instead.");
 
     internal static readonly Counter<long> Reads = CreateCounter(
         "vectron.pd.read_index.reads", "{read}", "Reads that waited for a read-index round, by requester.");

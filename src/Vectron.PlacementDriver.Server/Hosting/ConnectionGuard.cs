@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>
 /// Protects the node from connections that cause load without making calls. A connection that sends many control frames
 /// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). An address is
-/// penalized for both, and for each short-lived connection on which no call was answered. If that keeps
+/// penalized for each flood, and for throttled or short-lived connections on which no call was answered. If that keeps
 /// happening, new connections from the address are served with an increasing delay. This delay does not apply to
 /// connections that are already open, so other clients behind the same address keep working.
 /// </summary>
@@ -51,7 +51,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var budget = new FrameBudget(time);
         var startTimestamp = time.GetTimestamp();
         connection.Features.Set(budget);
-        var frames = new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, delay));
+        var frames = new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, budget, delay));
         connection.Transport = new MeteredPipe(frames, new CountingPipeWriter(connection.Transport.Output, budget));
 
         // Kestrel cancels this token when the node asks to close the connection, but also when the client does.
@@ -90,10 +90,14 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
     }
 
-    private async Task PauseOrAbortAsync(ConnectionContext connection, IPAddress clientAddress, TimeSpan delay)
+    private async Task PauseOrAbortAsync(ConnectionContext connection, IPAddress clientAddress, FrameBudget budget, TimeSpan delay)
     {
-        // A pause counts too. Otherwise a client could spend the budget of one new connection after the other.
-        GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * Math.Min(1, delay / MaxPause), time);
+        // Without an answered call, a pause counts too. Otherwise a client could spend the budget of one new connection after the other.
+        if (delay > MaxPause || budget.AnsweredCallCount == 0)
+        {
+            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * Math.Min(1, delay / MaxPause), time);
+        }
+
         if (delay > MaxPause)
         {
             refusalLog.Flood(connection.RemoteEndPoint);

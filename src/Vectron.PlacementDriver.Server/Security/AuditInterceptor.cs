@@ -31,5 +31,5 @@ internal sealed class AuditInterceptor(AuditLog auditLog)
     private static bool IsAudited(IMethod method) => AccessPolicy.FindMethodRule(method.FullName) is { IsAudited: true };
 
     private void Audit(IMessage request, ServerCallContext context) =>
-        auditLog.Ended(CallerAuthenticator.GetIdentity(context), context, request, context.Status.StatusCode, context.Status.Detail);
+        auditLog.Ended(CallerAuthenticator.GetIdentity(context), context, request, context.Status.StatusCode, context.Status.Detail ?? "");
 }

@@ -35,20 +35,31 @@ public sealed class ConnectionGuardTests : IDisposable
     }
 
     [Theory]
-    [InlineData(FrameBudget.MaxBurstFrames, true)]
-    [InlineData(FrameBudget.MaxBurstFrames + FrameBudget.FramesPerSecond - 1, false)]
-    public async Task NewConnection_AfterOthersOfItsAddress_IsDelayedIfTheyWerePaused(int pingCount, bool isServedAtOnce)
+    [InlineData(FrameBudget.MaxBurstFrames, false, true)]
+    [InlineData(FrameBudget.MaxBurstFrames + FrameBudget.FramesPerSecond - 1, true, true)]
+    [InlineData(FrameBudget.MaxBurstFrames + FrameBudget.FramesPerSecond - 1, false, false)]
+    public async Task NewConnection_AfterOthersOfItsAddress_IsDelayedIfTheyWerePausedWithoutACall(int pingCount, bool hasAnsweredCall, bool isServedAtOnce)
     {
         await using var first = await ConnectAsync(pingCount);
         await using var second = await ConnectAsync(pingCount);
         await using var third = await ConnectAsync(pingCount: 1);
-        var earlier = Task.WhenAll(guard.ServeAsync(first, ReadAsync), guard.ServeAsync(second, ReadAsync));
+        var earlier = Task.WhenAll(guard.ServeAsync(first, ServeAsync), guard.ServeAsync(second, ServeAsync));
 
         var served = guard.ServeAsync(third, ReadAsync);
 
         served.IsCompleted.Should().Be(isServedAtOnce);
         time.Advance(TimeSpan.FromSeconds(2));
         await Task.WhenAll(earlier, served);
+
+        Task ServeAsync(ConnectionContext connection)
+        {
+            if (hasAnsweredCall)
+            {
+                connection.Features.Get<FrameBudget>()!.RecordAnsweredCall();
+            }
+
+            return ReadAsync(connection);
+        }
     }
 
     private static async Task ReadAsync(ConnectionContext connection) => await connection.Transport.Input.ReadAsync();
