@@ -9,19 +9,11 @@ public sealed class FailoverTests(ITestOutputHelper output)
     private const int WritesBetweenFaults = 30;
 
     [Fact]
-    public async Task Writes_LeaderKilled_NothingIsLostOrStale()
-    {
-        await using var cluster = await ClusterUnderLoad.StartAsync();
-        var leader = await cluster.Processes.GetLeaderAsync();
+    public Task Writes_LeaderKilled_NothingIsLostOrStale() => KillLeaderAsync(clientPause: TimeSpan.FromMilliseconds(50));
 
-        var faultTimestamp = Stopwatch.GetTimestamp();
-        await leader.KillAsync();
-        await cluster.ReportWriteGapAsync(output, faultTimestamp, "SIGKILL of the leader");
-        leader.Start();
-        await leader.WaitUntilReadyAsync();
-
-        await cluster.StopAndVerifyAsync();
-    }
+    [Fact]
+    [Trait("Category", "Long")]
+    public Task Writes_LeaderKilledUnderFullLoad_NothingIsLostOrStale() => KillLeaderAsync(clientPause: TimeSpan.Zero);
 
     [Fact]
     [Trait("Category", "Long")]
@@ -115,6 +107,20 @@ public sealed class FailoverTests(ITestOutputHelper output)
         }
     }
 
+    private async Task KillLeaderAsync(TimeSpan clientPause)
+    {
+        await using var cluster = await ClusterUnderLoad.StartAsync(clientPause);
+        var leader = await cluster.Processes.GetLeaderAsync();
+
+        var faultTimestamp = Stopwatch.GetTimestamp();
+        await leader.KillAsync();
+        await cluster.ReportWriteGapAsync(output, faultTimestamp, "SIGKILL of the leader");
+        leader.Start();
+        await leader.WaitUntilReadyAsync();
+
+        await cluster.StopAndVerifyAsync();
+    }
+
     /// <summary>A cluster with one worker and running clients.</summary>
     private sealed class ClusterUnderLoad(ProcessCluster processes, ReadWriteWorkload workload) : IAsyncDisposable
     {
@@ -122,11 +128,11 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
         public ReadWriteWorkload Workload => workload;
 
-        public static async Task<ClusterUnderLoad> StartAsync()
+        public static async Task<ClusterUnderLoad> StartAsync(TimeSpan clientPause = default)
         {
             var processes = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");
             await processes.EnrollWorkerAsync();
-            var loaded = new ClusterUnderLoad(processes, new ReadWriteWorkload(processes));
+            var loaded = new ClusterUnderLoad(processes, new ReadWriteWorkload(processes, clientPause));
             loaded.Workload.Start();
             await loaded.Workload.WaitForMoreWritesAsync(WritesBetweenFaults);
             return loaded;

@@ -9,7 +9,9 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 /// Creates and lists collections through all nodes at once, and records when each write was acknowledged. Every list
 /// must contain all collections that were acknowledged before the list was requested.
 /// </summary>
-internal sealed class ReadWriteWorkload(ProcessCluster cluster) : IAsyncDisposable
+/// <param name="cluster">The nodes to call.</param>
+/// <param name="pause">How long each client pauses between its calls. By default, the clients load the nodes fully.</param>
+internal sealed class ReadWriteWorkload(ProcessCluster cluster, TimeSpan pause = default) : IAsyncDisposable
 {
     private const int WritersPerNode = 2;
     private const int MaxWritesPerWriter = 2_000;
@@ -86,6 +88,7 @@ internal sealed class ReadWriteWorkload(ProcessCluster cluster) : IAsyncDisposab
                     new CreateCollectionRequest { Name = name, Dimension = 4 }, deadline: DateTime.UtcNow + CallTimeout);
                 acknowledgedTimestamps.TryAdd(name, Stopwatch.GetTimestamp());
                 written++;
+                await Task.Delay(pause);
             }
             catch (RpcException error)
             {
@@ -110,6 +113,7 @@ internal sealed class ReadWriteWorkload(ProcessCluster cluster) : IAsyncDisposab
                 }
 
                 Interlocked.Increment(ref readCount);
+                await Task.Delay(pause);
             }
             catch (RpcException error)
             {

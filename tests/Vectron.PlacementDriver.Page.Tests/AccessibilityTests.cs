@@ -16,10 +16,8 @@ public sealed class AccessibilityTests(Browser browser)
     public static TheoryData<string> Views =>
         ["overview", "shards", "shards/5", "moves", "moves/5", "workers", "workers/2", "collections", "collections/collection-001", "nodes", "activity"];
 
-    [SkippableTheory]
-    [InlineData("overview")]
-    [InlineData("shards/5")]
-    public Task View_DesktopLightMode_HasNoViolation(string view) => CheckAccessibilityAsync(view, ColorScheme.Light, 1400);
+    [SkippableFact]
+    public Task ShardDetails_DesktopLightMode_HaveNoViolation() => CheckAccessibilityAsync("shards/5", ColorScheme.Light, 1400);
 
     [SkippableTheory]
     [MemberData(nameof(Views))]

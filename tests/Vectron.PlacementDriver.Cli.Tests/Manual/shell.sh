@@ -78,12 +78,14 @@ start_node() { as=$1 vectron-placementdriver "${@:2}" >>"$1.log" & }
 # Waits until a simulator has seen the leaders of this many shards, and has looked up a vector.
 await_leaders() { await grep -E "shards $2 with a leader.* lookups [1-9]" "$1.log"; }
 
-# Starts the programs that were built with the tests. The test command of the README is skipped, because it is what runs this script.
+# The README's test command is skipped. CI runs it.
+tests/run() { :; }
+
+# Starts the programs that were built with the tests.
 # Sessions stop a simulation when they are done, so it must not end after the manual's two minutes.
 dotnet() {
   local program
   case "$*" in
-    test*) return ;;
     run\ *src/Vectron.PlacementDriver.Server\ *) program=vectron-placementdriver ;;
     run\ *src/Vectron.PlacementDriver.Cli\ *) program=vectron-pd ;;
     run\ *src/Vectron.PlacementDriver.Simulator\ *) program=vectron-simulator ;;

@@ -13,7 +13,7 @@ public sealed class ReleasedDirectoryTests
 {
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public async Task Node_OnDataDirectoryOfARelease_ServesTheStoredStateAndAcceptsWrites(string commit)
+    public async Task Node_OnDataDirectoryOfARelease_ServesTheStoredStateAcceptsWritesAndExportsTheReleasedMetrics(string commit)
     {
         // The expected state comes from a backup. The earlier release was started on the same data directory and took
         // this backup immediately.
@@ -26,21 +26,12 @@ public sealed class ReleasedDirectoryTests
             .Should().BeEquivalentTo(storedState.Workers.Values.Select(worker => worker.GrpcAddress));
         (await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "new:6201", RaftAddress = "new:7201" }))
             .WorkerId.Should().Be($"{storedState.NextWorkerId}", "worker ids continue from the stored counter");
+        SurfaceFile.AssertBackwardCompatible(Release.Of(commit), "metrics", await DescribeMetricsAsync(node));
     }
 
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public async Task Metrics_OfARelease_AreStillExported(string commit)
-    {
-        await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit));
-
-        var metrics = await DescribeMetricsAsync(fixture.Process);
-
-        SurfaceFile.AssertBackwardCompatible(Release.Of(commit), "metrics", metrics);
-    }
-
-    [Theory]
-    [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
+    [Trait("Category", "Long")]
     public async Task Node_RestartedAtTheNewestFeatureLevel_UsesTheNewestFormatsAndKeepsAllData(string commit)
     {
         await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit), "-snapshot-interval", "100");

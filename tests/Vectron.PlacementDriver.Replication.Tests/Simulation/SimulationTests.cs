@@ -31,11 +31,10 @@ public sealed class SimulationTests
 
     private static async Task AssertNoViolationsAsync(int nodeCount, int seedCount)
     {
-        // Each process uses one processor, so split the seeds between two processes.
-        var half = seedCount / 2;
-        var results = await Task.WhenAll(
-            SimulationProcess.RunSeedsAsync(nodeCount, FirstSeed, FirstSeed + half - 1),
-            SimulationProcess.RunSeedsAsync(nodeCount, FirstSeed + half, FirstSeed + seedCount - 1));
+        // Each process uses one processor, so a long run splits the seeds between two processes.
+        var seedsPerProcess = Math.Max(ShortRunSeedCount, (seedCount + 1) / 2);
+        var results = await Task.WhenAll(Enumerable.Range(FirstSeed, seedCount).Chunk(seedsPerProcess)
+            .Select(seeds => SimulationProcess.RunSeedsAsync(nodeCount, seeds[0], seeds[^1])));
 
         foreach (var (exitCode, lines) in results)
         {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using FluentAssertions.Execution;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -101,22 +102,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     private static readonly Dictionary<string, MethodType> MethodTypesByPath = GetServices().SelectMany(service => service.Methods)
         .ToDictionary(method => $"/{method.Service.FullName}/{method.Name}", GetMethodType);
 
-    public static TheoryData<string, string> CallsAndCallers
-    {
-        get
-        {
-            var testCases = new TheoryData<string, string>();
-            foreach (var call in MethodTypesByPath.Keys)
-            {
-                foreach (var caller in SecureServer.AllCallers)
-                {
-                    testCases.Add(call, caller);
-                }
-            }
-
-            return testCases;
-        }
-    }
+    public static TheoryData<string> Calls => [.. MethodTypesByPath.Keys];
 
     [Fact]
     public void Policy_CoversEveryCall()
@@ -127,28 +113,12 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     }
 
     [Theory]
-    [MemberData(nameof(CallsAndCallers))]
-    public async Task Call_ByEachCaller_IsAllowedOnlyForTheListedRoles(string call, string caller)
+    [MemberData(nameof(Calls))]
+    public async Task Call_ByEachCaller_IsAllowedOnlyForTheListedRoles(string call)
     {
-        var roleLetter = caller.Split(' ')[0] is "worker" or "gateway" or "operator" or "peer" ? caller[..1] : "";
-        var isAllowed = AllowedRoles[call] is var roles && (roles == "*" || (roleLetter.Length > 0 && roles.Contains(roleLetter, StringComparison.Ordinal)));
-        // The Raft listener does not accept tokens. Peers must authenticate with a certificate in the handshake.
-        var isPeerCall = call.StartsWith(PeerPrefix, StringComparison.Ordinal);
-
-        var status = await server.CallAsync(caller, call, MethodTypesByPath[call]);
-
-        if (isAllowed)
+        foreach (var caller in SecureServer.AllCallers)
         {
-            status.StatusCode.Should().NotBe(StatusCode.Unauthenticated).And.NotBe(StatusCode.PermissionDenied);
-            status.DebugException.Should().BeNull("the status comes from the server, not from a transport error");
-        }
-        else if (isPeerCall)
-        {
-            status.StatusCode.Should().BeOneOf([StatusCode.Unavailable, StatusCode.Internal], "the handshake fails");
-        }
-        else
-        {
-            status.StatusCode.Should().Be(roleLetter.Length > 0 ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, status.Detail);
+            await ShouldFollowTheTableAsync(call, caller);
         }
     }
 
@@ -195,4 +165,29 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
             .OfType<ServiceDescriptor>()
             .Where(service => service.File.Package != "vectron.worker.v1") // Only workers offer these services.
             .DistinctBy(service => service.FullName);
+
+    private async Task ShouldFollowTheTableAsync(string call, string caller)
+    {
+        var roleLetter = caller.Split(' ')[0] is "worker" or "gateway" or "operator" or "peer" ? caller[..1] : "";
+        var isAllowed = AllowedRoles[call] is var roles && (roles == "*" || (roleLetter.Length > 0 && roles.Contains(roleLetter, StringComparison.Ordinal)));
+        // The Raft listener does not accept tokens. Peers must authenticate with a certificate in the handshake.
+        var isPeerCall = call.StartsWith(PeerPrefix, StringComparison.Ordinal);
+
+        var status = await server.CallAsync(caller, call, MethodTypesByPath[call]);
+
+        using var scope = new AssertionScope($"the status for the caller '{caller}'");
+        if (isAllowed)
+        {
+            status.StatusCode.Should().NotBe(StatusCode.Unauthenticated).And.NotBe(StatusCode.PermissionDenied);
+            status.DebugException.Should().BeNull("the status comes from the server, not from a transport error");
+        }
+        else if (isPeerCall)
+        {
+            status.StatusCode.Should().BeOneOf([StatusCode.Unavailable, StatusCode.Internal], "the handshake fails");
+        }
+        else
+        {
+            status.StatusCode.Should().Be(roleLetter.Length > 0 ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, status.Detail);
+        }
+    }
 }

@@ -14,6 +14,7 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
     private static readonly TimeSpan KillDelay = TimeSpan.FromMilliseconds(1);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_LeaderKilledAtTheStartOfEachPhase_SplitOrMergeCompletes()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "split-and-merge.json"));

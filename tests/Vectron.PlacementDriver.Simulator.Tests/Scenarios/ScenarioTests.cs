@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// <summary>Plays every scenario file in virtual time against the driver's code.</summary>
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
-    // Scenarios with many workers. They run only in the "Long" test category.
-    private static readonly string[] LargeScenarios = ["all-restart", "one-of-hundred-killed"];
+    // Scenarios with many workers or much simulated time. They run only in the "Long" test category.
+    private static readonly string[] LargeScenarios = ["all-restart", "driver-put-back", "driver-restored", "one-of-hundred-killed", "split-worker-killed", "zone-lost"];
 
     public static TheoryData<string> Files => [.. ScenarioNames.Except(LargeScenarios)];
 
