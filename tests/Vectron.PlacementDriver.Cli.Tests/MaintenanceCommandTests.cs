@@ -6,7 +6,7 @@ public sealed class MaintenanceCommandTests
     [Fact]
     public async Task Wait_OnStartingAndEndingMaintenance_ReturnsOnceTheWorkerLeavesOrRejoinsTheRoutes()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
         foreach (var worker in fixture.Workers.All.Take(2))
         {
             var startRun = await StartMaintenanceAsync(fixture, worker.Id);
@@ -25,7 +25,7 @@ public sealed class MaintenanceCommandTests
     [Fact]
     public async Task Wait_WhenTheWorkerMustNotStop_FailsWithTheReason()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
         (await fixture.RunAsync("worker", "maintenance", "1", "35s", "--wait")).Errors.Should().Contain("leaves no time for a restart");
 
         await fixture.RunAsync("worker", "maintenance", "1", "10m");
@@ -56,7 +56,7 @@ public sealed class MaintenanceCommandTests
     [Fact]
     public async Task Wait_WhenCanStopSaysNo_RefusesWithoutWaitingAndChangesNothing()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
         await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
 
         var run = await fixture.RunAsync("worker", "maintenance", "2", "2h", "--wait", "--route-ttl", "1h", "--wait-timeout", "10s");
@@ -69,7 +69,7 @@ public sealed class MaintenanceCommandTests
     [Fact]
     public async Task Wait_WhileAWorkerNamesNoLeader_NeitherEndsForItNorLetsAnotherStop()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
         fixture.Workers[0].SetIsolated(true);
         await fixture.Workers.SendHeartbeatsAsync();
 

@@ -37,7 +37,7 @@ public sealed class ManualChangeTests
     [Fact]
     public async Task ManualMove_CanBeCancelledBeforeAndAfterTheTargetJoins()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
         await fixture.RunAsync("scheduling", "pause", "rebalance");
         var target = (await fixture.Workers.AddAsync(1))[0];
         await target.StopAsync();
@@ -62,7 +62,7 @@ public sealed class ManualChangeTests
     [Fact]
     public async Task WorkerCommands_AcceptTheYesFlagAndDurationsInDays()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
         await fixture.Workers.AddSearchOnlyAsync();
 
         (await fixture.RunAsync("worker", "maintenance", "2", "7d", "-y")).ExitCode.Should().Be(0);

@@ -13,6 +13,7 @@ public sealed class DataDirectoryTests
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Start_SecondProcessOnTheSameDirectory_IsRefused()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
@@ -42,6 +43,7 @@ public sealed class DataDirectoryTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
+    [Trait("Category", "Long")]
     public async Task Start_DirectoryReadableByOtherUsers_SucceedsAndKeepsThePermissions()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
@@ -62,6 +64,7 @@ public sealed class DataDirectoryTests
     [InlineData("checkpoint", 1)]
     [InlineData("state", 1)]
     [InlineData("*.log", FeatureLevels.Newest)]
+    [Trait("Category", "Long")]
     public async Task Start_WithAMissingLogFile_IsRefusedAndNamesTheFile(string filePattern, int featureLevel)
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-max-feature-level", $"{featureLevel}");
@@ -78,6 +81,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Start_OnAnotherClustersDirectory_IsRefusedAndNamesBothClusters()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);

@@ -26,6 +26,7 @@ public sealed class OfflineTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Inspect_TempDirectoryDoesNotExist_SuggestsSettingTmpdir()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
@@ -41,6 +42,7 @@ public sealed class OfflineTests
 
     // Operators may copy a data directory to a folder with any name before they wipe the original.
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Inspect_RenamedDataDirectory_ShowsTheStoredState()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
@@ -131,6 +133,7 @@ public sealed class OfflineTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Inspect_UnreadableInput_ReportsTheReason()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
@@ -147,6 +150,7 @@ public sealed class OfflineTests
 
     // A dangling link cannot be read even by root, who could read a lost+found.
     [Fact]
+    [Trait("Category", "Long")]
     public async Task InspectAndSalvage_WithForeignFilesInTheDirectory_ReadTheStateAndWriteNothing()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");

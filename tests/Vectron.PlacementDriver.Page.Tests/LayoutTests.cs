@@ -67,6 +67,7 @@ public sealed class LayoutTests(Browser browser)
 
     [SkippableTheory]
     [MemberData(nameof(PageTests.Views), MemberType = typeof(PageTests))]
+    [Trait("Category", "Long")]
     public async Task View_InputPlaceholders_AreNotCutOff(string view)
     {
         Browser.SkipIfNotInstalled();
@@ -119,6 +120,7 @@ public sealed class LayoutTests(Browser browser)
     [InlineData("workers", 1280)]
     [InlineData("collections", 400)]
     [InlineData("collections", 1280)]
+    [Trait("Category", "Long")]
     public async Task Table_SortedByAnyColumn_ShowsWholeHeadersWithoutScrolling(string view, int width)
     {
         Browser.SkipIfNotInstalled();

@@ -75,6 +75,7 @@ public sealed class SearchTests
 
     [Theory]
     [MemberData(nameof(WorkerKinds))]
+    [Trait("Category", "Long")]
     public void Play_RollingRestart_NoSearchFails(WorkerKind kind)
     {
         foreach (var seed in Enumerable.Range(1, 6))
