@@ -68,7 +68,15 @@ public sealed class ConnectionGuardTests : IDisposable
     {
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
         await pipe.Writer.WriteAsync((byte[])[.. new byte[PrefaceBytes], .. Enumerable.Repeat(PingFrame, pingCount).SelectMany(frame => frame)]);
-        return new DefaultConnectionContext { Transport = new DuplexPipe(pipe.Reader, pipe.Writer), RemoteEndPoint = new IPEndPoint(IPAddress.Loopback, 1) };
+        return new FakeConnection { Transport = new DuplexPipe(pipe.Reader, pipe.Writer), RemoteEndPoint = new IPEndPoint(IPAddress.Loopback, 1) };
+    }
+
+    // The base class aborts on another thread, which crashes the process if the test has disposed the connection by then.
+    private sealed class FakeConnection : DefaultConnectionContext
+    {
+        public override void Abort(ConnectionAbortedException abortReason)
+        {
+        }
     }
 
     private sealed record DuplexPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
