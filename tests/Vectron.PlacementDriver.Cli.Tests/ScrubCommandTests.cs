@@ -191,7 +191,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task Scrub_BelowFeatureLevel3_ReportsIncompleteCopiesWithoutMarkingThem()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 2);
+        await using var fixture = await LiveWorkersFixture.StartAsync(featureLevel: 2);
         fixture.Workers[0].LoseVector(fixture.Docs.Write(20)[0]);
 
         var run = await fixture.RunAsync("scrub", "docs");
