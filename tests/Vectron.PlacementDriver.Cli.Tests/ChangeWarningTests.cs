@@ -51,6 +51,7 @@ public sealed class ChangeWarningTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task DrainWithWait_WorkerIsDown_ExplainsWhyTheDrainIsBlocked()
     {
         await using var fixture = await HeartbeatFixture.StartAsync("", "", "", "", "");

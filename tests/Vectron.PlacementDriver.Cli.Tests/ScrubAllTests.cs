@@ -61,6 +61,7 @@ public sealed class ScrubAllTests
     [Theory]
     [InlineData(4)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public async Task TwoFollowers_OutliveTheDriverAndAWorker_AndMarkOnlyTheCopiesThatMissedWrites(int featureLevel)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);

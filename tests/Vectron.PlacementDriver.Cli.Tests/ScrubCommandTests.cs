@@ -170,6 +170,7 @@ public sealed class ScrubCommandTests
     [Theory]
     [InlineData("cosine")]
     [InlineData("dot")]
+    [Trait("Category", "Long")]
     public async Task Scrub_OfSearchOnlyWorkers_MarksTheWorkerThatJoinedLate(string distance)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance);

@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Collections;
 public sealed class SetCollectionPlacementTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void PlacementRules_SetOnAnExistingCollection_MoveReplicasToMatchingWorkers()
     {
         var (cluster, workers) = MoveTestCluster.Create(4);

@@ -13,6 +13,7 @@ public sealed class LoadPlannerTests
     private const long HourMs = 3_600_000;
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Replicas_OfUnequalSize_AreBalancedAndThenStopMoving()
     {
         var (cluster, workers) = Cluster(workers: 6, shards: 24);
@@ -114,6 +115,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void HotShards_WithoutLeadershipTransfer_AreMovedOffTheirWorker()
     {
         var (cluster, workers) = Cluster(workers: 8, shards: 16);
