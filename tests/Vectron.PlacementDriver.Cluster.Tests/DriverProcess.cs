@@ -36,7 +36,9 @@ internal sealed class DriverProcess : IAsyncDisposable
         scheme = createTlsHandler is null ? "http" : "https";
         httpClient = new HttpClient(createTlsHandler?.Invoke() ?? new SocketsHttpHandler()) { Timeout = TimeSpan.FromSeconds(5) };
         var handler = createTlsHandler?.Invoke() ?? new SocketsHttpHandler { EnableMultipleHttp2Connections = true };
-        handler.ConnectTimeout = TimeSpan.FromSeconds(1);
+
+        // Only namespaces drop packets. Elsewhere a timeout would do harm: if a call races with it, Grpc.Net.Client never reconnects.
+        handler.ConnectTimeout = networkNamespace is null ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(1);
         channel = GrpcChannel.ForAddress(
             $"{scheme}://{addresses.Grpc}",
             new GrpcChannelOptions
