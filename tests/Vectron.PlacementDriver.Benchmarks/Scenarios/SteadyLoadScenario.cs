@@ -32,8 +32,12 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
         var startTimestamp = TimeProvider.System.GetTimestamp();
         for (var sampleCount = 1; await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation)) != load; sampleCount++)
         {
-            // Report a failure now, not at the end of the hour.
-            await (turnover.IsFaulted ? turnover : Task.CompletedTask);
+            if (turnover.IsFaulted)
+            {
+                // Report the failure now, not at the end of the hour.
+                await turnover;
+            }
+
             var seconds = TimeProvider.System.GetElapsedTime(startTimestamp).TotalSeconds;
             foreach (var (node, nodeSamples) in fixture.Cluster.Nodes.Zip(samples))
             {

@@ -70,7 +70,12 @@ internal sealed partial class RpcInterceptor(
     {
         try
         {
-            await (gate.IsClosed ? throw CallGate.CreateStoppingException() : next(request, responseStream, context));
+            if (gate.IsClosed)
+            {
+                throw CallGate.CreateStoppingException();
+            }
+
+            await next(request, responseStream, context);
         }
 #pragma warning disable CA1031 // This interceptor is the only place that converts exceptions to gRPC statuses.
         catch (Exception exception)
