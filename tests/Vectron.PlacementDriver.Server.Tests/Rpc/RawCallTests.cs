@@ -1,22 +1,17 @@
-using System.Buffers.Binary;
 using System.IO.Compression;
-using System.Net;
-using System.Net.Http.Headers;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Testing;
+using static Vectron.PlacementDriver.Server.Tests.Rpc.RawCall;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 /// <summary>Sends GetWorker as plain HTTP/2 requests, including ones that no gRPC client would send.</summary>
 public sealed class RawCallTests : ServiceFixture
 {
-    private const string GetWorkerPath = "/vectron.placementdriver.v1.PlacementService/GetWorker";
-    private const int FrameHeaderLength = 5;
-
     private static readonly GetWorkerRequest ValidRequest = new() { Collection = "docs", VectorId = "v" };
 
     private static readonly Dictionary<string, (StatusCode Status, byte[] Body, (string, string)[] Headers)> Requests = new()
@@ -101,36 +96,8 @@ public sealed class RawCallTests : ServiceFixture
 
     private async Task<Status> SendAsync(byte[] body, params (string Name, string Value)[] headers)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(Server.Grpc, GetWorkerPath))
-        {
-            Version = HttpVersion.Version20,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Content = new ByteArrayContent(body),
-        };
-        request.Content.Headers.ContentType = MediaTypeHeaderValue.Parse("application/grpc");
-        request.Headers.TE.Add(new TransferCodingWithQualityHeaderValue("trailers"));
-        foreach (var (name, value) in headers)
-        {
-            request.Headers.Add(name, value);
-        }
-
-        using var response = await http.SendAsync(request);
-        HttpHeaders trailers = response.Headers.Contains("grpc-status") ? response.Headers : response.TrailingHeaders;
-        return new Status(
-            Enum.Parse<StatusCode>(trailers.GetValues("grpc-status").Single()),
-            trailers.TryGetValues("grpc-message", out var message) ? message.Single() : "");
-    }
-
-    private static byte[] CreateFrame(IMessage message) => CreateFrame(message.ToByteArray());
-
-    private static byte[] CreateFrame(byte[] message, byte compressedFlag = 0)
-    {
-        var frame = new byte[FrameHeaderLength + message.Length];
-        frame[0] = compressedFlag;
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), message.Length);
-        message.CopyTo(frame, FrameHeaderLength);
-        return frame;
+        using var response = await RawCall.SendAsync(Server.Grpc, "GetWorker", body, headers);
+        return GetStatus(response);
     }
 
     private static byte[] CreateCompressedFrame(IMessage message)

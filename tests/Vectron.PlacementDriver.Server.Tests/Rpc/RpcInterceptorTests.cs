@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Http.Headers;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
@@ -197,23 +195,12 @@ public sealed class RpcInterceptorTests : ServiceFixture
     public async Task Call_WithAnExpiredDeadline_FailsImmediately(string timeout)
     {
         Replication.Pause();
-        using var http = new HttpClient();
-        using var request = new HttpRequestMessage(
-            HttpMethod.Post, new Uri(Server.Grpc, "/vectron.placementdriver.v1.PlacementService/ListCollections"))
-        {
-            Version = HttpVersion.Version20,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Content = new ByteArrayContent(new byte[5]),
-        };
-        request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/grpc");
-        request.Headers.Add("grpc-timeout", timeout);
 
-        using var response = await http.SendAsync(request);
-        await response.Content.ReadAsByteArrayAsync();
+        using var response = await RawCall.SendAsync(Server.Grpc, "ListCollections", RawCall.CreateFrame([]), ("grpc-timeout", timeout));
 
-        var trailers = response.TrailingHeaders.Concat(response.Headers).ToLookup(header => header.Key, header => header.Value.Single());
-        trailers["grpc-status"].Should().Equal($"{(int)StatusCode.DeadlineExceeded}");
-        trailers["grpc-message"].Single().Should().Contain("nothing was done");
+        var status = RawCall.GetStatus(response);
+        status.StatusCode.Should().Be(StatusCode.DeadlineExceeded);
+        status.Detail.Should().Contain("nothing was done");
         Replication.PendingReadCount.Should().Be(0);
     }
 

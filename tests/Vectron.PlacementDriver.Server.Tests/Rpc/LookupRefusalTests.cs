@@ -1,7 +1,4 @@
-using System.Net;
-using System.Net.Http.Headers;
 using System.Runtime.ExceptionServices;
-using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
@@ -9,7 +6,7 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 /// <summary>Lookups are refused in floods during an outage, so a refusal must be cheap, and one that gRPC may retry.</summary>
-public sealed class RefusalTests : ServiceFixture
+public sealed class LookupRefusalTests : ServiceFixture
 {
     [Theory]
     [InlineData("none", true, StatusCode.NotFound)]
@@ -55,12 +52,6 @@ public sealed class RefusalTests : ServiceFixture
             Interlocked.Add(ref exceptionCount, thrown.Exception is RpcException refusal && refusal.Status.Detail.Contains(name, StringComparison.Ordinal) ? 1 : 0);
     }
 
-    private async Task<HttpResponseMessage> GetWorkerAsync(string collection)
-    {
-        var message = new GetWorkerRequest { Collection = collection }.ToByteArray();
-        using var http = new HttpClient { DefaultRequestVersion = HttpVersion.Version20, DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact };
-        using var content = new ByteArrayContent([0, 0, 0, 0, (byte)message.Length, .. message]);
-        content.Headers.ContentType = new MediaTypeHeaderValue("application/grpc");
-        return await http.PostAsync(new Uri(Server.Grpc, $"/{PlacementService.Descriptor.FullName}/GetWorker"), content);
-    }
+    private Task<HttpResponseMessage> GetWorkerAsync(string collection) =>
+        RawCall.SendAsync(Server.Grpc, "GetWorker", RawCall.CreateFrame(new GetWorkerRequest { Collection = collection }));
 }
