@@ -40,7 +40,7 @@ public sealed class ScrubAllTests
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var ids = fixture.Docs.Write(40);
         (await GetColumnAsync(fixture, "shards", "cleanScrubAgoMs")).Should().Equal("", "");
-        var historyLength = fixture.Replication.Current.History.Entries.Count();
+        var historyLength = fixture.Replication.Current.History.Count;
 
         (await fixture.ScrubAsync()).Should().Be((0, ""));
 

@@ -77,7 +77,8 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         lastArchived = state;
         lock (sync)
         {
-            states.Enqueue((state, addedBytes));
+            // The budget does not count idempotency keys, and no question about the past needs them.
+            states.Enqueue((state with { Idempotency = IdempotencyLedger.Empty }, addedBytes));
             bytes += addedBytes;
             while (states.Count > MaxStates || (states.Count > MinStates && bytes > RetainedMemory.GetBudgetBytes(state)))
             {

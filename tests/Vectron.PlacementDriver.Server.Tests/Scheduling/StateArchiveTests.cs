@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
@@ -64,6 +65,38 @@ public sealed class StateArchiveTests
         archive.GetNextCommand();
 
         archive.Find(replication.Current with { Revision = long.MaxValue }, long.MaxValue - 1)!.Revision.Should().Be(pastRevision);
+    }
+
+    [Fact]
+    public async Task Find_PastRevision_KeepsNoIdempotencyKeys()
+    {
+        var key = new IdempotencyKey("key", new string('a', 64));
+        await replication.ProposeAsync(new PauseScheduling(SchedulingKind.Drain, "keyed"), key, DateTime.MaxValue, CancellationToken.None);
+        var pastRevision = PauseSchedulingAndArchive("one");
+        PauseSchedulingAndArchive("two");
+
+        replication.Current.Idempotency.ByKey.Should().ContainKey("key");
+        archive.Find(replication.Current, pastRevision)!.Idempotency.ByKey.Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Find_PastRevision_HasAHistoryThatIsReadWithoutACopy()
+    {
+        const int Events = 1_000;
+        for (var i = 0; i < Events; i++)
+        {
+            replication.Apply(new PauseScheduling(SchedulingKind.Drain, $"again {i}"));
+        }
+
+        var pastRevision = PauseSchedulingAndArchive("one");
+        PauseSchedulingAndArchive("two");
+        var history = archive.Find(replication.Current, pastRevision)!.History;
+        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
+
+        var eventCount = history.Entries.Count(entry => entry.Revision <= pastRevision);
+
+        (GC.GetAllocatedBytesForCurrentThread() - allocatedBefore).Should().BeLessThan(Events * sizeof(long));
+        eventCount.Should().BeGreaterThan(Events);
     }
 
     private long PauseSchedulingAndArchive(string reason)

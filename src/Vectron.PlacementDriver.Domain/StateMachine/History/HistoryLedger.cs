@@ -13,24 +13,16 @@ public sealed record HistoryLedger
     public static HistoryLedger Empty { get; } = new();
 
     /// <summary>The entries, oldest first.</summary>
-    public ImmutableQueue<HistoryEntry> Entries { get; private init; } = [];
+    /// <remarks>This is not an immutable queue, because each version of a queue keeps its own full copy once it has been read.</remarks>
+    public ImmutableList<HistoryEntry> Entries { get; private init; } = [];
 
     /// <summary>The number of entries.</summary>
-    public int Count { get; private init; }
+    public int Count => Entries.Count;
 
     /// <summary>Creates a ledger from entries, oldest first.</summary>
-    public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) =>
-        new() { Entries = ImmutableQueue.CreateRange(entries), Count = entries.Count };
+    public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) => new() { Entries = [.. entries] };
 
     /// <summary>Adds an entry, and keeps only the newest <paramref name="maxEntries"/> entries.</summary>
-    internal HistoryLedger Add(HistoryEntry entry, int maxEntries)
-    {
-        var (entries, count) = (Entries.Enqueue(entry), Count + 1);
-        for (; count > maxEntries; count--)
-        {
-            entries = entries.Dequeue();
-        }
-
-        return new HistoryLedger { Entries = entries, Count = count };
-    }
+    internal HistoryLedger Add(HistoryEntry entry, int maxEntries) =>
+        new() { Entries = Entries.Add(entry).RemoveRange(0, Math.Max(0, Count + 1 - maxEntries)) };
 }
