@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Benchmarks.Load;
 using Vectron.PlacementDriver.Benchmarks.Results;
+using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
@@ -15,6 +16,7 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
     private const int CapacityRounds = 6;
     private const int WarmUpDivisor = 2;
     private const int SamplesPerMinute = 12;
+    private const int ReportedLogLines = 20;
 
     private static readonly TimeSpan CapacityRoundDuration = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
@@ -25,17 +27,21 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
     {
         await using var fixture = await BenchmarkFixture.StartAsync();
         var (writeCapacity, readCapacity) = loadPercent == 0 ? default : await MeasureCapacityAsync(run, fixture);
-        var calls = loadPercent == 0 ? Task.CompletedTask : AddLoadAsync(run, fixture, writeCapacity * loadPercent / 100, readCapacity * loadPercent / 100);
+        using var stopLoad = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
+        var calls = loadPercent == 0 ? Task.CompletedTask : AddLoadAsync(run, fixture, writeCapacity * loadPercent / 100, readCapacity * loadPercent / 100, stopLoad.Token);
         var turnover = TenantTurnover.RunAsync(fixture.Cluster, run.Duration, run.Cancellation);
         var load = Task.WhenAll(calls, turnover);
         var samples = fixture.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
         var startTimestamp = TimeProvider.System.GetTimestamp();
         for (var sampleCount = 1; await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation)) != load; sampleCount++)
         {
-            if (turnover.IsFaulted)
+            // Report a failure now, not at the end of the hour.
+            var exitedNode = fixture.Cluster.Nodes.FirstOrDefault(node => !node.IsRunning);
+            if (exitedNode is not null || turnover.IsFaulted)
             {
-                // Report the failure now, not at the end of the hour.
-                await turnover;
+                await stopLoad.CancelAsync();
+                await calls.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw exitedNode is null ? turnover.Exception!.GetBaseException() : await DescribeExitAsync(exitedNode);
             }
 
             var seconds = TimeProvider.System.GetElapsedTime(startTimestamp).TotalSeconds;
@@ -65,10 +71,13 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
             $"node {i + 1}", [.. nodeSamples.Where((_, sampleIndex) => sampleIndex % SamplesPerMinute == 0).Select(sample => new ChartPoint(sample.Seconds / 60, sample.Megabytes))]))]));
     }
 
-    private static async Task AddLoadAsync(ScenarioRun run, BenchmarkFixture fixture, double writesPerSecond, double readsPerSecond)
+    private static async Task<Exception> DescribeExitAsync(DriverProcess node) => new InvalidOperationException(
+        $"node {node.NodeId} exited with code {await node.WaitForExitAsync()}. Its log ends with:\n{string.Join('\n', node.Output.Split('\n').TakeLast(ReportedLogLines))}");
+
+    private static async Task AddLoadAsync(ScenarioRun run, BenchmarkFixture fixture, double writesPerSecond, double readsPerSecond, CancellationToken cancellationToken)
     {
         var (writes, reads) = await RunLoadAsync(
-            new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), fixture,
+            new H2Load(TimeSpan.FromSeconds(1), run.Duration, cancellationToken), fixture,
             Unthrottled with { CallsPerSecond = writesPerSecond }, Unthrottled with { CallsPerSecond = readsPerSecond });
         run.Record(new Figure("heartbeats a second", [writes.SuccessesPerSecond]));
         run.Record(new Figure("lookups a second", [reads.SuccessesPerSecond]));
