@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Closes a connection when the client's certificate expires. The client is asked to reconnect a minute before the
-/// expiry, so that no call fails if the client has renewed its certificate. Streams that are still open a minute after
-/// the expiry, such as watches, are aborted.
+/// expiry, so that no call is refused if the client has renewed its certificate. Streams that are still open a minute
+/// after the expiry, such as watches, are aborted.
 /// </summary>
 internal sealed class ConnectionExpiryMonitor(TimeProvider time)
 {

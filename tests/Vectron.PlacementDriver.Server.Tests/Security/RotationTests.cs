@@ -86,7 +86,10 @@ public sealed class RotationTests : IAsyncLifetime
         handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => Volatile.Read(ref currentCertificate);
         using var channel = GrpcChannel.ForAddress(serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
         var client = new PlacementService.PlacementServiceClient(channel);
-        await client.ListCollectionsAsync(new ListCollectionsRequest());
+
+        // This stream keeps the old connection open after its GOAWAY. HttpClient does not retry a call that it assigned to a closing connection.
+        using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
+        (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
         Volatile.Write(ref currentCertificate, renewedCertificate);
 
         time.Advance(TimeSpan.FromMinutes(9));
