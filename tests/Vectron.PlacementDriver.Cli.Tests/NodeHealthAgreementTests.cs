@@ -82,7 +82,9 @@ public sealed partial class NodeHealthAgreementTests : IDisposable
         var expected = $"{verdict}: {string.Join(' ', checks)}";
         await Eventually.ResultAsync(async () => DescribeMetrics(await ReadMetricsAsync(node)), view => view == expected);
         await Eventually.ResultAsync(async () => Describe((await ReadPageAsync(node)).GetProperty("health"), "status"), view => view == expected);
-        await Eventually.ResultAsync(async () => Describe(JsonElement.Parse((await RunAsync(node, "status")).Output), "health"), view => view == expected);
+
+        // If the node does not answer in time, the command prints only an error.
+        await Eventually.ResultAsync(() => RunAsync(node, "status"), run => run.Output.Length > 0 && Describe(JsonElement.Parse(run.Output), "health") == expected);
         await Eventually.ResultAsync(
             () => RunAsync(node, "doctor"),
             run => run.ExitCode == (verdict == "healthy" ? 0 : 7) && Describe(verdict, GetChecks(JsonElement.Parse(run.Output))) == expected);

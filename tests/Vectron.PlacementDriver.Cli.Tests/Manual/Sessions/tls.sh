@@ -22,6 +22,7 @@ call() {
 }
 call DeleteCollection '\0\0\0\0\6\n\4docs' --header "authorization: Bearer $(cat tls/tom.token)"
 await grep 'Audit: .*DeleteCollection' pd1.log
-call DrainWorker '\0\0\0\0\3\n\0011' --cert tls/edge.pem --key tls/edge.key
+# A node may deny the call before its body arrives, and then resets the stream. curl reports that with exit code 92.
+call DrainWorker '\0\0\0\0\3\n\0011' --cert tls/edge.pem --key tls/edge.key || [ $? = 92 ]
 await grep 'Audit: gateway/edge .* was denied access to .*DrainWorker' pd1.log
 grep -o 'Audit: operator.*' pd1.log | shows security.md 'Audit: operator/tom'
