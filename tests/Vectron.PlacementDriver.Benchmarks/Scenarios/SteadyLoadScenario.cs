@@ -29,7 +29,7 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
         var (writeCapacity, readCapacity) = loadPercent == 0 ? default : await MeasureCapacityAsync(run, fixture);
         using var stopLoad = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
         var calls = loadPercent == 0 ? Task.CompletedTask : AddLoadAsync(run, fixture, writeCapacity * loadPercent / 100, readCapacity * loadPercent / 100, stopLoad.Token);
-        var turnover = TenantTurnover.RunAsync(fixture.Cluster, run.Duration, run.Cancellation);
+        var turnover = TenantTurnover.RunAsync(fixture.Cluster, run.Duration, stopLoad.Token);
         var load = Task.WhenAll(calls, turnover);
         var samples = fixture.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
         var startTimestamp = TimeProvider.System.GetTimestamp();
@@ -37,11 +37,12 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
         {
             // Report a failure now, not at the end of the hour.
             var exitedNode = fixture.Cluster.Nodes.FirstOrDefault(node => !node.IsRunning);
-            if (exitedNode is not null || turnover.IsFaulted)
+            var failure = exitedNode is null ? (turnover.Exception ?? calls.Exception)?.GetBaseException() : await DescribeExitAsync(exitedNode);
+            if (failure is not null)
             {
                 await stopLoad.CancelAsync();
-                await calls.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                throw exitedNode is null ? turnover.Exception!.GetBaseException() : await DescribeExitAsync(exitedNode);
+                await load.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw failure;
             }
 
             var seconds = TimeProvider.System.GetElapsedTime(startTimestamp).TotalSeconds;
