@@ -42,12 +42,15 @@ public sealed class RolledBackNodeTests
             await resetNode.WaitUntilReadyAsync();
         }
 
+        // An election may have raised the term after the node became ready, so wait for that term's leader.
+        await resetNode.WaitUntilReadyAsync();
         upToDateNode.Start();
 
-        await Cluster.Tests.Eventually.TrueAsync(() => Task.FromResult(upToDateNode.Output.Contains("salvage", StringComparison.Ordinal)), () => upToDateNode.Output);
+        // Usually the logs conflict. If the other log has the same term at the lost write's index, only the states differ.
+        await upToDateNode.WaitForOutputAsync("salvage");
         var read = () => upToDateNode.Client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
         await Cluster.Tests.Eventually.TrueAsync(
-            async () => (await read.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Contains("history conflicts", StringComparison.Ordinal),
+            async () => (await read.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Contains("salvage", StringComparison.Ordinal),
             () => upToDateNode.Output);
         var verify = await InProcessCli.RunAsync("verify", "--address", resetNode.Addresses.Grpc);
         (verify.ExitCode, verify.Output.Contains("not sound", StringComparison.Ordinal)).Should().Be((7, true), verify.ToString());

@@ -24,12 +24,7 @@ internal sealed class Quarantine(
     /// <summary>Answers the leader's comparison request.</summary>
     public async Task<CompareStateResponse> HandleCompareStateAsync(CompareStateRequest request, ServerCallContext context)
     {
-        var current = placement.Current;
-        if (request.WantedIndex > 0 && request.WantedIndex == current.AppliedIndex)
-        {
-            await digests.HashAsync(current).WaitAsync(context.CancellationToken);
-        }
-
+        await HashIfAppliedAsync(request.WantedIndex).WaitAsync(context.CancellationToken);
         if ((request.VersionedVerdict ?? request.Verdict) is { } verdict)
         {
             await QuarantineOnMismatchAsync(verdict.Index, DigestFields.ToStateHash(verdict));
@@ -42,6 +37,18 @@ internal sealed class Quarantine(
         }
 
         return response;
+    }
+
+    /// <summary>
+    /// Hashes the current state if this node has applied a log entry. The hash is stored under that entry's index, or
+    /// under the index of the last write if that is later. Index 0 requests no hash.
+    /// </summary>
+    public Task HashIfAppliedAsync(long index)
+    {
+        // Read the log's position first. The state is published before that position advances.
+        var isApplied = index > 0 && index <= node.AppliedIndex;
+        var current = placement.Current;
+        return isApplied ? digests.HashAsync(current, Math.Max(index, current.AppliedIndex)) : Task.CompletedTask;
     }
 
     /// <summary>

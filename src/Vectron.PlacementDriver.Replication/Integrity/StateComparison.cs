@@ -45,14 +45,28 @@ internal sealed class StateComparison(
     /// <summary>Requests the hashes that each member has computed so far, and compares them.</summary>
     public async Task CompareOnceAsync(CancellationToken cancellationToken)
     {
-        var current = placement.Current;
-        var isIdle = current.AppliedIndex == Interlocked.Exchange(ref previousAppliedIndex, current.AppliedIndex);
-        var wantedIndex = isIdle ? current.AppliedIndex : 0;
-        if (wantedIndex > 0)
+        var lastWriteIndex = placement.Current.AppliedIndex;
+        var isIdle = lastWriteIndex == Interlocked.Exchange(ref previousAppliedIndex, lastWriteIndex);
+        var highestIndex = await CollectAndCompareAsync(isIdle ? lastWriteIndex : 0, cancellationToken);
+        if (!isIdle || highestIndex <= placement.Current.AppliedIndex)
         {
-            await digests.HashAsync(current).WaitAsync(cancellationToken);
+            return;
         }
 
+        // Another node has applied a write that this node lacks, so it may have a second history. If this log ends before
+        // that write, extend it with an empty entry. The other node then finds that its log conflicts with this one.
+        if (highestIndex > node.LastIndex)
+        {
+            _ = await node.ReplicateAsync(ReadOnlyMemory<byte>.Empty, node.LeadershipTerm, context: null, cancellationToken);
+        }
+
+        _ = await CollectAndCompareAsync(highestIndex, cancellationToken);
+    }
+
+    // Returns the highest log index for which any node has a hash.
+    private async Task<long> CollectAndCompareAsync(long wantedIndex, CancellationToken cancellationToken)
+    {
+        await quarantine.HashIfAppliedAsync(wantedIndex).WaitAsync(cancellationToken);
         var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();
         var responses = await Task.WhenAll(peers.Select(peer => RequestHashesAsync(peer, request, cancellationToken)));
@@ -63,6 +77,8 @@ internal sealed class StateComparison(
         {
             await CompareHashesAsync(digest.Key.Index, [.. digest.Select(each => (each.NodeId, each.Hash))], peers, cancellationToken);
         }
+
+        return hashesByIndexAndVersion.Select(group => group.Key.Index).DefaultIfEmpty().Max();
     }
 
     private static async Task<(ulong NodeId, long Index, StateHash Hash)[]> RequestHashesAsync(

@@ -38,7 +38,7 @@ internal sealed class StateDigests
     {
         if (before.ClockUnixMs / PeriodMs != after.ClockUnixMs / PeriodMs)
         {
-            _ = HashAsync(after);
+            _ = HashAsync(after, after.AppliedIndex);
         }
     }
 
@@ -46,25 +46,27 @@ internal sealed class StateDigests
     /// Hashes a state in the background. If another state is being hashed, skips this state and returns the running
     /// task instead.
     /// </summary>
-    public Task HashAsync(PlacementSnapshot snapshot)
+    /// <param name="snapshot">The state after the log entry at <paramref name="index"/>.</param>
+    /// <param name="index">The log index under which the hash is stored.</param>
+    public Task HashAsync(PlacementSnapshot snapshot, long index)
     {
         lock (sync)
         {
-            if (!recentHashes.ContainsKey(snapshot.AppliedIndex) && hashingTask.IsCompleted)
+            if (!recentHashes.ContainsKey(index) && hashingTask.IsCompleted)
             {
-                hashingTask = Task.Run(() => ComputeAndStoreHash(snapshot));
+                hashingTask = Task.Run(() => ComputeAndStoreHash(snapshot, index));
             }
 
             return hashingTask;
         }
     }
 
-    private void ComputeAndStoreHash(PlacementSnapshot snapshot)
+    private void ComputeAndStoreHash(PlacementSnapshot snapshot, long index)
     {
         var hash = StateHash.Of(snapshot);
         lock (sync)
         {
-            recentHashes = recentHashes.SetItem(snapshot.AppliedIndex, hash);
+            recentHashes = recentHashes.SetItem(index, hash);
             while (recentHashes.Count > MaxHashes)
             {
                 recentHashes = recentHashes.Remove(recentHashes.Keys.First());

@@ -190,7 +190,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// Appends an entry, replicates it, and waits until this node has applied the log up to the entry's index.
     /// Cancelling the token only ends the wait; the entry may still be committed.
     /// </summary>
-    /// <param name="payload">The entry's content; must not be empty.</param>
+    /// <param name="payload">The entry's content. An empty entry is not passed to the state.</param>
     /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read before this call.</param>
     /// <param name="context">
     /// Passed back in <see cref="AppliedEntry.Context"/> when this node applies whichever entry ends up at that index.

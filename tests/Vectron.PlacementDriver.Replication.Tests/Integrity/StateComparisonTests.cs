@@ -54,6 +54,32 @@ public sealed class StateComparisonTests : IAsyncLifetime
         nodes.Should().OnlyContain(node => node.Host.Status.WaitingFor.Length == 0);
     }
 
+    // Released nodes hash their state only if they are asked for the index of their last write.
+    [Fact]
+    public async Task EqualStates_AfterAnElection_AreComparedAtTheLastWrite()
+    {
+        var leader = await ElectNextLeaderAsync();
+
+        await TestWait.UntilAsync(() => leader.Log.HasLineContaining("Debug 2403 ", $"entry {leader.Host.Current.AppliedIndex} ", "equal on 3"));
+
+        nodes.Should().OnlyContain(node => !node.Log.HasLineContaining("Critical"));
+    }
+
+    [Theory]
+    [InlineData(1, false)] // The write is where the other logs have the new leader's empty entry.
+    [InlineData(1, true)]
+    [InlineData(4, false)] // The write is beyond the end of the other logs.
+    public async Task Node_WithAWriteThatTheOthersLack_IsStoppedWithoutAFurtherWrite(int offset, bool isLeader)
+    {
+        var leader = await ElectNextLeaderAsync();
+        var divergedNode = isLeader ? leader : nodes.First(node => node != leader);
+
+        ChangeState(divergedNode, state => state with { AppliedIndex = state.AppliedIndex + offset });
+
+        await TestWait.UntilAsync(() => divergedNode.Log.HasLineContaining("Critical 2400 "));
+        nodes.Remove(divergedNode).Should().OnlyContain(node => !node.Log.HasLineContaining("Critical 2400 "));
+    }
+
     [Fact]
     public async Task DifferentEventHistory_AtFeatureLevel2_IsNotAMismatch()
     {
@@ -155,6 +181,18 @@ public sealed class StateComparisonTests : IAsyncLifetime
         await TestWait.UntilAsync(() => nodes.Any(node => node.Host.Status.Role == RaftRole.Leader));
         using var timeout = new CancellationTokenSource(TestWait.Timeout);
         return await Leader.Host.ProposeAsync(command, key: null, DateTime.MaxValue, timeout.Token);
+    }
+
+    // Restarts the leader, and waits until all nodes have applied the next leader's empty entry.
+    private async Task<HostNode> ElectNextLeaderAsync()
+    {
+        var leader = Leader;
+        var lastIndex = leader.Host.Status.LastIndex;
+        await leader.Host.StopAsync(CancellationToken.None);
+        await leader.DisposeAsync();
+        await leader.StartAsync();
+        await TestWait.UntilAsync(() => nodes.All(node => node.Host.Status.AppliedIndex > lastIndex) && nodes.Any(node => node.Host.Status.Role == RaftRole.Leader));
+        return Leader;
     }
 
     private Task WaitUntilInSyncAsync() => TestWait.UntilAsync(() => nodes.Select(node => node.Host.Current.AppliedIndex).Distinct().Count() == 1);
