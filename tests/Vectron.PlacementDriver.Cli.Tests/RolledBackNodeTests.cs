@@ -49,8 +49,9 @@ public sealed class RolledBackNodeTests
         // Usually the logs conflict. If the other log has the same term at the lost write's index, only the states differ.
         await upToDateNode.WaitForOutputAsync("salvage");
         var read = () => upToDateNode.Client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
+        var reason = upToDateNode.Output.Contains("history conflicts", StringComparison.Ordinal) ? "history conflicts" : "but the majority has";
         await Cluster.Tests.Eventually.TrueAsync(
-            async () => (await read.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Contains("salvage", StringComparison.Ordinal),
+            async () => (await read.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Contains(reason, StringComparison.Ordinal),
             () => upToDateNode.Output);
         var verify = await InProcessCli.RunAsync("verify", "--address", resetNode.Addresses.Grpc);
         (verify.ExitCode, verify.Output.Contains("not sound", StringComparison.Ordinal)).Should().Be((7, true), verify.ToString());
