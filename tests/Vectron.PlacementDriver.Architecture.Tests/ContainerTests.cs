@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Testing;
+
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
 /// <summary>Checks that the shipped container runs with as few privileges as possible.</summary>

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 

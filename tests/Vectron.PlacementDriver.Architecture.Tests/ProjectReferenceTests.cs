@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

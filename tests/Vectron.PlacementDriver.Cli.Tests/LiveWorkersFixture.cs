@@ -1,12 +1,13 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 using InMemoryReplicationHost = Vectron.PlacementDriver.Testing.InMemoryReplicationHost;
 using RunningServer = Vectron.PlacementDriver.Testing.RunningServer;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

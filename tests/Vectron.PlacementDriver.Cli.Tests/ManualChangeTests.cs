@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

@@ -1,5 +1,6 @@
-using Vectron.PlacementDriver.Cluster.Tests;
-using Vectron.PlacementDriver.Cluster.Tests.Faults;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

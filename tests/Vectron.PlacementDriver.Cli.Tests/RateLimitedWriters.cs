@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

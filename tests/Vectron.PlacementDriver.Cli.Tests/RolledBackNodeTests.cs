@@ -1,6 +1,7 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
@@ -23,7 +24,7 @@ public sealed class RolledBackNodeTests
         CopyDirectory(directory, olderCopy);
         resetNode.Start();
         await resetNode.WaitUntilReadyAsync();
-        await Cluster.Tests.Eventually.TrueAsync(
+        await Eventually.TrueAsync(
             async () => (await upToDateNode.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "only:1", RaftAddress = "only:2" })).Success,
             () => upToDateNode.Output);
         var lostWriteTerm = await GetTermAsync(upToDateNode);
@@ -50,7 +51,7 @@ public sealed class RolledBackNodeTests
         await upToDateNode.WaitForOutputAsync("salvage");
         var read = () => upToDateNode.Client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
         var reason = upToDateNode.Output.Contains("history conflicts", StringComparison.Ordinal) ? "history conflicts" : "but the majority has";
-        await Cluster.Tests.Eventually.TrueAsync(
+        await Eventually.TrueAsync(
             async () => (await read.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Contains(reason, StringComparison.Ordinal),
             () => upToDateNode.Output);
         var verify = await InProcessCli.RunAsync("verify", "--address", resetNode.Addresses.Grpc);

@@ -1,10 +1,9 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Architecture.Tests;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Client.Routes;
-using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

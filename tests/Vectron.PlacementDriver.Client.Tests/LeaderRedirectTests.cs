@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 

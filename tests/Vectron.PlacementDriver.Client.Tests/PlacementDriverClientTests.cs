@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 

@@ -6,6 +6,7 @@ using Grpc.Net.Client;
 using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 

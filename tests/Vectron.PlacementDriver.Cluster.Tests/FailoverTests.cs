@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vectron.PlacementDriver.Testing.Processes;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;

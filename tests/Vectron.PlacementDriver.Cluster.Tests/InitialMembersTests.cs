@@ -1,4 +1,6 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 

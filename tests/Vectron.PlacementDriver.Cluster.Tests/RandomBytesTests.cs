@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
@@ -24,8 +26,8 @@ public sealed class ReadmissionTests
             () => $"the wiped node should say how to readmit it; it printed:\n{wipedNode.Output}");
         var incarnation = readmitHint.Match(wipedNode.Output).Groups[1].Value;
 
-        (await ReadmitAsync(otherFollower, wipedNode.NodeId, new string('0', 32))).Code.Should().Be(1, "no node has that incarnation");
-        (await ReadmitAsync(otherFollower, wipedNode.NodeId, "nonsense")).Code.Should().Be(2);
+        (await otherFollower.ReadmitAsync(wipedNode.NodeId, new string('0', 32))).Code.Should().Be(1, "no node has that incarnation");
+        (await otherFollower.ReadmitAsync(wipedNode.NodeId, "nonsense")).Code.Should().Be(2);
         var firstResult = await ReadmitWhenAvailableAsync(otherFollower, wipedNode.NodeId, incarnation);
         firstResult.Code.Should().Be(0, firstResult.Output);
         await wipedNode.WaitUntilReadyAsync();
@@ -74,17 +76,10 @@ public sealed class ReadmissionTests
             () => "the readmitted node and one other node should form a majority");
     }
 
-    internal static async Task<(int Code, string Output)> ReadmitAsync(DriverProcess viaNode, ulong nodeId, string incarnation)
-    {
-        var (exitCode, output, error) = await DriverProgram.RunAsync(
-            "readmit", "-grpc-addr", viaNode.Addresses.Grpc, $"{nodeId}", incarnation);
-        return (exitCode, output + error);
-    }
-
     // Retries while the command fails with Unavailable, and returns any other result at once. A leader with only one
     // follower resigns if even one append is late, and the command does not wait for the next leader.
     private static Task<(int Code, string Output)> ReadmitWhenAvailableAsync(DriverProcess viaNode, ulong nodeId, string incarnation) =>
         Eventually.ResultAsync(
-            () => ReadmitAsync(viaNode, nodeId, incarnation),
+            () => viaNode.ReadmitAsync(nodeId, incarnation),
             result => !result.Output.Contains("(Unavailable)", StringComparison.Ordinal));
 }

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Testing.Processes;
+
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>After several snapshots, restarted nodes and lagging followers end up with the same state.</summary>

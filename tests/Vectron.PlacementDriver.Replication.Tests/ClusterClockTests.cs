@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Testing;
+
 namespace Vectron.PlacementDriver.Replication.Tests;
 
 public sealed class ClusterClockTests

@@ -1,5 +1,5 @@
 using CsCheck;
-using Vectron.PlacementDriver.Domain.Tests;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Routing.Tests;
 

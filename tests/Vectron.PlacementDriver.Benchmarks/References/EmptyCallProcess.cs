@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 

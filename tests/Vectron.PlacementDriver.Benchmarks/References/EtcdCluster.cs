@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 

@@ -1,8 +1,8 @@
 using Vectron.PlacementDriver.Benchmarks.Load;
 using Vectron.PlacementDriver.Benchmarks.Results;
-using Vectron.PlacementDriver.Cluster.Tests;
-using Vectron.PlacementDriver.Cluster.Tests.Faults;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

@@ -3,8 +3,8 @@ using System.Globalization;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Routes;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

@@ -1,11 +1,11 @@
 using Vectron.PlacementDriver.Benchmarks.Load;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Cluster.Tests;
-using Vectron.PlacementDriver.Cluster.Tests.Faults;
-using Vectron.PlacementDriver.Cluster.Tests.Proxying;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

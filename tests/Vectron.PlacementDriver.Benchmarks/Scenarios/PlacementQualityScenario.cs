@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Benchmarks.Results;
-using Vectron.PlacementDriver.Domain.Tests.Scheduling.Quality;
+using Vectron.PlacementDriver.Testing.PlacementQuality;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

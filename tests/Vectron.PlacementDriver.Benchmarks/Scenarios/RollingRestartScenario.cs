@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Vectron.PlacementDriver.Benchmarks.Results;
-using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

@@ -1,9 +1,10 @@
 using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

@@ -2,9 +2,10 @@ using System.Diagnostics;
 using Vectron.PlacementDriver.Benchmarks.Load;
 using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Benchmarks.Results;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

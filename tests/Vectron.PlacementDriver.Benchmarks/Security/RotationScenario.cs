@@ -4,8 +4,8 @@ using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Security;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Vectron.PlacementDriver.Architecture.Tests;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Manual;
 

@@ -1,13 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Vectron.PlacementDriver.Architecture.Tests;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Commands.Cluster;
 using Vectron.PlacementDriver.Cli.Proxying;
-using Vectron.PlacementDriver.Cluster.Tests;
-using Vectron.PlacementDriver.Cluster.Tests.Proxying;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Proxying;
 

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Client.Routes;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests.Routes;
 

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Vectron.PlacementDriver.Client.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests.Workers;
 

@@ -1,3 +1,7 @@
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Processes;
+
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>A fault on the leader's disk. It needs a separate file system for each node.</summary>

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;

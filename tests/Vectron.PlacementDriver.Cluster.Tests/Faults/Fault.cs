@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Testing.Faults;
+
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>A fault that can be injected into a cluster and then healed.</summary>

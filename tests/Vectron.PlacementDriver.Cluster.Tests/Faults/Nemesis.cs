@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Faults;
 using Vectron.PlacementDriver.Testing.History;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Testing.Faults;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Testing.Faults;
+
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>A network fault. It needs a network namespace for each node.</summary>

@@ -1,3 +1,6 @@
+using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Processes;
+
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 internal sealed class KillLeader : Fault

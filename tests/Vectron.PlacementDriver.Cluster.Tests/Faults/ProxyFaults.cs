@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Testing.Faults;
+
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>A network fault that is injected by the proxies in front of the nodes.</summary>

@@ -6,9 +6,6 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// <summary>Reads the environment variables that configure long runs.</summary>
 internal static class RunSettings
 {
-    /// <summary>The cluster size: VECTRON_NODES, or three by default.</summary>
-    public static int NodeCount => GetInt32("VECTRON_NODES", 3);
-
     /// <summary>Returns a variable's numeric value, or the default if the variable is not set.</summary>
     public static int GetInt32(string variableName, int defaultValue) =>
         int.TryParse(Environment.GetEnvironmentVariable(variableName), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;

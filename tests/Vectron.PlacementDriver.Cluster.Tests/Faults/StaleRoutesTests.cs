@@ -1,6 +1,9 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Faults;
 using Vectron.PlacementDriver.Testing.History;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cluster.Tests.Faults;
+using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.History;
+using Vectron.PlacementDriver.Testing.Processes;
 using static Vectron.PlacementDriver.Cluster.Tests.History.TestOperations;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.History;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 
@@ -7,7 +8,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 internal static partial class MonitoringFiles
 {
     /// <summary>The folder that contains these files.</summary>
-    public static string Folder { get; } = Path.Combine(FindRepositoryRoot(), "src", "Vectron.PlacementDriver.Server", "Monitoring");
+    public static string Folder { get; } = Path.Combine(Repository.Root, "src", "Vectron.PlacementDriver.Server", "Monitoring");
 
     /// <summary>The text of the README that lists every metric.</summary>
     public static string ReadmeText => File.ReadAllText(Path.Combine(Folder, "README.md"));
@@ -36,19 +37,6 @@ internal static partial class MonitoringFiles
             $"alert {match.Groups["name"].Value}",
             WhitespaceRegex().Replace(match.Groups["expr"].Value.Replace(">-", "", StringComparison.Ordinal), " ").Trim(),
             match.Groups["rest"].Value))];
-
-    private static string FindRepositoryRoot()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (File.Exists(Path.Combine(folder.FullName, "Vectron.PlacementDriver.sln")))
-            {
-                return folder.FullName;
-            }
-        }
-
-        throw new InvalidOperationException($"no Vectron.PlacementDriver.sln above {AppContext.BaseDirectory}");
-    }
 
     [GeneratedRegex(@"- alert: (?<name>\w+)\n\s+expr: (?<expr>.*?)\n\s+(?:for|labels):(?<rest>.*?)(?=\n\s*- alert:|\z)", RegexOptions.Singleline)]
     private static partial Regex AlertRegex();

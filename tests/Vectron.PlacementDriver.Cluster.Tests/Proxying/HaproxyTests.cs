@@ -1,8 +1,10 @@
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Cluster.Tests.Faults;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Probing;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Proxying;
 

@@ -1,4 +1,5 @@
-using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 

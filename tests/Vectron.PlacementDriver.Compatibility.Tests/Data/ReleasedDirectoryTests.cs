@@ -1,7 +1,8 @@
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Compatibility.Tests.Surface;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 

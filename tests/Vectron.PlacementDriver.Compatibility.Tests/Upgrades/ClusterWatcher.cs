@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 

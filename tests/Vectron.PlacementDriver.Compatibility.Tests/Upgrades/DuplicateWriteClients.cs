@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 

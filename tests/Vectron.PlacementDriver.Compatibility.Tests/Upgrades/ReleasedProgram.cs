@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
@@ -16,7 +17,7 @@ internal static class ReleasedProgram
 
     private static async Task<string> BuildAsync()
     {
-        using var script = Process.Start(new ProcessStartInfo(Path.Combine(FindRepositoryRoot(), "tests", "released.sh"), ["program", Release.Commit])
+        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Repository.Root, "tests", "released.sh"), ["program", Release.Commit])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -26,16 +27,5 @@ internal static class ReleasedProgram
         await script.WaitForExitAsync();
         script.ExitCode.Should().Be(0, "the released program should build: {0}", await errors);
         return Path.Combine(folder, "vectron-placementdriver.dll");
-    }
-
-    private static string FindRepositoryRoot()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Vectron.PlacementDriver.sln")))
-        {
-            folder = folder.Parent ?? throw new InvalidOperationException($"no solution above {AppContext.BaseDirectory}");
-        }
-
-        return folder.FullName;
     }
 }

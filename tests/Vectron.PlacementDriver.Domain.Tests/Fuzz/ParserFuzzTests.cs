@@ -1,6 +1,6 @@
 using System.Buffers;
 using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Tests.Fuzz;
+using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Fuzz;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using CsCheck;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 

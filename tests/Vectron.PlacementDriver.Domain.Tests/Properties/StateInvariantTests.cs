@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using CsCheck;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Tests.Scheduling.Quality;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Testing.PlacementQuality;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Tests.Fuzz;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 

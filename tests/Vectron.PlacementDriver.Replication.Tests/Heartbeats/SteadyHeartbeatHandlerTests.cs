@@ -10,6 +10,7 @@ using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 

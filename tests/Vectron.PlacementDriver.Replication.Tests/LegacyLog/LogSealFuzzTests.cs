@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Replication.LegacyLog;
-using Vectron.PlacementDriver.Tests.Fuzz;
+using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;

@@ -1,9 +1,9 @@
 using DotNext.Net.Cluster;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 

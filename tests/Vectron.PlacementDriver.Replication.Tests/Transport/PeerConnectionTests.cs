@@ -3,11 +3,11 @@ using System.Net.Sockets;
 using System.Text;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cluster.Tests;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 

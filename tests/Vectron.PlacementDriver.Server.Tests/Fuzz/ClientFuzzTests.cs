@@ -3,7 +3,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
-using Vectron.PlacementDriver.Tests.Fuzz;
+using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Server.Tests.Fuzz;

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Fuzzing;
-using Vectron.PlacementDriver.Tests.Fuzz;
+using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Server.Tests.Fuzz;

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Replication.Tests;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Tests.Settings;
 using Vectron.PlacementDriver.Testing;

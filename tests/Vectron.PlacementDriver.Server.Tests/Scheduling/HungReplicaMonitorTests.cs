@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Replication.Tests;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Testing;
 

@@ -8,7 +8,6 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Replication.Tests;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Tests.Settings;
 using Vectron.PlacementDriver.Testing;

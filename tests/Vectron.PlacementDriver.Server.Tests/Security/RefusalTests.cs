@@ -5,6 +5,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
@@ -79,7 +80,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [InlineData("/nothing", "", 404)]
     public async Task HttpRequest_WithOrWithoutToken_ReturnsTheStatusThatThePolicyRequires(string path, string credentials, int expectedStatusCode)
     {
-        await Vectron.PlacementDriver.Testing.Eventually.TrueAsync(() => server.Replication.Current.Identity is not null);
+        await Eventually.TrueAsync(() => server.Replication.Current.Identity is not null);
         using var client = new HttpClient(server.Authority.CreateHttpHandler(clientCertificate: null));
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server.Server.Http, path));
         request.Headers.Authorization = credentials.Split(' ') switch

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
@@ -11,7 +12,7 @@ public sealed partial class DeploymentManualTests
     [InlineData(1, "vectron-pd-{0}.vectron-pd", "vectron-pd-{0}.vectron-pd.search.svc.cluster.local")]
     public void Settings_OfEachNode_AreReadWithoutErrorOrWarning(int yamlBlockIndex, string raftHostFormat, string grpcHostFormat)
     {
-        var yaml = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docs", "hosts.md")).Split("```yaml")[yamlBlockIndex + 1];
+        var yaml = File.ReadAllText(Path.Combine(Repository.Root, "docs", "hosts.md")).Split("```yaml")[yamlBlockIndex + 1];
         foreach (var node in new[] { "1", "2", "3" })
         {
             var variables = EnvironmentVariableRegex().Matches(yaml).ToDictionary(
@@ -34,7 +35,7 @@ public sealed partial class DeploymentManualTests
     [Fact]
     public void KubernetesManifest_ReplacesPodsOnlyThroughTheDisruptionBudget()
     {
-        var manual = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docs", "hosts.md"));
+        var manual = File.ReadAllText(Path.Combine(Repository.Root, "docs", "hosts.md"));
 
         manual.Split("```yaml")[2].Split("```")[0].Should().ContainAll("updateStrategy: {type: OnDelete}", "kind: PodDisruptionBudget", "maxUnavailable: 1", "unhealthyPodEvictionPolicy: AlwaysAllow");
         manual.Should().Contain("/eviction").And.NotContain("kubectl rollout", "that command needs a rolling update");
@@ -43,7 +44,7 @@ public sealed partial class DeploymentManualTests
     [Fact]
     public void RepositoryComposeFile_BuildsItsImageInOneServiceOnly()
     {
-        var compose = File.ReadAllText(Path.Combine(ManualTests.FindRepositoryRoot(), "docker-compose.yml")).Split("\nservices:");
+        var compose = File.ReadAllText(Path.Combine(Repository.Root, "docker-compose.yml")).Split("\nservices:");
 
         compose[0].Should().NotContain("build:", "all nodes inherit these settings");
         compose[1].Split("build:").Should().HaveCount(2);

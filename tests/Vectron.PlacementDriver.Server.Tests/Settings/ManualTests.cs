@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
@@ -41,20 +42,7 @@ public sealed class ManualTests
     public void ExitCodeTable_EveryCode_IsExplained(int code) =>
         ReadTableRows(OperationsPage).Should().ContainSingle(cells => cells[0] == $"{code}").Which[1].Should().NotBeEmpty();
 
-    private static IEnumerable<string[]> ReadTableRows(string page) => File.ReadLines(Path.Combine(FindRepositoryRoot(), "docs", page))
+    private static IEnumerable<string[]> ReadTableRows(string page) => File.ReadLines(Path.Combine(Repository.Root, "docs", page))
         .Where(line => line.StartsWith("| ", StringComparison.Ordinal))
         .Select(line => line.Trim().Trim('|').Split('|', StringSplitOptions.TrimEntries));
-
-    internal static string FindRepositoryRoot()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (File.Exists(Path.Combine(folder.FullName, "Vectron.PlacementDriver.sln")))
-            {
-                return folder.FullName;
-            }
-        }
-
-        throw new InvalidOperationException($"no Vectron.PlacementDriver.sln above {AppContext.BaseDirectory}");
-    }
 }

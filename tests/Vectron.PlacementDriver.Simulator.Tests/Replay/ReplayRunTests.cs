@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Client.Tests;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Replay;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 

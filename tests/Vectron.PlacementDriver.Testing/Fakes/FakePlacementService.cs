@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 
-namespace Vectron.PlacementDriver.Client.Tests;
+namespace Vectron.PlacementDriver.Testing.Fakes;
 
 /// <summary>Forwards placement calls to a test's handler.</summary>
 internal sealed class FakePlacementService(FakeDriverNode.Handler handler) : PlacementService.PlacementServiceBase

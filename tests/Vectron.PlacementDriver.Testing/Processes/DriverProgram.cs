@@ -1,9 +1,9 @@
 using System.Diagnostics;
 
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>Runs the server program to completion.</summary>
-internal static class DriverProgram
+public static class DriverProgram
 {
     private static readonly string ProgramPath = TestedPrograms.Server;
 

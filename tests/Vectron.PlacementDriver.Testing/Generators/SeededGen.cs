@@ -1,9 +1,9 @@
 using CsCheck;
 
-namespace Vectron.PlacementDriver.Domain.Tests;
+namespace Vectron.PlacementDriver.Testing.Generators;
 
 /// <summary>Makes a property test play the same cases in every run. CsCheck's own seed fixes only the first case.</summary>
-internal static class SeededGen
+public static class SeededGen
 {
     /// <summary>Returns a generator whose n-th value comes from seed n.</summary>
     public static Gen<T> Seeded<T>(this Gen<T> source) => new Sequence<T>(source);

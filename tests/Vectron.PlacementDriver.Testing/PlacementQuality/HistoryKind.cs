@@ -1,4 +1,4 @@
-namespace Vectron.PlacementDriver.Domain.Tests.Scheduling.Quality;
+namespace Vectron.PlacementDriver.Testing.PlacementQuality;
 
 /// <summary>What happens to a cluster in a <see cref="SeededHistory"/>.</summary>
 public enum HistoryKind

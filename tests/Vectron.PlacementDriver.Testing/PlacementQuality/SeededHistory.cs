@@ -1,7 +1,7 @@
-namespace Vectron.PlacementDriver.Domain.Tests.Scheduling.Quality;
+namespace Vectron.PlacementDriver.Testing.PlacementQuality;
 
 /// <summary>Plays a random history. Even seeds have three zones, and odd seeds have none.</summary>
-internal static class SeededHistory
+public static class SeededHistory
 {
     private const int StepCount = 4;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 
-namespace Vectron.PlacementDriver.Replication.Tests;
+namespace Vectron.PlacementDriver.Testing;
 
 /// <summary>
 /// A fake clock whose wall-clock time can be changed. As on a real machine, such a change does not affect the monotonic

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 
-namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
+namespace Vectron.PlacementDriver.Testing.Faults;
 
 /// <summary>Runs system commands.</summary>
-internal static class Shell
+public static class Shell
 {
     /// <summary>Whether this process may create namespaces and mounts.</summary>
     public static bool IsRoot { get; } = OperatingSystem.IsLinux() && Environment.UserName == "root";

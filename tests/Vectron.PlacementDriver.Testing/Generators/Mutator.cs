@@ -2,14 +2,14 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 
-namespace Vectron.PlacementDriver.Tests.Fuzz;
+namespace Vectron.PlacementDriver.Testing.Generators;
 
 /// <summary>
 /// A seeded mutation fuzzer without coverage guidance. It makes small changes to valid inputs: it flips bits, replaces
 /// bytes, truncates, splices in other inputs, inserts extreme numbers, and duplicates or drops parts.
 /// VECTRON_FUZZ_SECONDS sets how long each parser is fuzzed.
 /// </summary>
-internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
+public sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
 {
     private static readonly byte[][] Tokens =
     [

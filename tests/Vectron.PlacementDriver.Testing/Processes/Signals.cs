@@ -1,10 +1,10 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>Sends signals to processes that a test has started.</summary>
-internal static partial class Signals
+public static partial class Signals
 {
     public const int HangUp = 1;
     public const int Kill = 9;

@@ -6,10 +6,10 @@ using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>One placement driver node that runs as a real process, with its addresses and its output.</summary>
-internal sealed class DriverProcess : IAsyncDisposable
+public sealed class DriverProcess : IAsyncDisposable
 {
     /// <summary>The path of the server program from the current build.</summary>
     public static readonly string CurrentProgram = TestedPrograms.Server;
@@ -164,6 +164,13 @@ internal sealed class DriverProcess : IAsyncDisposable
     public async Task<IReadOnlyCollection<string>> GetCollectionNamesAsync() =>
         (await Client.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(10)))
         .Collections;
+
+    /// <summary>Runs the <c>readmit</c> command against this node, for another node whose directory is new.</summary>
+    public async Task<(int Code, string Output)> ReadmitAsync(ulong nodeId, string incarnation)
+    {
+        var run = await DriverProgram.RunAsync("readmit", "-grpc-addr", Addresses.Grpc, $"{nodeId}", incarnation);
+        return (run.Code, run.Output + run.Error);
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Vectron.PlacementDriver.Client.Tests;
+namespace Vectron.PlacementDriver.Testing.Fakes;
 
 /// <summary>A fake driver node with a real gRPC listener. The test supplies its responses.</summary>
 public sealed class FakeDriverNode : IAsyncDisposable

@@ -1,10 +1,10 @@
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>
 /// The paths of the programs that tests start as processes. By default, these are the programs built with the tests.
 /// Set VECTRON_BIN to use the programs in another folder, such as the output of <c>.ci/native</c>.
 /// </summary>
-internal static class TestedPrograms
+public static class TestedPrograms
 {
     /// <summary>The value of VECTRON_BIN, or null if it is not set.</summary>
     public static string? Folder { get; } =

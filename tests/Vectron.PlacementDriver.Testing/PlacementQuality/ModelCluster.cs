@@ -8,13 +8,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
-namespace Vectron.PlacementDriver.Domain.Tests.Scheduling.Quality;
+namespace Vectron.PlacementDriver.Testing.PlacementQuality;
 
 /// <summary>
 /// A cluster with the real first placement, planner and limits, whose moves complete at once. It computes the even shares
 /// and the minimum number of moves by itself, without the planner's code.
 /// </summary>
-internal sealed class ModelCluster
+public sealed class ModelCluster
 {
     private const int ReplicationFactor = 3;
     private const int MaxRounds = 1_000;

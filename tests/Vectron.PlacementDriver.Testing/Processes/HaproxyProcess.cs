@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Sockets;
 
-namespace Vectron.PlacementDriver.Cluster.Tests.Proxying;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>The real HAProxy, as Debian installs it.</summary>
-internal sealed class HaproxyProcess : IAsyncDisposable
+public sealed class HaproxyProcess : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/haproxy";
 
@@ -98,7 +98,8 @@ internal sealed class HaproxyProcess : IAsyncDisposable
     private static string GetBuiltCliPath()
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);
-        return Path.Combine(output.FullName, "../../../../../src/Vectron.PlacementDriver.Cli/bin", output.Parent!.Name, output.Name, "vectron-pd.dll");
+        var project = Path.Combine(Repository.Root, "src", "Vectron.PlacementDriver.Cli");
+        return Path.Combine(project, "bin", output.Parent!.Name, output.Name, "vectron-pd.dll");
     }
 
     private static async Task<(int ExitCode, string Output, string Errors)> RunCliAsync(string[] arguments)

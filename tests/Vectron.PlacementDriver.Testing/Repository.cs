@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 
-namespace Vectron.PlacementDriver.Architecture.Tests;
+namespace Vectron.PlacementDriver.Testing;
 
 /// <summary>The checkout that these tests were built from.</summary>
-internal static class Repository
+public static class Repository
 {
     public const string ProjectPrefix = "Vectron.PlacementDriver.";
 

@@ -2,12 +2,12 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>
 /// A cluster of placement driver nodes that run as real processes on loopback. Dispose deletes their data.
 /// </summary>
-internal sealed class ProcessCluster : IAsyncDisposable
+public sealed class ProcessCluster : IAsyncDisposable
 {
     private readonly string dataDirectory = Directory.CreateTempSubdirectory("vectron-pd-").FullName;
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>
 /// Creates and lists collections through all nodes at once, and records when each write was acknowledged. Every list
@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 /// </summary>
 /// <param name="cluster">The nodes to call.</param>
 /// <param name="pause">How long each client pauses between its calls. By default, the clients load the nodes fully.</param>
-internal sealed class ReadWriteWorkload(ProcessCluster cluster, TimeSpan pause = default) : IAsyncDisposable
+public sealed class ReadWriteWorkload(ProcessCluster cluster, TimeSpan pause = default) : IAsyncDisposable
 {
     private const int WritersPerNode = 2;
     private const int MaxWritesPerWriter = 2_000;

@@ -4,12 +4,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 
-namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
+namespace Vectron.PlacementDriver.Testing.Faults;
 
 /// <summary>
 /// A proxy in front of one node's Raft port. It can add latency, limit bandwidth, drop data and break connections.
 /// </summary>
-internal sealed class TcpProxy : IDisposable
+public sealed class TcpProxy : IDisposable
 {
     private const int MaxChunksInFlight = 256;
 

@@ -1,10 +1,10 @@
-namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
+namespace Vectron.PlacementDriver.Testing.Faults;
 
 /// <summary>
 /// One network namespace per node, connected by a bridge in another namespace. The test reaches each node's client port
 /// over a separate link, which partitions do not affect. Dispose removes the namespaces and links.
 /// </summary>
-internal sealed class TestNetwork : IAsyncDisposable
+public sealed class TestNetwork : IAsyncDisposable
 {
     private const string CommonPrefix = "vpd";
 
@@ -98,7 +98,7 @@ internal sealed class TestNetwork : IAsyncDisposable
     /// <summary>Removes all partitions and bandwidth limits.</summary>
     public async Task HealAsync()
     {
-        for (var node = 1; node <= RunSettings.NodeCount; node++)
+        for (var node = 1; node <= FaultTestCluster.NodeCount; node++)
         {
             await Shell.RunAsync($"ip netns exec {GetNamespace(node)} nft flush chain inet vectron input");
             _ = await Shell.TryRunAsync($"ip netns exec {GetNamespace(node)} tc qdisc del dev peer root");
@@ -107,7 +107,7 @@ internal sealed class TestNetwork : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        for (var node = 1; node <= RunSettings.NodeCount; node++)
+        for (var node = 1; node <= FaultTestCluster.NodeCount; node++)
         {
             _ = await Shell.TryRunAsync($"ip netns del {GetNamespace(node)}");
             _ = await Shell.TryRunAsync($"ip link del {processPrefix}c{node}");
@@ -122,7 +122,7 @@ internal sealed class TestNetwork : IAsyncDisposable
         await Shell.RunAsync($"ip netns add {bridgeNamespace}");
         await Shell.RunAsync($"ip -n {bridgeNamespace} link add br0 type bridge");
         await Shell.RunAsync($"ip -n {bridgeNamespace} link set br0 up");
-        for (var node = 1; node <= RunSettings.NodeCount; node++)
+        for (var node = 1; node <= FaultTestCluster.NodeCount; node++)
         {
             var nodeNamespace = GetNamespace(node);
             await Shell.RunAsync($"ip netns add {nodeNamespace}");

@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Vectron.PlacementDriver.Testing;
 
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing.Processes;
 
 /// <summary>Three real processes with TLS, plus an operator's certificate and token for calling them.</summary>
-internal sealed class SecureCluster : IAsyncDisposable
+public sealed class SecureCluster : IAsyncDisposable
 {
     private readonly string dataDirectory = Directory.CreateTempSubdirectory("vectron-pd-").FullName;
 

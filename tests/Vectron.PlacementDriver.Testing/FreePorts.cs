@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Vectron.PlacementDriver.Cluster.Tests;
+namespace Vectron.PlacementDriver.Testing;
 
 /// <summary>Allocates unused loopback ports. Avoids the ephemeral range, because outgoing connections use it.</summary>
-internal static class FreePorts
+public static class FreePorts
 {
     private const int FirstPort = 20_000;
 

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
-namespace Vectron.PlacementDriver.Client.Tests;
+namespace Vectron.PlacementDriver.Testing.Fakes;
 
 /// <summary>Forwards backup calls to a test's handler.</summary>
 internal sealed class FakeBackupService(FakeDriverNode.Handler handler) : BackupService.BackupServiceBase

@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Processes;
 
-namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
+namespace Vectron.PlacementDriver.Testing.Faults;
 
 /// <summary>
 /// A cluster for fault injection. It can be set up in three ways:
@@ -11,8 +12,12 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// (2) Proxies sit in front of the Raft ports, and each node has its own file system. This needs root.
 /// (3) Proxies sit in front of the Raft ports, and the nodes share the machine's disk. This works without root.
 /// </summary>
-internal sealed class FaultTestCluster : IAsyncDisposable
+public sealed class FaultTestCluster : IAsyncDisposable
 {
+    /// <summary>The cluster size: VECTRON_NODES, or three by default.</summary>
+    public static readonly int NodeCount =
+        int.TryParse(Environment.GetEnvironmentVariable("VECTRON_NODES"), out var count) ? count : 3;
+
     private static readonly string[] CommonArguments =
     [
         "-shards-per-collection", "1", "-replication-factor", "1", "-unhealthy-after", "1h", "-snapshot-interval", "3000", "-insecure",
@@ -59,7 +64,7 @@ internal sealed class FaultTestCluster : IAsyncDisposable
         var cluster = new FaultTestCluster(folder, withNamespaces ? await TestNetwork.CreateAsync() : null, extraArguments);
         try
         {
-            for (var node = 1; withDisks && node <= RunSettings.NodeCount; node++)
+            for (var node = 1; withDisks && node <= NodeCount; node++)
             {
                 cluster.disks.Add(await LoopDisk.MountAsync(Path.Combine(folder, $"{node}")));
             }
@@ -132,7 +137,7 @@ internal sealed class FaultTestCluster : IAsyncDisposable
             async () =>
             {
                 var otherNode = Nodes.First(other => other != node);
-                return (await ReadmissionTests.ReadmitAsync(otherNode.Process, node.Process.NodeId, incarnation)).Code == 0;
+                return (await otherNode.Process.ReadmitAsync(node.Process.NodeId, incarnation)).Code == 0;
             },
             () => "the wiped node should be readmitted");
     }
@@ -189,7 +194,7 @@ internal sealed class FaultTestCluster : IAsyncDisposable
 
     private ImmutableArray<FaultTestNode> CreateProxyNodes()
     {
-        var ports = Enumerable.Range(0, RunSettings.NodeCount).Select(_ => (Advertised: FreePorts.Take(), Raft: FreePorts.Take())).ToArray();
+        var ports = Enumerable.Range(0, NodeCount).Select(_ => (Advertised: FreePorts.Take(), Raft: FreePorts.Take())).ToArray();
         var members = string.Join(',', ports.Select((port, i) => $"{i + 1}:127.0.0.1:{port.Advertised}"));
         return [.. ports.Select((port, i) =>
         {
@@ -204,9 +209,9 @@ internal sealed class FaultTestCluster : IAsyncDisposable
 
     private ImmutableArray<FaultTestNode> CreateNamespaceNodes()
     {
-        var members = string.Join(',', Enumerable.Range(1, RunSettings.NodeCount).Select(nodeId => $"{nodeId}:{TestNetwork.GetPeerAddress(nodeId)}:7001"));
+        var members = string.Join(',', Enumerable.Range(1, NodeCount).Select(nodeId => $"{nodeId}:{TestNetwork.GetPeerAddress(nodeId)}:7001"));
         var nodes = ImmutableArray.CreateBuilder<FaultTestNode>();
-        for (var nodeId = 1; nodeId <= RunSettings.NodeCount; nodeId++)
+        for (var nodeId = 1; nodeId <= NodeCount; nodeId++)
         {
             var disk = disks[nodeId - 1];
             var clientAddress = TestNetwork.GetClientAddress(nodeId);

@@ -1,10 +1,10 @@
-namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
+namespace Vectron.PlacementDriver.Testing.Faults;
 
 /// <summary>
 /// A separate file system for one node: ext4 in a sparse image on a small tmpfs. A test can fill it, freeze it, make it
 /// read-only, or cause write errors by filling the underlying tmpfs.
 /// </summary>
-internal sealed class LoopDisk : IAsyncDisposable
+public sealed class LoopDisk : IAsyncDisposable
 {
     private const int ImageMegabytes = 192;
 
