@@ -1,0 +1,112 @@
+using System.Diagnostics;
+using System.Runtime.Versioning;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Backups;
+
+[Collection(SharedCluster.Name)]
+public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
+{
+    private readonly string directory = Directory.CreateTempSubdirectory("vectron-pd-backup-").FullName;
+
+    private string BackupPath => Path.Combine(directory, "backup.jsonl");
+
+    [Fact]
+    public async Task Backup_OfACluster_WritesAValidFileAndPrintsASummary()
+    {
+        var run = await cluster.RunAsync("backup", BackupPath);
+
+        GoldenOutput.ShouldEqual("backup", MaskDirectory(run), cluster);
+        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcessCli.RunAsync("backup", "check", BackupPath)), cluster);
+        Directory.GetFiles(directory).Should().Equal(BackupPath);
+    }
+
+    [Fact]
+    public async Task Backup_ToStandardOutput_PrintsTheSummaryToStandardError()
+    {
+        var run = await CliProcess.RunAsync("backup", "-", "--address", cluster.Addresses);
+        await System.IO.File.WriteAllTextAsync(BackupPath, run.Output);
+
+        GoldenOutput.ShouldEqual("backup-standard", run with { Output = "" }, cluster);
+        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcessCli.RunAsync("backup", "check", BackupPath)), cluster);
+    }
+
+    [Fact]
+    public async Task Backup_IntoAClosedPipe_FailsWithTheReason()
+    {
+        // The shell starts the command only after the test has closed the read end of the output pipe.
+        using var shell = Process.Start(new ProcessStartInfo(
+            "sh", ["-c", "read go; exec \"$@\"", "sh", CliProcess.LauncherPath, CliProcess.ProgramPath, "backup", "-", "--address", cluster.Addresses])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        shell.StandardOutput.Close();
+        shell.StandardInput.Close();
+
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var killOnTimeout = timeout.Token.Register(shell.Kill);
+        var errors = await shell.StandardError.ReadToEndAsync();
+        await shell.WaitForExitAsync();
+
+        errors.Should().Contain("the backup is incomplete, because standard output cannot be written");
+        shell.ExitCode.Should().Be((int)ExitCode.WrongUsage);
+    }
+
+    [Fact]
+    public async Task Backup_ToAnExistingFile_IsRefused()
+    {
+        await System.IO.File.WriteAllTextAsync(BackupPath, "existing content");
+
+        GoldenOutput.ShouldEqual("backup-exists", MaskDirectory(await cluster.RunAsync("backup", BackupPath)), cluster);
+        (await System.IO.File.ReadAllTextAsync(BackupPath)).Should().Be("existing content");
+    }
+
+    [Fact]
+    [UnsupportedOSPlatform("windows")]
+    public async Task Backup_ToAFile_MakesTheFileReadableOnlyByItsOwner()
+    {
+        (await cluster.RunAsync("backup", BackupPath)).ExitCode.Should().Be(0);
+
+        System.IO.File.GetUnixFileMode(BackupPath).Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    }
+
+    // In a shared directory, another user could put a symlink at the backup's temporary path, to make the backup
+    // overwrite another file.
+    [Fact]
+    public async Task Backup_WithASymlinkAtItsTemporaryPath_DoesNotWriteToTheLinkTarget()
+    {
+        var target = Path.Combine(directory, "target");
+        await System.IO.File.WriteAllTextAsync(target, "existing content");
+        System.IO.File.CreateSymbolicLink($"{BackupPath}.unfinished", target);
+
+        (await cluster.RunAsync("backup", BackupPath)).ExitCode.Should().Be(0);
+
+        (await System.IO.File.ReadAllTextAsync(target)).Should().Be("existing content");
+    }
+
+    [Fact]
+    public async Task Check_OfADamagedBackup_ReportsTheDamage()
+    {
+        (await cluster.RunAsync("backup", BackupPath)).ExitCode.Should().Be(0);
+        var bytes = await System.IO.File.ReadAllBytesAsync(BackupPath);
+        bytes[^200] ^= 1;
+        await System.IO.File.WriteAllBytesAsync(BackupPath, bytes);
+        var corruptedCheck = await InProcessCli.RunAsync("backup", "check", BackupPath);
+        await System.IO.File.WriteAllBytesAsync(BackupPath, bytes[..^300]);
+        var truncatedCheck = await InProcessCli.RunAsync("backup", "check", BackupPath);
+
+        corruptedCheck.ExitCode.Should().Be((int)ExitCode.No);
+        corruptedCheck.Errors.Should().Contain("damaged");
+        truncatedCheck.ExitCode.Should().Be((int)ExitCode.No);
+    }
+
+    public void Dispose() => Directory.Delete(directory, recursive: true);
+
+    private CliRun MaskDirectory(CliRun run) => run with
+    {
+        Output = run.Output.Replace(directory, "<directory>", StringComparison.Ordinal),
+        Errors = run.Errors.Replace(directory, "<directory>", StringComparison.Ordinal),
+    };
+}

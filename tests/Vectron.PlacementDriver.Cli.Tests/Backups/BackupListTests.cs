@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Backups;
+
+/// <summary>Tests <c>backup list</c>, and the warnings about backups that are intact but probably the wrong choice.</summary>
+public sealed class BackupListTests : IDisposable
+{
+    private const long PastUnixMs = 1_700_000_000_000;
+    private const long FutureUnixMs = 32_000_000_000_000;
+
+    private readonly string directory = Directory.CreateTempSubdirectory("vectron-pd-list-").FullName;
+
+    public void Dispose() => Directory.Delete(directory, recursive: true);
+
+    [Theory]
+    [InlineData("backup-list", "table")]
+    [InlineData("backup-list-json", "json")]
+    public async Task List_OrdersByClusterAndIndexAndNamesDamagedFiles(string golden, string format)
+    {
+        _ = WriteMisleadingDirectory();
+
+        var run = await InProcessCli.RunAsync("backup", "list", directory, "--output", format);
+
+        GoldenOutput.ShouldEqual(golden, run with { Output = run.Output.Replace(directory, "<directory>", StringComparison.Ordinal) }, cluster: null);
+    }
+
+    [Fact]
+    public async Task Newest_SkipsFutureEmptyAndDamagedBackups()
+    {
+        var newest = WriteMisleadingDirectory();
+
+        var run = await InProcessCli.RunAsync("backup", "list", directory, "--newest");
+
+        (run.ExitCode, run.Output.TrimEnd()).Should().Be((0, newest));
+        run.Errors.Should().Contain("may be newer").And.Contain("index-200.jsonl is truncated");
+    }
+
+    [Fact]
+    public async Task List_NamesPipesAndImpossibleTimesAndGoesOn()
+    {
+        _ = WriteBackup("good", 'a', index: 1);
+        _ = WriteBackup("late", 'a', index: 2, clockUnixMs: long.MaxValue);
+        _ = WriteBackup("early", 'a', index: 3, clockUnixMs: long.MinValue);
+        using var mkfifo = Process.Start("mkfifo", [Path.Combine(directory, "pipe.jsonl")]);
+        await mkfifo.WaitForExitAsync();
+        _ = File.CreateSymbolicLink(Path.Combine(directory, "link.jsonl"), "pipe.jsonl");
+
+        var run = await InProcessCli.RunAsync("backup", "list", directory, "--newest");
+
+        run.ExitCode.Should().Be(0);
+        run.Output.Should().Contain("index-1.jsonl");
+        run.Errors.Should().ContainAll("pipe.jsonl is empty or not a regular file", "link.jsonl is empty", $"{long.MaxValue} is not a valid time");
+    }
+
+    [Fact]
+    public async Task Newest_AmongClustersWithCollections_NeedsTheCluster()
+    {
+        _ = WriteBackup("20240101T100000Z", 'a', index: 900);
+        var ofSecondCluster = WriteBackup("20240101T090000Z", 'b', index: 5);
+
+        var ambiguous = await InProcessCli.RunAsync("backup", "list", directory, "--newest");
+        var chosen = await InProcessCli.RunAsync("backup", "list", directory, "--newest", "--cluster", "bbb");
+
+        (ambiguous.ExitCode, ambiguous.Output).Should().Be(((int)ExitCode.WrongUsage, ""));
+        ambiguous.Errors.Should().ContainAll(new string('a', 32), new string('b', 32), "--cluster");
+        (chosen.ExitCode, chosen.Output.TrimEnd()).Should().Be((0, ofSecondCluster));
+    }
+
+    [Theory]
+    [InlineData("", (int)ExitCode.NotFound, "has no intact backup")]
+    [InlineData("missing", (int)ExitCode.WrongUsage, "does not exist")]
+    public async Task List_WithoutBackups_Fails(string subdirectory, int exitCode, string message)
+    {
+        var run = await InProcessCli.RunAsync("backup", "list", Path.Combine(directory, subdirectory));
+
+        run.ExitCode.Should().Be(exitCode);
+        run.Errors.Should().Contain(message);
+    }
+
+    [Theory]
+    [InlineData("20240101T100000Z", PastUnixMs, false)]
+    [InlineData("29990101T100000Z", PastUnixMs, true)]
+    [InlineData("renamed", FutureUnixMs, true)]
+    public async Task Check_WarnsOfATimeInTheFuture(string namePrefix, long clockUnixMs, bool isWarned)
+    {
+        var run = await InProcessCli.RunAsync("backup", "check", WriteBackup(namePrefix, 'a', index: 7, clockUnixMs: clockUnixMs));
+
+        run.ExitCode.Should().Be(0);
+        run.Errors.Contains("in the future", StringComparison.Ordinal).Should().Be(isWarned);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Restore_WarnsOfABackupWithoutCollectionsBeforeItCallsTheCluster(bool hasCollection)
+    {
+        var file = WriteBackup("saved", 'a', index: 7, hasCollection);
+
+        var run = await InProcessCli.RunAsync("restore", file, "--yes", "--timeout", "1ms", "--address", $"127.0.0.1:{Cluster.Tests.FreePorts.Take()}");
+
+        run.Errors.Contains("holds no collections", StringComparison.Ordinal).Should().Be(!hasCollection);
+    }
+
+    // Returns the newest intact backup. Each of the other files would be chosen by its name or its time.
+    private string WriteMisleadingDirectory()
+    {
+        _ = WriteBackup("29990101T100000Z", 'a', index: 20);
+        _ = WriteBackup("20240101T130000Z", 'b', index: 300, hasCollection: false);
+        var damaged = WriteBackup("20240101T120000Z", 'a', index: 200);
+        File.WriteAllLines(damaged, File.ReadAllLines(damaged)[..^1]);
+        File.WriteAllText(Path.Combine(directory, "notes.txt"), "not a backup");
+        File.WriteAllText(Path.Combine(directory, ".saved.jsonl.unfinished"), "{");
+        return WriteBackup("20240101T110000Z", 'a', index: 100);
+    }
+
+    private string WriteBackup(string namePrefix, char uidCharacter, long index, bool hasCollection = true, long clockUnixMs = PastUnixMs)
+    {
+        var uid = new string(uidCharacter, 32);
+        string[] lines =
+        [
+            """{"format":"vectron placement driver snapshot","version":4}""",
+            $$$$"""{"totals":{"appliedIndex":{{{{index}}}},"revision":3,"clockUnixMs":{{{{clockUnixMs}}}},"identity":{"number":1,"uid":"{{{{uid}}}}"}}}""",
+            """{"worker":{"id":1}}""",
+            .. hasCollection ? ["""{"shard":{"id":1}}""", """{"collection":{"name":"docs","shardIds":[1]}}"""] : Array.Empty<string>(),
+        ];
+        var text = string.Concat(lines.Select(line => line + "\n"));
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+        var file = Path.Combine(directory, $"{namePrefix}-cluster-1-{uid}-node-1-index-{index}.jsonl");
+        File.WriteAllText(file, $$$"""{{{text}}}{"end":{"lines":{{{lines.Length}}},"sha256":"{{{hash}}}"}}""" + "\n");
+        return file;
+    }
+}

@@ -1,7 +1,0 @@
-namespace Vectron.PlacementDriver.Cli.Tests;
-
-/// <summary>The exit code and output of one run of the CLI.</summary>
-internal sealed record CliRun(int ExitCode, string Output, string Errors)
-{
-    public override string ToString() => $"exit code {ExitCode}\n{Output}{(Errors.Length > 0 ? $"--- standard error\n{Errors}" : "")}";
-}

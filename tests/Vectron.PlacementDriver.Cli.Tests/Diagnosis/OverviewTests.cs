@@ -1,0 +1,86 @@
+using System.Text.Json;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
+
+[Collection(SharedCluster.Name)]
+public sealed class OverviewTests(ClusterFixture cluster)
+{
+    [Fact]
+    public async Task Status_OfAHealthyCluster_ReportsHealthy() => await AssertMatchesGoldenFileAsync("status", maskNumbers: false, "status");
+
+    [Fact]
+    public async Task Status_AsJson_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("status-json", maskNumbers: false, "status", "--output", "json");
+
+    [Fact]
+    public async Task Members_AsJson_ShowsAddressRoleAndDiskSizeOfEachNode()
+    {
+        var run = await cluster.RunAsync("members", "-o", "json");
+
+        using var json = JsonDocument.Parse(run.Output);
+        var nodes = json.RootElement.GetProperty("nodes").EnumerateArray().ToList();
+        nodes.Select(node => node.GetProperty("nodeId").GetInt32()).Should().Equal(1, 2, 3);
+        nodes.Select(node => node.GetProperty("grpcAddress").GetString()).Should().Equal(
+            cluster.Nodes.Select(node => node.Addresses.Grpc));
+        nodes.Select(node => node.GetProperty("role").GetString()).Order().Should().Equal("follower", "follower", "leader");
+        nodes.Select(node => node.GetProperty("diskTotalBytes").GetInt64()).Should().OnlyContain(bytes => bytes > 0);
+    }
+
+    [Fact]
+    public async Task Members_AsTable_HasOneRowPerNode()
+    {
+        var run = await cluster.RunAsync("members");
+
+        // Any node may win the election, so give all nodes the same role before the comparison.
+        run = run with { Output = run.Output.Replace("follower", "leader  ", StringComparison.Ordinal) };
+        GoldenOutput.ShouldEqual("members", run, cluster, maskNumbers: true);
+    }
+
+    [Fact]
+    public async Task Verify_OfAHealthyCluster_FindsNoProblemOnAnyNode()
+    {
+        var run = await cluster.RunAsync("verify", "-o", "json");
+
+        run.ExitCode.Should().Be(0, run.ToString());
+        using var json = JsonDocument.Parse(run.Output);
+        json.RootElement.GetProperty("sound").GetBoolean().Should().BeTrue();
+        json.RootElement.GetProperty("nodes").EnumerateArray().Select(node => node.GetInt32()).Should().Equal(1, 2, 3);
+        json.RootElement.GetProperty("shards").GetInt32().Should().BeGreaterThan(0);
+        json.RootElement.GetProperty("findings").GetArrayLength().Should().Be(0);
+        (await cluster.RunAsync("verify")).Output.Should().Contain("nodes 1, 2, 3 compared").And.EndWith("sound\n");
+    }
+
+    [Fact]
+    public async Task Workers_AsTable_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("workers", maskNumbers: false, "workers");
+
+    [Fact]
+    public async Task Workers_WithWideOption_ShowsEveryColumn() => await AssertMatchesGoldenFileAsync("workers-wide", maskNumbers: false, "workers", "--wide");
+
+    [Fact]
+    public async Task Workers_AsJson_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("workers-json", maskNumbers: false, "workers", "-o", "json");
+
+    [Fact]
+    public async Task Collections_AsTable_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("collections", maskNumbers: false, "collections");
+
+    [Fact]
+    public async Task Shards_OfACollection_AreListed() => await AssertMatchesGoldenFileAsync("shards", maskNumbers: false, "shards", "docs");
+
+    [Fact]
+    public async Task Shards_WithProblemsOptionInAHealthyCluster_ListsNoShards() =>
+        await AssertMatchesGoldenFileAsync("shards-problems", maskNumbers: false, "shards", "--problems");
+
+    [Fact]
+    public async Task Shards_OfAnUnknownCollection_FailsWithNotFound() => await AssertMatchesGoldenFileAsync("shards-unknown", maskNumbers: false, "shards", "nothing");
+
+    [Fact]
+    public async Task Route_OfAVector_NamesShardAndWorker() => await AssertMatchesGoldenFileAsync("route", maskNumbers: false, "route", "docs", "hello");
+
+    [Fact]
+    public async Task Shards_OfAWorker_AreListed() => await AssertMatchesGoldenFileAsync("shards-worker", maskNumbers: false, "shards", "--worker", "4");
+
+    [Fact]
+    public async Task Doctor_OfATestCluster_ReportsNoError() => await AssertMatchesGoldenFileAsync("doctor", maskNumbers: false, "doctor");
+
+    private async Task AssertMatchesGoldenFileAsync(string goldenFileName, bool maskNumbers, params string[] arguments) =>
+        GoldenOutput.ShouldEqual(goldenFileName, await cluster.RunAsync(arguments), cluster, maskNumbers);
+}

@@ -1,0 +1,46 @@
+using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Workers;
+
+public sealed class WorkersReportTests
+{
+    [Fact]
+    public void Report_WorkersThatSendHeartbeatsButDoNotServe_ShowsEachCause()
+    {
+        var state = new StateView { Workers = { CreateWorker(1), CreateWorker(2), CreateWorker(3), CreateWorker(4) } };
+        state.Workers[1].HungShards.AddRange([4UL, 5, 6, 7, 8, 9]);
+        state.Workers[3].ShowsLaterState = true;
+        state.Workers[2].Suspect = true;
+        (state.Workers[1].Health, state.Workers[3].Health, state.Workers[0].Draining) = ("impaired", "impaired", true);
+
+        var report = WorkersReport.Of(
+            ClusterPicture.Empty.WithChanges(state), new GetSchedulingResponse { WorkersWithTooLongLists = { 3 } });
+
+        report.Workers.Select(worker => (worker.Healthy, worker.HungShards.Length, worker.ListTooLong))
+            .Should().Equal((true, 0, false), (true, 6, false), (true, 0, true), (true, 0, false));
+        using var output = new StringWriter();
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
+        console.Profile.Width = 400;
+        report.Render(console);
+        var lines = output.ToString().Split('\n');
+        lines.Count(line => line.Contains(" up, drained ", StringComparison.Ordinal)).Should().Be(1);
+        lines.Count(line => line.Contains(" up, suspect ", StringComparison.Ordinal)).Should().Be(1);
+        lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(2).And.OnlyContain(line => line.Length <= 100);
+        lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")
+            .And.ContainMatch("worker 3: *larger than 4 MiB*")
+            .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty assignment lists");
+    }
+
+    private static WorkerView CreateWorker(int id) => new()
+    {
+        WorkerId = (ulong)id,
+        RaftAddress = $"w{id}:9191",
+        Health = "up",
+        Healthy = true,
+        Serving = true,
+        Load = new WorkerLoadView(),
+    };
+}
