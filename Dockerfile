@@ -8,6 +8,8 @@ COPY protos protos
 COPY src src
 # Optional: the commit that -version prints.
 ARG SourceRevisionId
+# Optional: "true" makes warnings fail the build, as in CI.
+ARG TreatWarningsAsErrors
 # The lock files decide which packages are used; anything else fails the build. The simulator brings its own .NET runtime.
 RUN bash .ci/native /native \
     && mv /native/server /app \

@@ -30,6 +30,9 @@ mkdir -p "$folder"
 exec 9>"$folder/lock"
 flock 9
 
+# A release must still build after a new advisory, and with a later SDK that has new warnings.
+build_options=(-p:RunAnalyzers=false -p:TreatWarningsAsErrors=false)
+
 extract_release_source() {
   [ -d "$folder/source" ] && return
   rm -rf "$folder/source.new" && mkdir "$folder/source.new"
@@ -43,7 +46,7 @@ case $1 in
       extract_release_source
       # SourceRevisionId puts the commit into the program's version, as in the real release.
       dotnet publish "$folder/source/src/Vectron.PlacementDriver.Server" -c Release -o "$folder/program.new" \
-        -p:RunAnalyzers=false -p:SourceRevisionId="$commit" -v quiet -clp:NoSummary >&2
+        "${build_options[@]}" -p:SourceRevisionId="$commit" -v quiet -clp:NoSummary >&2
       mv "$folder/program.new" "$folder/program"
     fi
     echo "$folder/program"
@@ -52,11 +55,12 @@ case $1 in
     extract_release_source
     # Run the current tests against the released source. The upgrade tests are left out, because they record nothing.
     tests=tests/Vectron.PlacementDriver.Compatibility.Tests
-    rm -rf "${folder:?}/source/$tests" && mkdir -p "$folder/source/$tests"
+    rm -rf "${folder:?}/source/$tests"
     tar -c --exclude=bin --exclude=obj --exclude=Upgrades "$tests" | tar -x -C "$folder/source"
+    # The release keeps the parts of its test kit that use its internals, and gets those that start processes.
+    kit=tests/Vectron.PlacementDriver.Testing
+    cp -r "$kit"/{*.csproj,Eventually.cs,FreePorts.cs,Repository.cs,Processes} "$folder/source/$kit"
     cp tests/released-names.cs "$folder/source/$tests/ReleasedNames.cs"
-    shared=tests/Vectron.PlacementDriver.Cluster.Tests/TestedPrograms.cs
-    [ -e "$folder/source/$shared" ] || cp "$shared" "$folder/source/$shared"
     cp tests/released-commits "$folder/source/tests/"
     cat >"$folder/source/src/Directory.Build.targets" <<'END'
 <Project>
@@ -66,6 +70,7 @@ case $1 in
 </Project>
 END
     cd "$folder/source"
-    VECTRON_GOLDEN_DIR=$root/$tests/Golden dotnet test "$tests" -p:RunAnalyzers=false --filter "FullyQualifiedName~${2:-Compatibility}&Category!=Long"
+    VECTRON_GOLDEN_DIR=$root/$tests/Golden dotnet test "$tests" "${build_options[@]}" -p:RestoreLockedMode=false \
+      --filter "FullyQualifiedName~${2:-Compatibility}&Category!=Long"
     ;;
 esac
