@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Backups;
 
@@ -99,7 +100,7 @@ public sealed class BackupListTests : IDisposable
     {
         var file = WriteBackup("saved", 'a', index: 7, hasCollection);
 
-        var run = await InProcessCli.RunAsync("restore", file, "--yes", "--timeout", "1ms", "--address", $"127.0.0.1:{Cluster.Tests.FreePorts.Take()}");
+        var run = await InProcessCli.RunAsync("restore", file, "--yes", "--timeout", "1ms", "--address", $"127.0.0.1:{FreePorts.Take()}");
 
         run.Errors.Contains("holds no collections", StringComparison.Ordinal).Should().Be(!hasCollection);
     }

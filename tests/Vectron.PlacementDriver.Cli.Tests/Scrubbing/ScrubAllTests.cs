@@ -2,7 +2,6 @@ using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Cli.Tests.Manual;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Testing;
