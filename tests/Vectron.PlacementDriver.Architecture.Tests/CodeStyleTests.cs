@@ -21,7 +21,7 @@ public sealed partial class CodeStyleTests
     [Fact]
     public void ProductMethods_AreWithinLineLimit() =>
         SourceFile.ProductFiles
-            .SelectMany(file => file.Root.DescendantNodes()
+            .SelectMany(file => file.Nodes
                 .Where(node => node is BaseMethodDeclarationSyntax or LocalFunctionStatementSyntax)
                 .Where(node => SourceFile.CountLines(node) > MaxMethodLines)
                 .Select(node => $"{file.Path}: {SourceFile.CountLines(node)} lines at {node.GetLocation().GetLineSpan().StartLinePosition.Line + 1}"))
@@ -45,7 +45,7 @@ public sealed partial class CodeStyleTests
     [Fact]
     public void ProductTypes_HaveUniqueNames() =>
         SourceFile.ProductFiles
-            .SelectMany(file => file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
+            .SelectMany(file => file.Nodes.OfType<BaseTypeDeclarationSyntax>()
                 .Where(type => !type.Modifiers.Any(SyntaxKind.PrivateKeyword))
                 .Select(type => (type.Identifier.Text, Place: GetTypePath(file))))
             .Distinct()
@@ -57,7 +57,7 @@ public sealed partial class CodeStyleTests
     [Fact]
     public void ProductClasses_AreSealedStaticOrAbstract() =>
         SourceFile.ProductFiles
-            .SelectMany(file => file.Root.DescendantNodes().OfType<TypeDeclarationSyntax>()
+            .SelectMany(file => file.Nodes.OfType<TypeDeclarationSyntax>()
                 .Where(type => type is ClassDeclarationSyntax or RecordDeclarationSyntax { ClassOrStructKeyword.RawKind: not (int)SyntaxKind.StructKeyword })
                 .Where(type => !type.Modifiers.Any(modifier => modifier.Kind()
                     is SyntaxKind.SealedKeyword or SyntaxKind.StaticKeyword or SyntaxKind.AbstractKeyword))
@@ -93,7 +93,7 @@ public sealed partial class CodeStyleTests
     [Fact]
     public void ProductCode_LogsOnlyThroughLoggerMessageMethods() =>
         SourceFile.ProductFiles
-            .SelectMany(file => file.Root.DescendantNodes().OfType<InvocationExpressionSyntax>()
+            .SelectMany(file => file.Nodes.OfType<InvocationExpressionSyntax>()
                 .Where(call => call.Expression is MemberAccessExpressionSyntax access && DirectLogCallRegex().IsMatch(access.Name.Identifier.Text))
                 .Select(call => $"{file.Path}: {call.Expression}"))
             .Should().BeEmpty();
@@ -102,7 +102,7 @@ public sealed partial class CodeStyleTests
     public void LogEventIds_AreUnique()
     {
         var ids = SourceFile.ProductFiles
-            .SelectMany(file => file.Root.DescendantNodes().OfType<AttributeSyntax>()
+            .SelectMany(file => file.Nodes.OfType<AttributeSyntax>()
                 .Where(attribute => attribute.Name.ToString() == "LoggerMessage")
                 .Select(attribute => (Id: attribute.ArgumentList!.Arguments
                     .Select(argument => argument.Expression.ToString())
@@ -118,7 +118,7 @@ public sealed partial class CodeStyleTests
     [Fact]
     public void Tests_NeverCallThreadSleep() =>
         SourceFile.All.Where(file => file.Path.StartsWith("tests", StringComparison.Ordinal))
-            .SelectMany(file => file.Root.DescendantNodes().OfType<InvocationExpressionSyntax>()
+            .SelectMany(file => file.Nodes.OfType<InvocationExpressionSyntax>()
                 .Where(call => call.Expression.ToString() is "Thread.Sleep")
                 .Select(call => $"{file.Path}: {call}"))
             .Should().BeEmpty();
@@ -134,7 +134,7 @@ public sealed partial class CodeStyleTests
     // It is enough if one part of a partial class is marked sealed.
     private static bool IsPartOfSealedClass(TypeDeclarationSyntax type) =>
         type.Modifiers.Any(SyntaxKind.PartialKeyword) && SourceFile.ProductFiles
-            .SelectMany(file => file.Root.DescendantNodes().OfType<ClassDeclarationSyntax>())
+            .SelectMany(file => file.Nodes.OfType<ClassDeclarationSyntax>())
             .Any(part => part.Identifier.Text == type.Identifier.Text && part.Modifiers.Any(SyntaxKind.SealedKeyword));
 
     [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX)\b")]

@@ -18,7 +18,7 @@ public sealed class ReplicaFieldTests
     public void RawReplicaFields_AreReadOnlyByTheViewAndTheirWriters() =>
         SourceFile.ProductFiles
             .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal) || file.Path.Contains(".Server/", StringComparison.Ordinal))
-            .Where(file => file.Root.DescendantNodes().OfType<IdentifierNameSyntax>().Any(IsReadOfRawField))
+            .Where(file => file.Nodes.OfType<IdentifierNameSyntax>().Any(IsReadOfRawField))
             .Select(file => Path.GetFileName(file.Path))
             .Should().BeEquivalentTo(
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
@@ -28,7 +28,7 @@ public sealed class ReplicaFieldTests
     public void NotionsOfEarlierLevels_AreUsedOnlyInLegacy() =>
         SourceFile.ProductFiles
             .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal))
-            .Where(file => file.Root.DescendantNodes().OfType<IdentifierNameSyntax>().Any(name => name.Identifier.Text is "WasComplete" or "IsRecordedAsComplete" or "HasProof"))
+            .Where(file => file.Nodes.OfType<IdentifierNameSyntax>().Any(name => name.Identifier.Text is "WasComplete" or "IsRecordedAsComplete" or "HasProof"))
             .Should().NotBeEmpty().And.OnlyContain(file => file.Path.Contains("/Legacy/", StringComparison.Ordinal));
 
     private static bool IsReadOfRawField(IdentifierNameSyntax name) => RawFields.Contains(name.Identifier.Text) && name.Parent switch

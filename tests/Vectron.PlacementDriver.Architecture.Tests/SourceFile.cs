@@ -19,6 +19,7 @@ internal sealed class SourceFile
         Path = Repository.GetRelativePath(path);
         Text = File.ReadAllText(path);
         Root = CSharpSyntaxTree.ParseText(Text, path: path).GetCompilationUnitRoot();
+        Nodes = [.. Root.DescendantNodes()];
     }
 
     /// <summary>All hand-written files of the product.</summary>
@@ -33,11 +34,14 @@ internal sealed class SourceFile
 
     public CompilationUnitSyntax Root { get; }
 
+    /// <summary>All nodes of the tree. Many tests search them, so the tree is walked only once.</summary>
+    public SyntaxNode[] Nodes { get; }
+
     public int LineCount => Root.GetText().Lines.Count;
 
     /// <summary>The types declared at the top level of the file.</summary>
     public IEnumerable<BaseTypeDeclarationSyntax> TopLevelTypes =>
-        Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
+        Nodes.OfType<BaseTypeDeclarationSyntax>()
             .Where(type => type.Parent is BaseNamespaceDeclarationSyntax or CompilationUnitSyntax);
 
     public static int CountLines(SyntaxNode node)

@@ -43,7 +43,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     [Fact]
     public async Task CheckAndRestore_OfABackupWithBomAndCrLf_BothSucceed()
     {
-        await using var newCluster = await ProcessCluster.StartAsync(1, "-cluster-id", "9");
+        await using var newCluster = await ProcessCluster.StartLightweightAsync(1, "-cluster-id", "9");
         await File.WriteAllTextAsync(BackupPath, "\ufeff" + (await File.ReadAllTextAsync(BackupPath)).TrimEnd().ReplaceLineEndings("\r\n"));
 
         (await InProcessCli.RunAsync("backup", "check", BackupPath)).ExitCode.Should().Be(0);

@@ -15,7 +15,7 @@ public sealed class CollectionCommandTests
     [Fact]
     public async Task CreateAndDelete_ValidAndInvalidRequests_ReportEachOutcome()
     {
-        await using var cluster = await ProcessCluster.StartAsync(1);
+        await using var cluster = await ProcessCluster.StartLightweightAsync(1);
         var node = cluster.Nodes[0];
         for (var number = 1; number <= 3; number++)
         {

@@ -29,7 +29,7 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
     private Dictionary<string, int> ExpectedShardCountsByStatus => ((string[])["full", "reduced", "no majority", "none"])
         .ToDictionary(status => status, status => expectedByShardId.Values.Count(shard => shard.Status == status));
 
-    public async Task InitializeAsync() => fixture = await HeartbeatFixture.StartAsync("", "", "", "", "", "");
+    public async Task InitializeAsync() => fixture = await HeartbeatFixture.StartProcessAsync("", "", "", "", "", "");
 
     public async Task DisposeAsync() => await fixture.DisposeAsync();
 

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Testing.Processes;
 namespace Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 /// <summary>
-/// Three nodes as real processes, with four workers and the collection <c>docs</c>, whose shards all have leaders. The
+/// A cluster of three nodes, with four workers and the collection <c>docs</c>, whose shards all have leaders. The
 /// workers send heartbeats only when a test asks for them, and stay healthy for an hour without one.
 /// </summary>
 public sealed class ClusterFixture : IAsyncLifetime
@@ -27,7 +27,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     public async Task InitializeAsync()
     {
         // With the default election timeouts, a busy machine causes elections and "disk-slow" findings during the tests.
-        cluster = await ProcessCluster.StartAsync(
+        cluster = await ProcessCluster.StartLightweightAsync(
             3, "-unhealthy-after", "1h", "-shards-per-collection", "4", "-election-timeout-min", "2s", "-election-timeout-max", "3s");
         for (var i = 1; i <= WorkerCount; i++)
         {

@@ -9,12 +9,14 @@ using Vectron.PlacementDriver.Testing.Processes;
 namespace Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 /// <summary>
-/// Runs one node as a real process, with the collection <c>docs</c>. There are no worker processes. Instead, this
+/// Runs one node, with the collection <c>docs</c>. There are no worker processes. Instead, this
 /// fixture registers fake workers and sends heartbeats for them. Scheduling is paused and the timeouts are long, so the
 /// state changes only when a test changes it.
 /// </summary>
 internal sealed class HeartbeatFixture(ProcessCluster cluster) : IAsyncDisposable
 {
+    private static readonly string[] Flags = ["-unhealthy-after", "1h", "-shards-per-collection", "8"];
+
     private readonly HashSet<ulong> deadWorkerIds = [];
 
     public PlacementDriverClient Client { get; } = new(
@@ -33,9 +35,16 @@ internal sealed class HeartbeatFixture(ProcessCluster cluster) : IAsyncDisposabl
     public Uri HttpAddress => new($"http://{cluster.Nodes[0].Addresses.Http}");
 
     /// <summary>Starts the node, and registers one worker in each of the given zones.</summary>
-    public static async Task<HeartbeatFixture> StartAsync(params string[] zones)
+    public static async Task<HeartbeatFixture> StartAsync(params string[] zones) =>
+        await PopulateAsync(await ProcessCluster.StartLightweightAsync(1, Flags), zones);
+
+    /// <summary>Like <see cref="StartAsync"/>, but the node has a process, and so metrics, of its own.</summary>
+    public static async Task<HeartbeatFixture> StartProcessAsync(params string[] zones) =>
+        await PopulateAsync(await ProcessCluster.StartAsync(1, Flags), zones);
+
+    private static async Task<HeartbeatFixture> PopulateAsync(ProcessCluster cluster, string[] zones)
     {
-        var fixture = new HeartbeatFixture(await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h", "-shards-per-collection", "8"));
+        var fixture = new HeartbeatFixture(cluster);
         await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == status.Value.NewestFeatureLevel);
         foreach (var kind in new[] { "repair", "drain", "rebalance", "leader-balance" })
         {

@@ -45,7 +45,8 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
     /// <summary>Starts the node as a real process.</summary>
     public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 4)
     {
-        var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}");
+        var cluster = await ProcessCluster.StartLightweightAsync(
+            1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}");
         var fixture = new LiveWorkersFixture(cluster, cluster.Nodes[0].Addresses.Grpc);
         await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == featureLevel);
         await fixture.Workers.AddAsync(3);

@@ -22,7 +22,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     public async Task Import_OfARecordedCluster_PreservesWorkersShardsAndLeaders()
     {
         await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);
-        await using var cluster = await ProcessCluster.StartAsync(1);
+        await using var cluster = await ProcessCluster.StartLightweightAsync(1);
         var node = cluster.Nodes[0];
 
         var dryRun = await RunAsync(node, "import", oldDriver.Address, "--dry-run");
@@ -43,7 +43,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     public async Task Import_OfAnUnstableCluster_IsRefusedAndListsEveryReason()
     {
         await using var oldDriver = await RecordedDriver.StartAsync(AfterWorkerDeathMs);
-        await using var cluster = await ProcessCluster.StartAsync(1);
+        await using var cluster = await ProcessCluster.StartLightweightAsync(1);
 
         var run = await RunAsync(cluster.Nodes[0], "import", oldDriver.Address);
 
@@ -109,7 +109,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     [Fact]
     public async Task Import_SourceIsTheTargetCluster_IsRefused()
     {
-        await using var cluster = await ProcessCluster.StartAsync(1);
+        await using var cluster = await ProcessCluster.StartLightweightAsync(1);
 
         var run = await RunAsync(cluster.Nodes[0], "import", cluster.Nodes[0].Addresses.Grpc, "--dry-run");
 

@@ -14,7 +14,7 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
     [Fact]
     public async Task Watch_WhileACollectionIsCreatedAndDeleted_PrintsEachChange()
     {
-        await using var cluster = await ProcessCluster.StartAsync(1, "-shards-per-collection", "2");
+        await using var cluster = await ProcessCluster.StartLightweightAsync(1, "-shards-per-collection", "2");
         await cluster.EnrollWorkerAsync();
         var client = cluster.Nodes[0].Client;
         using var watch = StartWatch(cluster.Nodes[0]);

@@ -99,10 +99,9 @@ public sealed class IdDictionaryTests
         (map.Count, map.IsEmpty).Should().Be((model.Count, model.IsEmpty));
         map.Keys.Should().Equal(model.Keys);
         map.Values.Should().Equal(model.Values);
-        foreach (var id in changes.SelectMany(change => new[] { change.Id, change.Id + 1, change.Id ^ (1UL << 40) }))
-        {
-            map.GetValueOrDefault(id).Should().Be(model.GetValueOrDefault(id));
-            map.ContainsKey(id).Should().Be(model.ContainsKey(id));
-        }
+        changes.SelectMany(change => new[] { change.Id, change.Id + 1, change.Id ^ (1UL << 40) })
+            .Where(id => map.GetValueOrDefault(id) != model.GetValueOrDefault(id)
+                || map.ContainsKey(id) != model.ContainsKey(id))
+            .Should().BeEmpty("the map should answer for each id as the model does");
     }
 }

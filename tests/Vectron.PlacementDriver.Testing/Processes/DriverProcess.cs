@@ -3,12 +3,13 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Grpc.Net.Client;
+using Microsoft.AspNetCore.Builder;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Testing.Processes;
 
-/// <summary>One placement driver node that runs as a real process, with its addresses and its output.</summary>
+/// <summary>One placement driver node with its addresses and its output. It is usually a real process.</summary>
 public sealed class DriverProcess : IAsyncDisposable
 {
     /// <summary>The path of the server program from the current build.</summary>
@@ -21,6 +22,7 @@ public sealed class DriverProcess : IAsyncDisposable
     private readonly ConcurrentQueue<string> output = [];
     private readonly GrpcChannel channel;
     private Process? process;
+    private WebApplication? inProcessNode;
 
     public DriverProcess(
         ulong nodeId,
@@ -73,7 +75,7 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>Extra environment variables for the next start, in addition to those of the test process.</summary>
     public IDictionary<string, string> Environment { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    public bool IsRunning => process is { HasExited: false };
+    public bool IsRunning => inProcessNode is not null || process is { HasExited: false };
 
     public int ProcessId => process!.Id;
 
@@ -117,6 +119,13 @@ public sealed class DriverProcess : IAsyncDisposable
         process.BeginErrorReadLine();
     }
 
+    /// <summary>Starts the node in the test process. It runs until it is disposed, and takes no signals.</summary>
+    public Task StartInProcessAsync()
+    {
+        inProcessNode = InProcessNode.Build([.. arguments], output.Enqueue);
+        return inProcessNode.StartAsync();
+    }
+
     public void SendSignal(int signal) => Signals.Send(ProcessId, signal);
 
     /// <summary>Sends SIGKILL and waits until the process has exited.</summary>
@@ -147,7 +156,7 @@ public sealed class DriverProcess : IAsyncDisposable
         await Eventually.TrueAsync(
             async () =>
             {
-                process!.HasExited.Should().BeFalse($"node {NodeId} should be running; it printed:\n{Output}");
+                IsRunning.Should().BeTrue($"node {NodeId} should be running; it printed:\n{Output}");
                 using var response = await httpClient.GetAsync(new Uri($"{scheme}://{Addresses.Http}/readyz"));
                 return response.IsSuccessStatusCode;
             },
@@ -176,7 +185,14 @@ public sealed class DriverProcess : IAsyncDisposable
     {
         channel.Dispose();
         httpClient.Dispose();
-        if (IsRunning)
+        if (Interlocked.Exchange(ref inProcessNode, null) is { } node)
+        {
+            await using (node)
+            {
+                await node.StopAsync();
+            }
+        }
+        else if (IsRunning)
         {
             await KillAsync();
         }

@@ -33,11 +33,27 @@ public sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Starts a cluster and waits until every node is ready, but not for the startup tasks.</summary>
     public static Task<ProcessCluster> StartUntilReadyAsync(int size) => StartAsync(Create(size), shouldWaitForStartupTasks: false);
 
-    private static async Task<ProcessCluster> StartAsync(ProcessCluster cluster, bool shouldWaitForStartupTasks)
+    /// <summary>
+    /// Starts a cluster for a test that neither stops a node nor reads its metrics. The nodes run in the test process,
+    /// because the JIT compiler needs seconds for each new process. With VECTRON_BIN, they are still those programs.
+    /// </summary>
+    public static Task<ProcessCluster> StartLightweightAsync(int size, params string[] extraArguments) => StartAsync(
+        Create(size, extraArguments), shouldWaitForStartupTasks: true, isInProcess: TestedPrograms.Folder is null);
+
+    private static async Task<ProcessCluster> StartAsync(
+        ProcessCluster cluster, bool shouldWaitForStartupTasks, bool isInProcess = false)
     {
         try
         {
-            cluster.StartAll();
+            if (isInProcess)
+            {
+                await Task.WhenAll(cluster.Nodes.Select(node => node.StartInProcessAsync()));
+            }
+            else
+            {
+                cluster.StartAll();
+            }
+
             await cluster.WaitUntilReadyAsync();
             if (shouldWaitForStartupTasks)
             {
