@@ -32,6 +32,7 @@ public sealed class DataDirectoryTests
     // The log and the snapshots contain the cluster's state, which other users of the machine must not read.
     [Fact]
     [UnsupportedOSPlatform("windows")]
+    [Trait("Category", "Long")]
     public async Task Start_CreatesADirectoryThatOnlyItsOwnerCanRead()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);

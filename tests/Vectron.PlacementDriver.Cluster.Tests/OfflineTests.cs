@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class OfflineTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Inspect_DataDirectoryOfAKilledNode_ShowsTheNodesLastState()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");

@@ -9,7 +9,7 @@ public sealed class RandomBytesTests
     [Fact]
     public async Task Node_ReceivesRandomBytesOnEveryPort_KeepsServing()
     {
-        await using var cluster = await ProcessCluster.StartAsync(1);
+        await using var cluster = await ProcessCluster.StartLightweightAsync(1);
         var node = cluster.Nodes[0];
         await cluster.EnrollWorkerAsync();
         var initialStateHash = (await cluster.GetStateHashesAsync())[0];

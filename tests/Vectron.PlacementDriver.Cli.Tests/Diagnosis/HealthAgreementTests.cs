@@ -36,6 +36,7 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
     public void Dispose() => http.Dispose();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task AllViews_WithDeadWorkerStoppedReplicaAndIncompleteCopy_ReportTheSameHealth()
     {
         await InjectFaultsAsync();

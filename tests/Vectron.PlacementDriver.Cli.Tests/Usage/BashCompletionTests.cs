@@ -14,6 +14,7 @@ public sealed class BashCompletionTests
     [InlineData("vectron-pd worker drain --dr", "--dry-run")]
     [InlineData("vectron-pd scheduling pau", "pause")]
     [InlineData("vectron-pd nothing-like-it", "")]
+    [Trait("Category", "Long")]
     public async Task Tab_AfterAnUnfinishedLine_OffersValidCompletions(string line, params string[] expected)
     {
         var completions = await CompleteAsync(line);

@@ -13,6 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Usage;
 public sealed class NodeEnvironmentTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Status_WithTheNodesCertificate_IsAllowedOnlyWithAnOperatorsToken()
     {
         await using var authority = TestAuthority.Create();

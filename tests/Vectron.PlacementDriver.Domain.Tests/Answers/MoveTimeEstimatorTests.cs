@@ -29,6 +29,7 @@ public sealed class MoveTimeEstimatorTests
     [InlineData(2)]
     [InlineData(4)]
     [InlineData(8)]
+    [Trait("Category", "Long")]
     public void Estimate_AfterMovesWereHeldUp_IgnoresTheDelay(int minutes)
     {
         fleet.Workers.FallingBehind.UnionWith([2UL, 3UL, 4UL, 5UL, 6UL]);

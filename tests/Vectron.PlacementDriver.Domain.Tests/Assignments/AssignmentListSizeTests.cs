@@ -33,6 +33,7 @@ public sealed class AssignmentListSizeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Drain_WhileAllOtherAssignmentListsAreFull_IsRefusedUntilAWorkerJoins()
     {
         var cluster = FillAssignmentLists(TestCluster.WithWorkers(2, LargeCollectionSettings with { ReplicationFactor = 1, TrustReplicas = 1 }));
@@ -65,6 +66,7 @@ public sealed class AssignmentListSizeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void FindUndeliverable_SearchOnlyWorkerWithTooManyShards_IsReportedAndDoesNotBlockCreation()
     {
         var cluster = TestCluster.WithWorkers(9, LargeCollectionSettings);

@@ -61,6 +61,7 @@ public sealed class ExhaustiveTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Explore_StopsAndALowerFactorAtTheNewestLevel_FindsNothing() => AssertSafe(
         new Explorer(3 + ExtraDepth, interruptions: 1) { Filter = IsStopOrFactor3 },
         Start(FeatureLevels.Newest, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20));

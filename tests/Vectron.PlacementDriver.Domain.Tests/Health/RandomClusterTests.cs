@@ -25,6 +25,7 @@ public sealed class RandomClusterTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Category", "Long")]
     public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed)
     {
         var fleet = CreateFleetWithRandomEvents(new Random(seed));

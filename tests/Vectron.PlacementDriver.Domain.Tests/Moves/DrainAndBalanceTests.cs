@@ -85,6 +85,7 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Workers_ThatJoinWithTwiceTheMemory_GetTwiceAsManyReplicas()
     {
         var cluster = TestCluster.WithWorkers(0, MoveTestCluster.Settings with { ShardsPerCollection = 24 });

@@ -19,6 +19,7 @@ public sealed class SteadyHeartbeatPropertyTests
     private const int VariantCount = 6;
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Evaluate_InAnyHistory_SteadyHeartbeatsChangeOnlyHeartbeatData()
     {
         var steadyCount = 0;

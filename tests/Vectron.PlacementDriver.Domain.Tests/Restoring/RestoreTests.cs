@@ -134,6 +134,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void AddPart_BeyondTheMaximumPartCount_IsRefused()
     {
         var id = cluster.Apply(new BeginRestore("")).Id;

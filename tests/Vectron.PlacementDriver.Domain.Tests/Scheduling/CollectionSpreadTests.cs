@@ -18,6 +18,7 @@ public sealed class CollectionSpreadTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public void SeededHistories_NeedFewMovesAndLeaveEveryCollectionEven(HistoryKind kind)
     {
         var clusters = Enumerable.Range(1, 2).Select(seed => SeededHistory.Play(kind, seed)).ToArray();

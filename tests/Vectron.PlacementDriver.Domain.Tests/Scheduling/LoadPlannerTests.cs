@@ -32,6 +32,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Replicas_WithFluctuatingLoad_DoNotMove()
     {
         var random = new Random(7);
@@ -44,6 +45,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Workers_WithTwiceTheMemory_KeepTwiceAsManyReplicas()
     {
         var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 24, DownAfterMs = 60_000 });

@@ -32,6 +32,7 @@ public sealed class RebalanceOptimumTests
         iter: 200);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void PlanAll_AfterTheClusterGrows_ImprovesTheBalanceWithEveryMoveAndEndsBalanced() =>
         Gen.Select(Gen.Int[1, 9], Gen.Int[1, 40]).Array[2, 5].Seeded().Sample(
             growthSteps =>
@@ -58,6 +59,7 @@ public sealed class RebalanceOptimumTests
             iter: 200);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void PlanAll_WithZones_NeverReducesTheZoneCountOfAShard() =>
         Gen.Select(Gen.Int[1, 4], Gen.Int[1, 20]).Array[2, 5].Seeded().Sample(
             growthSteps =>

@@ -22,6 +22,7 @@ public sealed class SnapshotCodecTests
         SampleSnapshot.Serialize(SnapshotCodec.Read(new OneByteAtATimeStream(SampleBytes))).Should().Equal(SampleBytes);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Read_TruncatedOrFlippedAtEveryThirteenthByte_Throws() => ShouldRefuseDamage(step: 13);
 
     [Fact]

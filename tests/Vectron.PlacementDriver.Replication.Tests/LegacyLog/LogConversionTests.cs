@@ -110,6 +110,7 @@ public sealed class LogConversionTests : IDisposable
 
     // Each frame costs a synchronous write, and the node does not serve during the conversion.
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Open_WithManySmallAndSomeLargeEntries_WritesFewFrames()
     {
         const int EntryCount = 3000;

@@ -21,6 +21,7 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public Task LiveMajority_AfterRandomFaults_CommitsAndHasEveryAcknowledgedWrite(int nodeCount) => RunSeedAsync(nodeCount, FirstSeed);
 
     [Theory]

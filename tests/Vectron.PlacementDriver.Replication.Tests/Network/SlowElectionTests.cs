@@ -7,6 +7,7 @@ public sealed class SlowElectionTests
     [InlineData(250, 0, 0)]
     [InlineData(0, 100, 0)]
     [InlineData(0, 0, 1_200)]
+    [Trait("Category", "Long")]
     public async Task Cluster_OnSlowDisksOrASlowNetwork_StartsAndReplacesItsLeader(int writeDelayMs, int latencyMs, int connectDelayMs)
     {
         await using var cluster = new MemoryCluster(3);

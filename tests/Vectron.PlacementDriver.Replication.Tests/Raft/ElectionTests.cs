@@ -111,6 +111,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Leader_WhoseDiskHangs_StopsReportingLeadershipAfterANewElection()
     {
         var stall = new Stall();

@@ -51,6 +51,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ReplicationRounds_AfterAFollowerCaughtUp_DoNotWaitForTwoHungNodes()
     {
         await using var cluster = await TestCluster.StartAsync(5);
@@ -99,6 +100,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task AddMember_DuringWrites_GrowsTheClusterFromThreeNodesToFive()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -132,6 +134,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task AddMember_DuringWrites_GrowsTheClusterFromOneNodeToFive()
     {
         await using var cluster = await TestCluster.StartAsync(1);

@@ -157,6 +157,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Transfer_WhenTheSuccessorDies_LetsTheOldLeaderBeElectedAgain()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -10,7 +10,6 @@ internal static class SimulationProcess
     {
         var startInfo = new ProcessStartInfo("dotnet", ["exec", typeof(SimulationProcess).Assembly.Location, .. arguments]);
         startInfo.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
-        startInfo.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = "1";
         startInfo.Environment["DOTNET_TieredPGO"] = "0";
         return startInfo;
     }

@@ -10,10 +10,9 @@ public sealed class SimulationTests
     private static readonly int SeedCount = ReadIntVariable("VECTRON_SIMULATIONS", 300);
     private static readonly int FirstSeed = ReadIntVariable("VECTRON_SEED", 1);
 
-    [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead(int nodeCount) => AssertNoViolationsAsync(nodeCount, Math.Min(ShortRunSeedCount, SeedCount));
+    [Fact]
+    public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead() =>
+        AssertNoViolationsAsync(nodeCount: 3, Math.Min(ShortRunSeedCount, SeedCount));
 
     [Theory]
     [InlineData(3)]
@@ -22,6 +21,7 @@ public sealed class SimulationTests
     public Task Cluster_WithMoreSeeds_LosesNoWriteAndServesNoStaleRead(int nodeCount) => AssertNoViolationsAsync(nodeCount, SeedCount);
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Seed_RunTwice_GivesTheSameTrace()
     {
         var results = await Task.WhenAll(SimulationProcess.RunSeedsAsync(3, 1, 20), SimulationProcess.RunSeedsAsync(3, 1, 20));

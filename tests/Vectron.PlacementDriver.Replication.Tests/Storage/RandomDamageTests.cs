@@ -24,6 +24,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     [Theory]
     [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.SegmentLog)]
+    [Trait("Category", "Long")]
     public async Task Start_AfterRandomDamage_RestoresTheStateOrNamesTheDamagedFile(int featureLevel)
     {
         var (runCount, seed) = (ReadIntVariable("VECTRON_DAMAGES", DefaultRunCount), ReadIntVariable("VECTRON_SEED", 1));

@@ -105,6 +105,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Put_WhenTheLastSnapshotIsLargeAndOld_TriggersASnapshotEvenIfReplayWouldBeShort()
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 10_000 });

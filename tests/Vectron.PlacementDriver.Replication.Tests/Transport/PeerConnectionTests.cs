@@ -17,6 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class PeerConnectionTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Call_ToAnUnresponsivePeer_FailsWhenTheKeepAlivePingTimesOut()
     {
         await using var cluster = await TestCluster.StartAsync(1);
@@ -49,6 +50,7 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Call_WhoseConnectionTimesOut_IsClassifiedAsUnsent()
     {
         await using var cluster = await TestCluster.StartAsync(1);

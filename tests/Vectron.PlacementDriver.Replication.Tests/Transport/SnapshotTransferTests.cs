@@ -109,6 +109,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Snapshot_SentToASlowFollower_DoesNotBlockTheLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
@@ -187,6 +188,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task CatchUp_ThatNeedsSeveralRequests_DeliversAllEntries()
     {
         await using var cluster = await TestCluster.StartAsync(3);

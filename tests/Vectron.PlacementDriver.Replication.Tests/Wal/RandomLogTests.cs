@@ -36,6 +36,7 @@ public sealed class RandomLogTests : IAsyncDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Category", "Long")]
     public async Task Log_AfterRandomOperations_KeepsAllAcknowledgedWrites(int seed)
     {
         random = new Random(seed);

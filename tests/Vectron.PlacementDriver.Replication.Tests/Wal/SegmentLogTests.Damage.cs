@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 public sealed partial class SegmentLogTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Open_WithAnyByteDamaged_FailsAndNamesTheFile()
     {
         await using (var opened = await LogFixture.OpenAsync(folder.Path))

@@ -85,6 +85,7 @@ public sealed partial class SegmentLogTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Entries_ThatDoNotFitInMemory_AreReadFromDisk()
     {
         var payload = new byte[1 << 20];
@@ -110,6 +111,7 @@ public sealed partial class SegmentLogTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Commit_OfManyEntries_KeepsOnlyEntriesAfterTheSnapshot()
     {
         var payload = new byte[1 << 18];

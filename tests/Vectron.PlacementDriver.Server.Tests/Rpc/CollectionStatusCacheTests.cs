@@ -48,6 +48,7 @@ public sealed class CollectionStatusCacheTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Category", "Long")]
     public void GetStatus_AfterEachRandomCommand_EqualsTheRebuiltResponse(int seed)
     {
         var random = new Random(seed);

@@ -101,6 +101,7 @@ public sealed class FirstRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task WaitingCalls_AreBounded_AndCountInNoOverloadLimit()
     {
         const int PerConnection = 200;

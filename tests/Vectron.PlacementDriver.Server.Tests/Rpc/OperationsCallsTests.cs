@@ -237,6 +237,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     [Theory]
     [InlineData(16, false)]
     [InlineData(4_096, true)]
+    [Trait("Category", "Long")]
     public async Task Forecasts_SayWhetherTheyStoppedEarly(int shardCount, bool isPartial)
     {
         Replication.Apply(new UpdateSettings([new("shards_per_collection", shardCount), new("replication_factor", 1), new("trust_replicas", 1)]));

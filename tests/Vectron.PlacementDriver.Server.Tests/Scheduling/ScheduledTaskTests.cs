@@ -64,6 +64,7 @@ public sealed class ScheduledTaskTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void HeartbeatWriter_MoreWorkersThanFitInOneLogEntry_WritesAllBatchesWithoutDelay()
     {
         const int WorkerCount = 9_000;

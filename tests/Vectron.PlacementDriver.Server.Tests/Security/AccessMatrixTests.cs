@@ -128,6 +128,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     [InlineData("gateway")]
     [InlineData("operator")]
     [InlineData("peer")]
+    [Trait("Category", "Long")]
     public async Task Call_WithAnUnusualSpellingOfItsPath_NeverReachesAHandler(string caller)
     {
         using var client = new HttpClient(server.CreateHandler(caller)) { Timeout = TimeSpan.FromSeconds(20) };

@@ -35,6 +35,7 @@ public sealed class WatchSessionTests
     [InlineData(WatchKind.Everything, "", 2UL)]
     [InlineData(WatchKind.Routes, "", 0UL)]
     [InlineData(WatchKind.Routes, "a", 0UL)]
+    [Trait("Category", "Long")]
     public async Task Watch_RandomCommandsAndStalls_MatchesTheStateAtEachRevision(WatchKind kind, string collection, ulong workerId)
     {
         var view = new WatchView(kind, collection, workerId);

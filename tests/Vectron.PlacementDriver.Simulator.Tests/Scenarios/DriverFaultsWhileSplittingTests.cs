@@ -47,6 +47,7 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_RestoringABackupTakenBeforeASplit_LeavesTheClusterFrozenAndDeletesNothing()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "driver-restored-mid-split.json"));

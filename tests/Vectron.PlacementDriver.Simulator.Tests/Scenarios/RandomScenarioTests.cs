@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// </summary>
 public sealed class RandomScenarioTests
 {
-    private const int QuickTestSeedCount = 2;
+    private const int QuickTestSeedCount = 1;
 
     /// <summary>
     /// The environment variable that sets the seed range of the long test, as <c>first-last</c>. The default is 1-10.

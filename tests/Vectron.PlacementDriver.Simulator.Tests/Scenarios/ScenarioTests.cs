@@ -10,7 +10,14 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
     // Scenarios with many workers or much simulated time. They run only in the "Long" test category.
-    private static readonly string[] LargeScenarios = ["all-restart", "driver-put-back", "driver-restored", "one-of-hundred-killed", "split-worker-killed", "zone-lost"];
+    private static readonly string[] LargeScenarios =
+    [
+        "all-restart", "batch-load-then-drained", "cluster-doubled", "cluster-halved", "collection-recreated",
+        "cut-off", "driver-leader-killed", "driver-put-back", "driver-restored", "driver-restored-mid-move",
+        "factor-lowered-while-silent", "factor-raised-and-lowered", "liar-reports-foreign-shards",
+        "one-of-hundred-killed", "split-and-merge", "split-worker-killed", "worker-absent-for-long", "worker-wiped",
+        "zone-lost",
+    ];
 
     public static TheoryData<string> Files => [.. ScenarioNames.Except(LargeScenarios)];
 
@@ -40,6 +47,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_SameSeed_GivesTheSameRun()
     {
         var scenario = ScenarioFile.Read(Path.Combine(GetScenarioDirectory(), "worker-flapping.json")) with { LossPerMille = 50 };

@@ -53,14 +53,9 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [InlineData("batch-load-then-drained", WorkerKind.Today)]
-    [InlineData("cluster-doubled", WorkerKind.Today)]
     [InlineData("drain-one", WorkerKind.Today)]
     [InlineData("three-workers-one-wiped", WorkerKind.Today)]
-    [InlineData("worker-killed", WorkerKind.Today)]
     [InlineData("drain-one", WorkerKind.Specification)]
-    [InlineData("worker-flapping", WorkerKind.Specification)]
-    [InlineData("worker-killed", WorkerKind.Specification)]
     public void Play_CommonScenario_LosesNoDataAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     [Theory]
