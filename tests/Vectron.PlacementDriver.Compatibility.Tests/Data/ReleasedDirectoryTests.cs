@@ -18,7 +18,7 @@ public sealed class ReleasedDirectoryTests
     {
         // The expected state comes from a backup. The earlier release was started on the same data directory and took
         // this backup immediately.
-        var storedState = await ReleasedData.ReadStateAsync(Release.Of(commit), fromBackup: true);
+        var storedState = await ReleasedData.ReadStateAsync(Release.Of(commit), ReleasedData.Backup);
         await using var fixture = await NodeWithReleasedData.StartAsync(Release.Of(commit));
         var node = fixture.Process;
 

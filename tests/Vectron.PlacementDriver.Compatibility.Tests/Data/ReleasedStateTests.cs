@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Testing;
@@ -16,16 +17,18 @@ public sealed class ReleasedStateTests
 {
     private static readonly JsonSerializerOptions IndentedJson = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Two cases for each release: its data directory (false) and its backup (true).</summary>
-    public static TheoryData<string, bool> DataSources
+    /// <summary>Each release's data directory, and each of its backups.</summary>
+    public static TheoryData<string, string> DataSources
     {
         get
         {
-            var dataSources = new TheoryData<string, bool>();
+            var dataSources = new TheoryData<string, string>();
             foreach (var release in Release.UnderTest)
             {
-                dataSources.Add(release.Commit, false);
-                dataSources.Add(release.Commit, true);
+                foreach (var source in ReleasedData.GetSources(release))
+                {
+                    dataSources.Add(release.Commit, source);
+                }
             }
 
             return dataSources;
@@ -34,14 +37,15 @@ public sealed class ReleasedStateTests
 
     [Theory]
     [MemberData(nameof(DataSources))]
-    public async Task ReadCalls_OnStateStoredByARelease_ReturnTheSameResponsesAsThatRelease(string commit, bool fromBackup)
+    public async Task ReadCalls_OnStateStoredByARelease_ReturnTheSameResponsesAsThatRelease(
+        string commit, string source)
     {
-        var state = await ReleasedData.ReadStateAsync(Release.Of(commit), fromBackup);
+        var state = await ReleasedData.ReadStateAsync(Release.Of(commit), source);
         await using var server = await StartServerAsync(state);
 
         var responses = await new ReadApiCaller(server.Channel.CreateCallInvoker(), GetValuesByFieldName(state)).CallAllAsync();
 
-        var goldenPath = Release.Of(commit).GetGoldenFilePath(fromBackup ? "data/backup.answers.json" : "data/node-1.answers.json");
+        var goldenPath = Release.Of(commit).GetGoldenFilePath($"data/{source}.answers.json");
         if (GoldenFiles.IsRecording)
         {
             await File.WriteAllTextAsync(goldenPath, responses.ToJsonString(IndentedJson) + "\n");
@@ -62,19 +66,32 @@ public sealed class ReleasedStateTests
 
     [Theory]
     [MemberData(nameof(DataSources))]
-    public async Task Write_RepeatedWithTheSameIdempotencyKey_ReturnsTheStoredOutcome(string commit, bool fromBackup)
+    public async Task Write_RepeatedWithTheSameIdempotencyKey_ReturnsTheStoredOutcome(string commit, string source)
     {
-        var state = await ReleasedData.ReadStateAsync(Release.Of(commit), fromBackup);
+        var state = await ReleasedData.ReadStateAsync(Release.Of(commit), source);
         await using var server = await StartServerAsync(state);
-        // From level 4 on, "kept" comes from a restore, which keeps no idempotency keys.
-        var (name, distance) = Release.Of(commit).FeatureLevel < 4 ? ("kept", "dot") : ("load-0-0", "");
+        // At level 4, "kept" comes from a restore, which keeps no idempotency keys.
+        var (name, distance) = Release.Of(commit).FeatureLevel != 4 ? ("kept", "dot") : ("load-0-0", "");
         var request = new CreateCollectionRequest { Name = name, Dimension = state.Collections[name].Dimension, Distance = distance };
         var key = state.Idempotency.ByKey.First(record => record.Value.UnixMs == state.Collections[name].CreatedUnixMs).Key;
 
-        await server.Placement.CreateCollectionAsync(request, new Metadata { { "idempotency-key", key } });
+        await CreateAsync(new Metadata { { "idempotency-key", key } });
 
-        var createWithoutKey = async () => await server.Placement.CreateCollectionAsync(request);
+        var createWithoutKey = () => CreateAsync([]);
         (await createWithoutKey.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
+
+        // A key is valid only for the same call and request. At level 5, "kept" was created with a placement rule.
+        Task CreateAsync(Metadata headers) => Release.Of(commit).FeatureLevel < 5
+            ? server.Placement.CreateCollectionAsync(request, headers).ResponseAsync
+            : new CollectionService.CollectionServiceClient(server.Channel).CreateCustomCollectionAsync(
+                new CreateCustomCollectionRequest
+                {
+                    Name = name,
+                    Dimension = request.Dimension,
+                    Distance = distance,
+                    Rules = new PlacementRules { RequiredCapabilities = { "full_snapshots" } },
+                },
+                headers).ResponseAsync;
     }
 
     // The released versions routed gateways to replicas that were assigned to a worker but not running. That was a bug,

@@ -52,7 +52,7 @@ public sealed class SurfaceTests
     [Fact]
     public async Task ReleasedHttpPaths_AreStillServed()
     {
-        var state = await ReleasedData.ReadStateAsync(Release.Newest, fromBackup: true);
+        var state = await ReleasedData.ReadStateAsync(Release.Newest, ReleasedData.Backup);
         var time = new FixedTimeProvider(state.ClockUnixMs);
         var replication = new InMemoryReplicationHost(time);
         replication.Restore(state);
