@@ -27,6 +27,13 @@ internal sealed record Release(string Commit, int FeatureLevel)
     /// <summary>The commits of <see cref="UnderTest"/>, for theories.</summary>
     public static TheoryData<string> Commits => [.. UnderTest.Select(release => release.Commit)];
 
+    /// <summary>The commits of all releases but the newest, for long theories.</summary>
+    public static TheoryData<string> EarlierCommits => [.. All.SkipLast(1).Select(release => release.Commit)];
+
+    /// <summary>The released feature levels below that of the newest release.</summary>
+    public static IEnumerable<int> EarlierLevels =>
+        All.Select(release => release.FeatureLevel).Except([Newest.FeatureLevel]);
+
     public static Release Of(string commit) => All.FirstOrDefault(release => release.Commit == commit)
         ?? throw new ArgumentException($"'{commit}' is not a release: use {string.Join(" or ", All.Select(release => release.Commit))}");
 

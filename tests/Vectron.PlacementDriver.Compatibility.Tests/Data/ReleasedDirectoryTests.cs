@@ -12,8 +12,16 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 /// </summary>
 public sealed class ReleasedDirectoryTests
 {
+    public static TheoryData<string> NewestCommit => [Release.Newest.Commit];
+
     [Theory]
-    [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
+    [MemberData(nameof(Release.EarlierCommits), MemberType = typeof(Release))]
+    [Trait("Category", "Long")]
+    public Task Node_OnDataDirectoryOfAnEarlierRelease_WorksAsOnThatOfTheNewest(string commit) =>
+        Node_OnDataDirectoryOfARelease_ServesTheStoredStateAcceptsWritesAndExportsTheReleasedMetrics(commit);
+
+    [Theory]
+    [MemberData(nameof(NewestCommit))]
     public async Task Node_OnDataDirectoryOfARelease_ServesTheStoredStateAcceptsWritesAndExportsTheReleasedMetrics(string commit)
     {
         // The expected state comes from a backup. The earlier release was started on the same data directory and took

@@ -1,54 +1,53 @@
+using System.Collections.Concurrent;
 using System.Globalization;
-using System.IO.Compression;
+using System.Text;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>All log entries of one recorded cluster, in order.</summary>
 /// <param name="Name">The scenario's name.</param>
-/// <param name="Entries">The index and JSON of each entry.</param>
-internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, string Json)> Entries)
+/// <param name="Entries">The entries, each with its index.</param>
+internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, RecordedEntry Entry)> Entries)
 {
+    private static readonly ConcurrentDictionary<string, IReadOnlyList<CommandHistory>> HistoriesByPath = new();
+
     /// <summary>Returns this history with an extra first entry that raises the feature level.</summary>
-    public CommandHistory WithFeatureLevel(int level) => this with
+    public CommandHistory WithFeatureLevel(int level)
     {
-        Entries =
-        [
-            (1, $$$"""{"version":{{{level}}},"unixMs":0,"proposals":[{"id":"{{{Guid.Empty}}}","command":{"type":"raiseFeatureLevel","level":{{{level}}}}}]}"""),
-            .. Entries.Select(entry => (entry.Index + 1, entry.Json)),
-        ],
-    };
+        var proposal = $$$"""{"id":"{{{Guid.Empty}}}","command":{"type":"raiseFeatureLevel","level":{{{level}}}}}""";
+        var json = Encoding.UTF8.GetBytes($$"""{"version":{{level}},"unixMs":0,"proposals":[{{proposal}}]}""");
+        return this with
+        {
+            Entries = [(1, new RecordedEntry(json)), .. Entries.Select(each => (each.Index + 1, each.Entry))],
+        };
+    }
 
     /// <summary>
     /// Reads a file of histories. Each history starts with a "# name" line. Each line after that holds one log entry:
-    /// its index, a space and its JSON.
+    /// its index, a space and its JSON. All tests share the result.
     /// </summary>
-    public static IReadOnlyList<CommandHistory> ReadAll(string path)
+    public static IReadOnlyList<CommandHistory> ReadAll(string path) => HistoriesByPath.GetOrAdd(path, ReadFile);
+
+    private static List<CommandHistory> ReadFile(string path)
     {
         var histories = new List<CommandHistory>();
-        var entries = new List<(long, string)>();
-        foreach (var line in ReadGzipLines(path))
+        var entries = new List<(long, RecordedEntry)>();
+        using var reader = new GzipLineReader(path);
+        while (reader.TryReadLine(out var line))
         {
-            if (line.StartsWith("# ", StringComparison.Ordinal))
+            if (line.StartsWith("# "u8))
             {
                 entries = [];
-                histories.Add(new CommandHistory(line[2..], entries));
+                histories.Add(new CommandHistory(Encoding.UTF8.GetString(line[2..]), entries));
             }
             else
             {
-                var spaceIndex = line.IndexOf(' ', StringComparison.Ordinal);
-                entries.Add((long.Parse(line.AsSpan(0, spaceIndex), CultureInfo.InvariantCulture), line[(spaceIndex + 1)..]));
+                var spaceIndex = line.IndexOf((byte)' ');
+                var index = long.Parse(line[..spaceIndex], CultureInfo.InvariantCulture);
+                entries.Add((index, new RecordedEntry(line[(spaceIndex + 1)..].ToArray())));
             }
         }
 
         return histories;
-    }
-
-    public static IEnumerable<string> ReadGzipLines(string path)
-    {
-        using var reader = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
-        while (reader.ReadLine() is { } line)
-        {
-            yield return line;
-        }
     }
 }

@@ -6,41 +6,73 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 /// </summary>
 public sealed class CommandHistoryTests
 {
+    // A recording is never edited. To fill its gaps, a later release records more histories in its own folder.
+    internal const string AddedEntries = "earlier-levels.entries.gz";
+    internal const string AddedEffects = "earlier-levels.effects.gz";
+
     private const string FailureAdvice =
         "Nodes of this build and of the release would reach different states, and the nodes in the minority would be quarantined. " +
         "Revert the change, or enable it only at a new feature level.";
 
-    public static TheoryData<int> ReleasedLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Distinct()];
+    public static TheoryData<int> EarlierLevels => [.. Release.EarlierLevels];
 
     public static TheoryData<int> LaterLevels => [.. Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct()];
 
-    [Theory]
-    [MemberData(nameof(ReleasedLevels))]
-    public void Replay_AtAReleasedFeatureLevel_HasTheSameEffectsAsTheRelease(int level)
+    public static TheoryData<string> ReleasesWithAddedHistories =>
+    [
+        .. Release.All.Where(release => File.Exists(release.GetGoldenFilePath(AddedEntries)))
+            .Select(release => release.Commit),
+    ];
+
+    [Fact]
+    public void Replay_AtTheNewestReleasedLevel_HasTheSameEffectsAsTheRelease()
     {
+        var level = Release.Newest.FeatureLevel;
         if (GoldenFiles.IsRecording && !File.Exists(GetEffectsPath(level)))
         {
             RecordedEffects.Write(GetEffectsPath(level), ReadEarlierHistories(level).Concat(ReadHistories(level)));
             return;
         }
 
-        AssertSameEffects(level, [.. ReadHistories(level)], skipped: ReadEarlierHistories(level));
+        AssertSameEffects(GetEffectsPath(level), [.. ReadHistories(level)], skipped: ReadEarlierHistories(level));
     }
+
+    [Theory]
+    [MemberData(nameof(EarlierLevels))]
+    [Trait("Category", "Long")]
+    public void Replay_AtAnEarlierLevel_HasTheSameEffectsAsTheRelease(int level) =>
+        AssertSameEffects(GetEffectsPath(level), [.. ReadHistories(level)], skipped: ReadEarlierHistories(level));
 
     [Theory]
     [MemberData(nameof(LaterLevels))]
     [Trait("Category", "Long")]
     public void Replay_OfEarlierHistoriesAtALaterLevel_HasTheSameEffectsAsTheRelease(int level) =>
-        AssertSameEffects(level, [.. ReadEarlierHistories(level)], skipped: []);
+        AssertSameEffects(GetEffectsPath(level), [.. ReadEarlierHistories(level)], skipped: []);
 
-    private static void AssertSameEffects(int level, CommandHistory[] histories, IEnumerable<CommandHistory> skipped)
+    [Theory]
+    [MemberData(nameof(ReleasesWithAddedHistories))]
+    public void Replay_OfHistoriesAddedForEarlierLevels_HasTheSameEffectsAsTheRelease(string commit)
     {
-        var differences = RecordedEffects.Compare(GetEffectsPath(level), histories, skipped).ToArray();
+        var histories = CommandHistory.ReadAll(Release.Of(commit).GetGoldenFilePath(AddedEntries));
+        var path = Release.Of(commit).GetGoldenFilePath(AddedEffects);
+        if (GoldenFiles.IsRecording && !File.Exists(path))
+        {
+            RecordedEffects.Write(path, histories);
+            return;
+        }
+
+        AssertSameEffects(path, [.. histories], skipped: []);
+    }
+
+    private static void AssertSameEffects(string path, CommandHistory[] histories, IEnumerable<CommandHistory> skipped)
+    {
+        var differences = RecordedEffects.Compare(path, histories, skipped).ToArray();
 
         Assert.NotEmpty(histories);
         Assert.True(
             differences.Length == 0,
-            $"{differences.Length} of {histories.Length} histories differ from the release at feature level {level}.\n{string.Join("\n", differences.Take(5))}\n{FailureAdvice}");
+            $"{differences.Length} of {histories.Length} histories differ from the release's {Path.GetFileName(path)}.\n"
+            + $"{string.Join("\n", differences.Take(5))}\n{FailureAdvice}");
     }
 
     private static string GetEffectsPath(int level) => GoldenFiles.GetPath($"histories/level-{level}.effects.gz");

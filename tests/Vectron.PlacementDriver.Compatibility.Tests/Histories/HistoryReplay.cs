@@ -8,23 +8,25 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 /// <summary>Applies a history to a state machine, entry by entry.</summary>
 internal sealed class HistoryReplay
 {
+    private static readonly string[] EmptyState = StateLines.Of(PlacementSnapshot.Empty);
+
     private readonly PlacementStateMachine stateMachine = new();
+    private readonly ArrayBufferWriter<byte> outcomes = new();
 
     /// <summary>The state after the entries applied so far.</summary>
     public PlacementSnapshot State => stateMachine.Current;
 
     /// <summary>The last result of <see cref="TakeSample"/>. Initially, it holds the lines of the empty state.</summary>
-    public string[] LastSample { get; private set; } = StateLines.Of(PlacementSnapshot.Empty);
+    public string[] LastSample { get; private set; } = EmptyState;
 
     /// <summary>The state hash that nodes compare.</summary>
     public string Hash => StateHash.Of(stateMachine.Current).Hash;
 
     /// <summary>Applies an entry and returns its outcomes as JSON.</summary>
-    public string Apply(long index, string entry)
+    public string Apply(long index, RecordedEntry entry)
     {
-        var batch = CommandBatchCodec.Read(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(entry)));
-        var outcomes = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteOutcomes(stateMachine.Apply(batch, index), stateMachine.Current.FeatureLevel, outcomes);
+        outcomes.ResetWrittenCount();
+        CommandBatchCodec.WriteOutcomes(stateMachine.Apply(entry.Batch, index), State.FeatureLevel, outcomes);
         return Encoding.UTF8.GetString(outcomes.WrittenSpan);
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.IO.Compression;
 using System.Text;
 using Vectron.PlacementDriver.Domain;
@@ -17,20 +18,25 @@ public sealed class PlanHistoryTests
     private const int EntriesBetweenPlans = 5;
     private const int LastLevelWithFixedPlans = 3;
 
+    private static readonly ConcurrentDictionary<int, PlannedMoves[]> PlansByLevel = new();
+
     /// <summary>
-    /// The feature levels of the released versions, except level 1. <see cref="PlannedReasonTests"/> covers that level.
+    /// The feature levels of the earlier releases, except level 1. <see cref="PlannedReasonTests"/> covers that level.
     /// </summary>
-    public static TheoryData<int> ReleasedLevels => [.. Levels];
+    public static TheoryData<int> EarlierLevels => [.. Release.EarlierLevels.Where(level => level > 1)];
 
     public static TheoryData<int> LevelsWithFixedPlans => [.. Enumerable.Range(2, LastLevelWithFixedPlans - 1)];
 
-    private static IEnumerable<int> Levels => Release.UnderTest.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct();
+    [Fact]
+    public void Plan_AtTheNewestReleasedLevel_HasOnlyMovesThatTheReleaseAccepts() =>
+        Plan_AtAReleasedFeatureLevel_HasOnlyMovesThatTheReleaseAccepts(Release.Newest.FeatureLevel);
 
     [Theory]
-    [MemberData(nameof(ReleasedLevels))]
+    [MemberData(nameof(EarlierLevels))]
+    [Trait("Category", "Long")]
     public void Plan_AtAReleasedFeatureLevel_HasOnlyMovesThatTheReleaseAccepts(int level)
     {
-        var plans = CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{level}.entries.gz")).SelectMany(Plan).Where(plan => plan.State.Freeze is null);
+        var plans = GetPlans(level).Where(plan => plan.State.Freeze is null);
 
         Assert.All(plans, plan =>
         {
@@ -45,10 +51,11 @@ public sealed class PlanHistoryTests
 
     [Theory]
     [MemberData(nameof(LevelsWithFixedPlans))]
+    [Trait("Category", "Long")]
     public void Plan_UpToFeatureLevel3_HasTheSameMovesAsTheRelease(int level)
     {
         var goldenPath = GoldenFiles.GetPath($"histories/level-{level}.plans.gz");
-        var plans = CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{level}.entries.gz")).SelectMany(GetPlans).ToArray();
+        var plans = GetPlans(level).Select(ToLine).ToArray();
         if (GoldenFiles.IsRecording && !File.Exists(goldenPath))
         {
             using var writer = new StreamWriter(new GZipStream(File.Create(goldenPath), CompressionLevel.SmallestSize)) { NewLine = "\n" };
@@ -56,7 +63,7 @@ public sealed class PlanHistoryTests
             return;
         }
 
-        var releasedPlans = CommandHistory.ReadGzipLines(goldenPath).ToArray();
+        var releasedPlans = GzipLineReader.ReadLines(goldenPath).ToArray();
         Assert.NotEmpty(releasedPlans);
         var differences = releasedPlans.Except(plans).Take(3).Select(plan => $"only in the release: {plan}")
             .Concat(plans.Except(releasedPlans).Take(3).Select(plan => $"only in this build:  {plan}")).ToArray();
@@ -65,26 +72,31 @@ public sealed class PlanHistoryTests
             $"The planned moves differ at level {level}. Enable the change only at a new feature level.\n{string.Join('\n', differences)}");
     }
 
-    // Returns one line per non-empty plan, serialized as the leader would write it to the log.
-    private static IEnumerable<string> GetPlans(CommandHistory history) => Plan(history).Select(plan =>
+    private static PlannedMoves[] GetPlans(int level) => PlansByLevel.GetOrAdd(level, static key =>
+        [.. CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{key}.entries.gz")).SelectMany(Plan)]);
+
+    // Serializes a plan as the leader would write it to the log.
+    private static string ToLine(PlannedMoves plan)
     {
         var json = new ArrayBufferWriter<byte>();
         CommandBatchCodec.WriteProposals([new Proposal(Guid.Empty, plan.Command)], plan.State.FeatureLevel, json);
         return $"{plan.Position}: {Encoding.UTF8.GetString(json.WrittenSpan)}";
-    });
+    }
 
-    private static IEnumerable<(string Position, PlacementSnapshot State, StartMoves Command)> Plan(CommandHistory history)
+    private static IEnumerable<PlannedMoves> Plan(CommandHistory history)
     {
-        var replay = new HistoryReplay();
+        var machine = new PlacementStateMachine();
         foreach (var (index, entry) in history.Entries)
         {
-            var shouldPlan = index % EntriesBetweenPlans == 0 || entry.Contains("\"startMoves\"", StringComparison.Ordinal);
-            if (shouldPlan && MovePlanner.Plan(replay.State) is { IsEmpty: false } moves)
+            var shouldPlan = index % EntriesBetweenPlans == 0 || entry.Contains("\"startMoves\""u8);
+            if (shouldPlan && MovePlanner.Plan(machine.Current) is { IsEmpty: false } moves)
             {
-                yield return ($"{history.Name}, before entry {index}", replay.State, new StartMoves(moves));
+                yield return new($"{history.Name}, before entry {index}", machine.Current, new StartMoves(moves));
             }
 
-            _ = replay.Apply(index, entry);
+            _ = machine.Apply(entry.Batch, index);
         }
     }
+
+    private sealed record PlannedMoves(string Position, PlacementSnapshot State, StartMoves Command);
 }

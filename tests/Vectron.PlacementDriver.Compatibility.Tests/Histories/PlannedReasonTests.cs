@@ -17,17 +17,17 @@ public sealed class PlannedReasonTests
         var checkedReasonCount = 0;
         foreach (var history in CommandHistory.ReadAll(GoldenFiles.GetPath("histories/level-1.entries.gz")))
         {
-            var replay = new HistoryReplay();
+            var machine = new PlacementStateMachine();
             foreach (var (index, entry) in history.Entries)
             {
                 var reasons = GetRecordedReasons(entry);
                 if (reasons.Length > 0)
                 {
-                    Assert.Empty(reasons.Except(GetPlannedReasons(replay.State)));
+                    Assert.Empty(reasons.Except(GetPlannedReasons(machine.Current)));
                     checkedReasonCount += reasons.Length;
                 }
 
-                replay.Apply(index, entry);
+                machine.Apply(entry.Batch, index);
             }
         }
 
@@ -39,14 +39,14 @@ public sealed class PlannedReasonTests
 
     // Use only entries with a single proposal, because only those were planned from the immediately preceding state.
     // Reasons without numbers are skipped, because they come from tests that started a move directly.
-    private static string[] GetRecordedReasons(string entry)
+    private static string[] GetRecordedReasons(RecordedEntry entry)
     {
-        if (!entry.Contains("\"startMoves\"", StringComparison.Ordinal) && !entry.Contains("\"startReshapes\"", StringComparison.Ordinal))
+        if (!entry.Contains("\"startMoves\""u8) && !entry.Contains("\"startReshapes\""u8))
         {
             return [];
         }
 
-        using var document = JsonDocument.Parse(entry);
+        using var document = JsonDocument.Parse(entry.ToString());
         var proposals = document.RootElement.GetProperty("proposals");
         var command = proposals[0].GetProperty("command");
         return proposals.GetArrayLength() > 1 ? [] : [.. command

@@ -22,7 +22,7 @@ internal static class RecordedEffects
             var replay = new HistoryReplay();
             for (var i = 1; i <= history.Entries.Count; i++)
             {
-                var outcomes = replay.Apply(history.Entries[i - 1].Index, history.Entries[i - 1].Json);
+                var outcomes = replay.Apply(history.Entries[i - 1].Index, history.Entries[i - 1].Entry);
                 var isSampled = i % EntriesBetweenSamples == 0 || i == history.Entries.Count;
                 writer.WriteLine(new EntryEffect(outcomes, isSampled ? LineChange.Between(replay.LastSample, replay.TakeSample()) : null).ToJson());
             }
@@ -40,7 +40,8 @@ internal static class RecordedEffects
     /// <returns>A description of the difference for each history that differs.</returns>
     public static IEnumerable<string> Compare(string path, IEnumerable<CommandHistory> histories, IEnumerable<CommandHistory> skipped)
     {
-        using var recordedLines = CommandHistory.ReadGzipLines(path).Skip(skipped.Sum(history => history.Entries.Count + 1)).GetEnumerator();
+        var skippedCount = skipped.Sum(history => history.Entries.Count + 1);
+        using var recordedLines = GzipLineReader.ReadLines(path, skippedCount).GetEnumerator();
         foreach (var history in histories)
         {
             var replay = new HistoryReplay();
@@ -48,7 +49,7 @@ internal static class RecordedEffects
             foreach (var (index, entry) in history.Entries)
             {
                 _ = recordedLines.MoveNext();
-                difference ??= Compare(replay, index, entry, EntryEffect.Parse(recordedLines.Current));
+                difference ??= Compare(replay, index, entry, recordedLines.Current);
             }
 
             _ = recordedLines.MoveNext();
@@ -64,7 +65,7 @@ internal static class RecordedEffects
         }
     }
 
-    private static string? Compare(HistoryReplay replay, long index, string entry, EntryEffect expected)
+    private static string? Compare(HistoryReplay replay, long index, RecordedEntry entry, string recordedLine)
     {
         string outcomes;
         try
@@ -76,6 +77,13 @@ internal static class RecordedEffects
             return $"entry {index} cannot be read: {exception.Message}\n  {entry}";
         }
 
+        // Most lines hold only outcomes, and need no parsing if those match.
+        if (recordedLine == new EntryEffect(outcomes, Change: null).ToJson())
+        {
+            return null;
+        }
+
+        var expected = EntryEffect.Parse(recordedLine);
         if (outcomes != expected.Outcomes)
         {
             return $"entry {index} has different outcomes\n  expected: {expected.Outcomes}\n  actual:   {outcomes}\n  entry:    {entry}";

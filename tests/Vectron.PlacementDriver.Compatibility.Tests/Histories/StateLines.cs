@@ -16,6 +16,9 @@ internal static class StateLines
     public static string[] Of(PlacementSnapshot state)
     {
         using var bytes = new MemoryStream();
+
+        // Each call allocates a buffer of 128 KiB. The file runtimeconfig.template.json keeps it off the large object
+        // heap, where it would cause a full collection every few samples.
         SnapshotCodec.Write(state, bytes);
         var lines = Encoding.UTF8.GetString(bytes.GetBuffer(), 0, (int)bytes.Length).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return lines[..^1];
