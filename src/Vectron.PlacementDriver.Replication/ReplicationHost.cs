@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
+using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication;
@@ -40,7 +41,6 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly TimeProvider time;
     private readonly TimeSpan transferTimeout;
     private readonly TimeSpan maxElectionTime;
-    private Task backgroundLoops = Task.CompletedTask;
     private bool isDisposed;
 
     private ReplicationHost(
@@ -143,24 +143,26 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         ReplicationMetrics.PublishInitialValues();
         await node.StartAsync(cancellationToken);
         batcher.Start();
-        backgroundLoops = Task.WhenAll(
-            comparison.RunAsync(node.Lifetime), wipedMemberMonitor.RunAsync(node.Lifetime), unreachableLeader.RunAsync(node.Lifetime),
-            node.Files.RunAsync(() => statusReporter.BlockedReason.Length == 0, addOperatorNotice, node.Lifetime));
+        node.Loops.Start(nameof(StateComparison), comparison.RunAsync);
+        node.Loops.Start(nameof(WipedMemberMonitor), wipedMemberMonitor.RunAsync);
+        node.Loops.Start(nameof(UnreachableLeaderMonitor), unreachableLeader.RunAsync);
+        node.Loops.Start(nameof(LostFileMonitor), stoppingToken =>
+            node.Files.RunAsync(() => statusReporter.BlockedReason.Length == 0, addOperatorNotice, stoppingToken));
     }
 
     /// <summary>Prepares a stop: after the delay, reads and writes that still wait for a leader fail.</summary>
     public void StopWaitingForLeaderAfter(TimeSpan delay) => leaderMonitor.StopAfter(delay);
 
     /// <summary>Finishes the waiting writes, transfers leadership if possible, and stops taking part in the cluster.</summary>
-    public async Task StopAsync(CancellationToken cancellationToken)
-    {
-        await batcher.StopAsync(cancellationToken);
-        using var timeout = new CancellationTokenSource(transferTimeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
-        await node.StopAsync(cancellationToken);
-        await backgroundLoops;
-    }
+    public Task StopAsync(CancellationToken cancellationToken) => ShutdownSteps.RunAsync(
+        () => batcher.StopAsync(cancellationToken),
+        async () =>
+        {
+            using var timeout = new CancellationTokenSource(transferTimeout, time);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
+        },
+        () => node.StopAsync(cancellationToken));
 
     /// <inheritdoc/>
     public async Task<CommittedCommand> ProposeAsync(
@@ -211,12 +213,11 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             return;
         }
 
-        await batcher.DisposeAsync();
-        await node.StopAsync(CancellationToken.None);
-        await backgroundLoops.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await node.DisposeAsync();
-        leaderMonitor.Dispose();
-        gauges.Dispose();
+        using (gauges)
+        using (leaderMonitor)
+        {
+            await ShutdownSteps.RunAsync(() => batcher.DisposeAsync().AsTask(), () => node.DisposeAsync().AsTask());
+        }
     }
 
     private int GetFeatureLevel() => placement.Current.FeatureLevel;

@@ -174,9 +174,11 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     // DotNext's log does not wait for readers before it releases its pages, so wait for them here.
     protected override async ValueTask DisposeAsyncCore()
     {
-        await copyGate.CloseAsync();
-        await base.DisposeAsyncCore();
-        seal.Dispose();
+        using (seal)
+        {
+            await copyGate.CloseAsync();
+            await base.DisposeAsyncCore();
+        }
     }
 
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)

@@ -107,8 +107,9 @@ internal sealed class MembershipChanges(
             await engine.SyncMembersAsync();
             return await change();
         }
-        catch (Exception e) when (IsLossOfLeadership(e) && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (IsLossOfLeadership(e))
         {
+            cancellationToken.ThrowIfCancellationRequested();
             return MemberChangeOutcome.NotLeader;
         }
         finally

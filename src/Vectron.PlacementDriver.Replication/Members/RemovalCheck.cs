@@ -42,7 +42,7 @@ internal sealed class RemovalCheck(RaftEngine engine, LocalPeer local, PeerHello
                     return true;
                 }
             }
-            catch (RpcException) when (!cancellationToken.IsCancellationRequested)
+            catch (RpcException)
             {
                 // This member does not answer. Try the next one.
             }

@@ -68,4 +68,7 @@ internal static partial class ConsensusLog
 
     [LoggerMessage(2218, LogLevel.Warning, "A majority of the nodes cannot connect to node {NodeId} at {Address}, so it is giving up leadership")]
     public static partial void UnreachableAsLeader(ILogger logger, ulong nodeId, PeerAddress address);
+
+    [LoggerMessage(EventId = 2219, Message = "The background loop {Loop} failed and has ended")]
+    public static partial void LoopFailed(ILogger logger, LogLevel level, Exception failure, string loop);
 }

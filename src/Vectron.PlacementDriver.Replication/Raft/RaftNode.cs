@@ -41,7 +41,6 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     private readonly EntryWriter writer;
     private readonly LeadershipProof proof;
     private readonly Watchdog watchdog;
-    private Task backgroundTasks = Task.CompletedTask;
 
     private RaftNode(
         ReplicationOptions options, IReplicatedState state, ILoggerFactory loggerFactory, TimeProvider time,
@@ -92,6 +91,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         LeadershipTransfer = new LeadershipTransfer(Engine, Local, elections, writer.Gate, logger);
         Files = new LostFileMonitor(Directory, log, members, time, logger);
         watchdog = new Watchdog(Engine, log, time, options.NodeId, logger);
+        Loops = new NodeLoops(logger, lifetime.Token);
     }
 
     /// <summary>The data directory.</summary>
@@ -139,6 +139,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Completes with the error if the log or the state machine fails. Otherwise it never completes.</summary>
     public Task<Exception> Failure => watchdog.Failure;
 
+    /// <summary>The background loops, which end when the node stops.</summary>
+    public NodeLoops Loops { get; }
+
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Lifetime => lifetime.Token;
 
@@ -179,11 +182,10 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         Engine.LeadershipChanged += PublishMembersIfNeeded;
         PublishMembersIfNeeded();
         await History.StepDownOnConflictAsync();
-        backgroundTasks = Task.WhenAll(
-            watchdog.RunAsync(Lifetime),
-            IgnoreCancellationAsync(FirstStart.RunAsync(Lifetime)),
-            IgnoreCancellationAsync(movedMembers.RunAsync(Lifetime)),
-            IgnoreCancellationAsync(removalCheck.RunAsync(Lifetime)));
+        Loops.Start(nameof(Watchdog), watchdog.RunAsync);
+        Loops.Start(nameof(FirstStart), FirstStart.RunAsync);
+        Loops.Start(nameof(MovedMemberFinder), movedMembers.RunAsync);
+        Loops.Start(nameof(RemovalCheck), removalCheck.RunAsync);
     }
 
     /// <summary>
@@ -250,42 +252,36 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         Engine.LeadershipChanged -= PublishMembersIfNeeded;
-        await lifetime.CancelAsync();
-        await Engine.StopAsync(cancellationToken);
-        await backgroundTasks;
+        await ShutdownSteps.RunAsync(lifetime.CancelAsync, () => Engine.StopAsync(cancellationToken), Loops.JoinAsync);
     }
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await StopAsync(CancellationToken.None);
-        await Engine.DisposeAsync();
-        await log.DisposeAsync();
-        await StateMachine.DisposeAsync();
-        appendGate.Dispose();
-        snapshotReceiver.Dispose();
-        elections.Dispose();
-        Membership.Dispose();
-        members.Dispose();
-        Directory.Dispose();
-        lifetime.Dispose();
-    }
-
-    private static async Task IgnoreCancellationAsync(Task task)
-    {
         try
         {
-            await task;
+            await ShutdownSteps.RunAsync(
+                () => StopAsync(CancellationToken.None),
+                () => Engine.DisposeAsync().AsTask(),
+                () => log.DisposeAsync().AsTask(),
+                () => StateMachine.DisposeAsync().AsTask());
         }
-        catch (OperationCanceledException)
+        finally
         {
-            // The node stopped before the task was done.
+            appendGate.Dispose();
+            snapshotReceiver.Dispose();
+            elections.Dispose();
+            Membership.Dispose();
+            members.Dispose();
+            Directory.Dispose();
+            lifetime.Dispose();
+            watchdog.CheckClosedLog();
         }
     }
 
     // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there is
     // no up-to-date follower, this node stays the leader.
-    private void StartLeadershipTransfer() => _ = Task.Run(() => IgnoreCancellationAsync(LeadershipTransfer.TransferAsync(Lifetime)));
+    private void StartLeadershipTransfer() => _ = Task.Run(() => LeadershipTransfer.TransferAsync(Lifetime));
 
     /// <summary>On the leader, writes the member list to the log if it is new or a member has moved.</summary>
     public void PublishMembersIfNeeded()

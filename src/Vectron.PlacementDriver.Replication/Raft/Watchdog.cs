@@ -20,18 +20,18 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
     public Task RunAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(MonitorLogAsync(cancellationToken), MonitorRoleAndFreeSpaceAsync(cancellationToken));
 
-    // Report a failure at once, so that this node does not remain the leader.
-    private async Task MonitorLogAsync(CancellationToken cancellationToken)
+    /// <summary>Reports a disk error during the stop. Other errors may only mean that the log is closed.</summary>
+    public void CheckClosedLog()
     {
-        try
+        if (log.Failed is { IsCompletedSuccessfully: true, Result: IOException or UnauthorizedAccessException })
         {
-            ReportUnlessStopping(await log.Failed.WaitAsync(cancellationToken), cancellationToken);
-        }
-        catch (OperationCanceledException)
-        {
-            // The node is stopping.
+            ReportUnlessStopping(log.Failed.Result, CancellationToken.None);
         }
     }
+
+    // Report a failure at once, so that this node does not remain the leader.
+    private async Task MonitorLogAsync(CancellationToken cancellationToken) =>
+        ReportUnlessStopping(await log.Failed.WaitAsync(cancellationToken), cancellationToken);
 
     // If DotNext fails to persist a role change, the only symptom is that reading the role throws.
     private async Task MonitorRoleAndFreeSpaceAsync(CancellationToken cancellationToken)

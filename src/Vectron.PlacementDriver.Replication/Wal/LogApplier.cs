@@ -100,7 +100,7 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     public void Fail(Exception error)
     {
         Stop(error);
-        _ = failed.TrySetResult(error);
+        _ = failed.TrySetResult(stopError!); // The first cause: a write to a closed log is not a disk error.
     }
 
     /// <summary>Stops applying, and waits for the entry in progress.</summary>
