@@ -87,7 +87,8 @@ internal sealed partial class BackupSchedule : BackgroundService
             // There is no leader, which is reported elsewhere. Skip the backup, because this node's own state might be
             // stale.
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception failure)
+            when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
             lastFailureTimestamp = time.GetTimestamp();
             Log.Failed(logger, options.BackupDirectory!, IsVolumeFull(failure) ? $"{failure.Message}. Enlarge the volume, or lower -backup-keep" : failure.Message);

@@ -17,6 +17,7 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Logger output;
+    private readonly Lock disposeLock = new();
     private IAsyncLogEventSinkInspector? inspector;
     private long droppedAuditLines;
     private long droppedOtherLines;
@@ -58,6 +59,8 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     /// <summary>Writes the waiting lines, but gives up after <see cref="FlushTimeout"/>.</summary>
     public void Dispose()
     {
+        // A second caller waits for the first, because either may end the process next.
+        using var scope = disposeLock.EnterScope();
         if (!Interlocked.Exchange(ref isDisposed, true))
         {
             // Disposing of the logger waits for the output without a limit.

@@ -8,20 +8,11 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// rest is for handing over leadership.
 /// </summary>
 internal sealed partial class CallDrain(
-    CallGate gate, PlacementDriverOptions options, TimeProvider time, ILogger<CallDrain> logger) : IHostedLifecycleService
+    CallGate gate, PlacementDriverOptions options, TimeProvider time, ILogger<CallDrain> logger) : LifecycleService
 {
     /// <inheritdoc/>
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
     /// <exception cref="TimeoutException">Calls were still in flight; the remaining shutdown steps run anyway.</exception>
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    public override async Task StoppingAsync(CancellationToken cancellationToken)
     {
         Log.Draining(logger, gate.InFlightCount);
         var timeout = Task.Delay(options.ShutdownTimeout / 2, time, cancellationToken);
@@ -34,10 +25,7 @@ internal sealed partial class CallDrain(
     }
 
     /// <inheritdoc/>
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public Task StoppedAsync(CancellationToken cancellationToken)
+    public override Task StoppedAsync(CancellationToken cancellationToken)
     {
         Log.Stopped(logger);
         return Task.CompletedTask;

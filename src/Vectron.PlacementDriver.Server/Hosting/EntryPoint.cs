@@ -110,22 +110,29 @@ internal static partial class EntryPoint
         try
         {
             GoDriverData.ThrowIfPresent(options);
-            await using (var app = PlacementDriverApp.Build(
+            var app = PlacementDriverApp.Build(
                 options,
                 builder =>
                 {
                     ReplicationWiring.AddReplicationServices(builder, options);
                     builder.Services.AddSingleton<IHostLifetime, SignalLifetime>();
                 },
-                ReplicationWiring.MapPeers))
+                ReplicationWiring.MapPeers);
+
+            // The container gives up at the first service whose disposal fails, but the log must still be flushed.
+            using var logQueue = app.Services.GetRequiredService<LogQueue>();
+            Task failure;
+            await using (app)
             {
                 var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
                 ignoredSignals.Logger = logger;
                 Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
-                await app.RunAsync();
+                await app.StartAsync();
+                failure = app.Services.GetRequiredService<ReplicationHost>().Failure;
+                await app.WaitForShutdownAsync();
             }
 
-            return ServerExitCode.Ok;
+            return failure.IsCompleted ? ServerExitCode.Broken : ServerExitCode.Ok;
         }
 #pragma warning disable CA1031 // The outermost handler: every exception becomes a message and an exit code.
         catch (Exception exception)

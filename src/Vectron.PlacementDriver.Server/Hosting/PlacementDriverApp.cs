@@ -52,7 +52,8 @@ internal static class PlacementDriverApp
             .AddSingleton<ConnectionGuard>()
             .AddHostedService<BackupSchedule>()
             .AddHostedService<StartupAnnouncement>()
-            .AddHostedService<CallDrain>();
+            .AddHostedService<CallDrain>()
+            .AddHostedService<FailedLoopCheck>(); // Registered last, so that it runs before anything is stopped.
 
         var app = builder.Build();
         MapListener(

@@ -10,19 +10,13 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// </summary>
 internal sealed partial class ReplicationHostedService(
     ReplicationHost replication, PlacementDriverOptions options, IHostApplicationLifetime lifetime, LogQueue logQueue, ILoggerFactory loggerFactory)
-    : IHostedLifecycleService
+    : LifecycleService
 {
     // Keep the log category name from the first release, because operators filter by it.
     private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Hosting.ReplicaLife");
 
     /// <inheritdoc/>
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public async Task StartedAsync(CancellationToken cancellationToken)
+    public override async Task StartedAsync(CancellationToken cancellationToken)
     {
         await replication.StartAsync(cancellationToken);
         _ = ExitOnFailureAsync();
@@ -33,13 +27,7 @@ internal sealed partial class ReplicationHostedService(
     }
 
     /// <inheritdoc/>
-    public Task StoppingAsync(CancellationToken cancellationToken) => replication.StopAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public override Task StoppingAsync(CancellationToken cancellationToken) => replication.StopAsync(cancellationToken);
 
     // Exits at once, not gracefully: a node that cannot write must not answer another call.
     private async Task ExitOnFailureAsync()

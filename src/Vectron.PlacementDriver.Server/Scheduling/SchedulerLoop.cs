@@ -70,7 +70,8 @@ internal sealed partial class SchedulerLoop(
             Log.NotPossibleNow(logger, task.ScheduledTask.GetType().Name, exception.Message);
         }
 #pragma warning disable CA1031 // A task that fails may succeed later, and must not stop the node's other work.
-        catch (Exception exception) when (!stoppingToken.IsCancellationRequested)
+        catch (Exception exception)
+            when (exception is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
             Log.Failed(logger, exception, task.ScheduledTask.GetType().Name);

@@ -1,0 +1,16 @@
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>
+/// Fails the stop if a background loop had failed before it. The host stops the node after such a failure, but reports
+/// success, so a supervisor would not restart the node.
+/// </summary>
+internal sealed class FailedLoopCheck(IServiceProvider services) : LifecycleService
+{
+    /// <inheritdoc/>
+    public override Task StoppingAsync(CancellationToken cancellationToken) =>
+        services.GetServices<IHostedService>().OfType<BackgroundService>()
+            .FirstOrDefault(loop => loop.ExecuteTask is { IsFaulted: true }) is { } failed
+            ? Task.FromException(new InvalidOperationException(
+                $"{failed.GetType().Name} failed before the node was stopped", failed.ExecuteTask!.Exception))
+            : Task.CompletedTask;
+}

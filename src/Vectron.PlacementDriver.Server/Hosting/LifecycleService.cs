@@ -1,0 +1,17 @@
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>A hosted service that overrides only the phases of the start and the stop in which it has work.</summary>
+internal abstract class LifecycleService : IHostedLifecycleService
+{
+    public virtual Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public virtual Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public virtual Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public virtual Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public virtual Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public virtual Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}
