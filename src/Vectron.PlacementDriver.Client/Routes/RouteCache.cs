@@ -82,9 +82,9 @@ public sealed class RouteCache : IAsyncDisposable
     /// <summary>Ends the watch.</summary>
     public async ValueTask DisposeAsync()
     {
+        // The source is not disposed, so that a second call succeeds too. It has no timer, so nothing leaks.
         await stopSource.CancelAsync().ConfigureAwait(false);
         await watchTask.ConfigureAwait(false);
-        stopSource.Dispose();
     }
 
     private async Task WatchAsync()

@@ -54,6 +54,12 @@ public sealed class PlacementWorker
                 await WaitForNextHeartbeatAsync(interval - client.Time.GetElapsedTime(startedAt), assignmentsChanged, cancellationToken).ConfigureAwait(false);
             }
         }
+        catch (Exception failure)
+            when (failure is not OperationCanceledException && cancellationToken.IsCancellationRequested)
+        {
+            // A callback may fail because its process is stopping. The caller must still see an ordinary cancellation.
+            throw new OperationCanceledException(failure.Message, failure, cancellationToken);
+        }
         finally
         {
             await stopSource.CancelAsync().ConfigureAwait(false);
@@ -155,7 +161,8 @@ public sealed class PlacementWorker
                 }
             }
         }
-        catch (Exception exception) when (exception is OperationCanceledException or PlacementDriverException)
+        catch (Exception exception) when (exception is OperationCanceledException or PlacementDriverException
+            || cancellationToken.IsCancellationRequested)
         {
             // Without the watch, heartbeats continue at their normal interval.
         }
