@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
 /// <summary>
-/// Repeats an action until disposed. Disposing waits for the action to finish and rethrows its exception, if any.
+/// Repeats an action until disposed. Disposing waits for the action to finish and throws if it had failed earlier.
 /// </summary>
 public sealed class BackgroundLoop : IAsyncDisposable
 {
@@ -36,7 +36,7 @@ public sealed class BackgroundLoop : IAsyncDisposable
                 await action(cancellationToken);
                 Interlocked.Increment(ref completedRounds);
             }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            catch (Exception) when (cancellationToken.IsCancellationRequested)
             {
                 return;
             }

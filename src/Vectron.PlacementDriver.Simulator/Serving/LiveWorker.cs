@@ -184,13 +184,11 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await StopHeartbeatsAsync();
-        if (listener is not null)
+        using (heartbeatLock)
+        await using (listener)
         {
-            await listener.DisposeAsync();
+            await StopHeartbeatsAsync();
         }
-
-        heartbeatLock.Dispose();
     }
 
     private ValueTask StopHeartbeatsAsync() => Interlocked.Exchange(ref heartbeatLoop, null)?.DisposeAsync() ?? ValueTask.CompletedTask;

@@ -89,12 +89,10 @@ public sealed class LiveWorkers : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (var worker in workers)
+        await using (driver)
         {
-            await worker.DisposeAsync();
+            await Task.WhenAll(workers.Select(worker => worker.DisposeAsync().AsTask()));
         }
-
-        await driver.DisposeAsync();
     }
 
     private async Task<LiveWorker> AddAsync(WorkerProfile profile, CancellationToken cancellationToken)
