@@ -76,7 +76,7 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
     }
 
     private static Process StartWatch(DriverProcess node, params string[] arguments) =>
-        CliProcess.Start(["watch", "--address", node.Addresses.Grpc, .. arguments]);
+        CliProcess.Start(["watch", "--address", node.Addresses.Grpc, "--timeout", "1m", .. arguments]);
 
     private static async Task<List<string>> ReadUntilAsync(Process watch, Func<string, bool> isLastLine)
     {

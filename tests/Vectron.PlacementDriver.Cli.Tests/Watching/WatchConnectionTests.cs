@@ -8,6 +8,19 @@ namespace Vectron.PlacementDriver.Cli.Tests.Watching;
 public sealed class WatchConnectionTests
 {
     [Fact]
+    public void FirstMessage_JustAfterTheWatchGaveUp_DoesNotHideTheFailure()
+    {
+        var clock = new ManualClock();
+        var connection = new WatchConnection(TimeSpan.FromSeconds(10), clock, _ => { });
+        clock.Seconds = 10;
+        connection.ShouldGiveUp().Should().BeTrue();
+
+        connection.RecordUpdate();
+
+        connection.Problem.Should().Be("no node has answered for 10 s");
+    }
+
+    [Fact]
     public void Outage_AfterTheStart_IsReportedOnceAndOutlasted()
     {
         var (clock, notes) = (new ManualClock(), new List<string>());

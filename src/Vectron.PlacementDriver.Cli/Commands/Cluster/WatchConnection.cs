@@ -12,6 +12,7 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     private long lastUpdateTimestamp = time.GetTimestamp();
     private string? failure = "";
     private bool hasStarted;
+    private bool hasGivenUp;
     private bool isLossReported;
 
     /// <summary>Why changes may be missing from the output; null while the watch is connected.</summary>
@@ -32,6 +33,12 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     {
         lock (sync)
         {
+            // The watch is already being cancelled, so a late first message must not make that look like a success.
+            if (hasGivenUp)
+            {
+                return;
+            }
+
             if (isLossReported)
             {
                 writeNote("a node answers again");
@@ -65,7 +72,8 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
                 writeNote($"{Problem}; still trying");
             }
 
-            return isLost && !hasStarted;
+            hasGivenUp = isLost && !hasStarted;
+            return hasGivenUp;
         }
     }
 }
