@@ -10,7 +10,8 @@ public sealed class FailoverTests(ITestOutputHelper output)
     private const int WritesBetweenFaults = 30;
 
     [Fact]
-    public Task Writes_LeaderKilled_NothingIsLostOrStale() => KillLeaderAsync(clientPause: TimeSpan.FromMilliseconds(50));
+    public Task Writes_LeaderKilled_NothingIsLostOrStale() =>
+        KillLeaderAsync(clientPause: TimeSpan.FromMilliseconds(250));
 
     [Fact]
     [Trait("Category", "Long")]

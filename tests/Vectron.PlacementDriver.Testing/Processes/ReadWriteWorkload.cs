@@ -123,7 +123,7 @@ public sealed class ReadWriteWorkload(ProcessCluster cluster, TimeSpan pause = d
     }
 
     // Pauses before a retry, so that a client does not spin while its node is down.
-    private static async Task BackOffAsync(RpcException error)
+    private async Task BackOffAsync(RpcException error)
     {
         // The gRPC client reports a broken connection as INTERNAL, with the cause attached.
         if (error.StatusCode != StatusCode.Internal || error.Status.DebugException is null)
@@ -132,7 +132,7 @@ public sealed class ReadWriteWorkload(ProcessCluster cluster, TimeSpan pause = d
                 StatusCode.Unavailable, StatusCode.DeadlineExceeded, StatusCode.Cancelled, StatusCode.AlreadyExists);
         }
 
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        using var timer = new PeriodicTimer(pause + TimeSpan.FromMilliseconds(20));
         await timer.WaitForNextTickAsync();
     }
 }
