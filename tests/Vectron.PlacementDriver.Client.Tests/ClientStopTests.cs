@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Client.Routes;
 using Vectron.PlacementDriver.Client.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
