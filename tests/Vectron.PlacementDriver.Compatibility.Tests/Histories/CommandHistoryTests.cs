@@ -71,7 +71,7 @@ public sealed class CommandHistoryTests
         Assert.NotEmpty(histories);
         Assert.True(
             differences.Length == 0,
-            $"{differences.Length} of {histories.Length} histories differ from the release's {Path.GetFileName(path)}.\n"
+            $"{differences.Length} of {histories.Length} histories differ from {Path.GetFileName(path)}.\n"
             + $"{string.Join("\n", differences.Take(5))}\n{FailureAdvice}");
     }
 
