@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// have the same <see cref="Version"/>.
 /// </summary>
 /// <param name="Version">
-/// What the hash covers: 1 for the whole snapshot, 2 for everything except human-readable text.
+/// What the hash covers: 1 for the whole snapshot, 2 for everything except the histories and messages.
 /// </param>
 /// <param name="Hash">SHA-256, lower-case hex.</param>
 public readonly record struct StateHash(int Version, string Hash)
@@ -17,8 +17,15 @@ public readonly record struct StateHash(int Version, string Hash)
 
     /// <summary>
     /// The hash version for feature level 2 and above. It leaves out the history, the settings history and all
-    /// messages. These do not affect any decision, or any response to a worker or gateway.
+    /// messages.
     /// </summary>
+    /// <remarks>
+    /// Some decisions do read what is left out, so nodes with equal hashes can still decide differently later.
+    /// <c>ObsoleteMoves</c> and <c>ShardMove</c> read the codes in a move's reason, an abandoned restore reads the
+    /// code of the freeze's reason, and <c>ConfirmCopies</c> and <c>Level3Copies</c> read the history.
+    /// <c>DecidingCodeTests</c> pins these codes. Also, <c>PauseScheduling</c> compares the operator's reason with the
+    /// stored one.
+    /// </remarks>
     public const int WithoutMessagesVersion = 2;
 
     /// <summary>Hashes a state with the hash version that all nodes of its cluster use.</summary>
