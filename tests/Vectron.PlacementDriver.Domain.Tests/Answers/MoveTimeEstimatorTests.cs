@@ -18,6 +18,7 @@ public sealed class MoveTimeEstimatorTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Estimate_AtEveryStepOfADrain_IsCloseOrUnknown()
     {
         fleet.Cluster.Apply(new DrainWorker(1));

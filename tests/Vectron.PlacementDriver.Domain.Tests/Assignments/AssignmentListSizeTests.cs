@@ -17,6 +17,7 @@ public sealed class AssignmentListSizeTests
     private static readonly ClusterSettings LargeCollectionSettings = new() { ShardsPerCollection = 4096 };
 
     [Fact]
+    [Trait("Category", "Long")]
     public void CreateCollection_ThatWouldMakeAnAssignmentListTooLarge_IsRefused()
     {
         var cluster = TestCluster.WithWorkers(3, LargeCollectionSettings);

@@ -67,6 +67,7 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Workers_ThatJoin_GetAnEqualShareWithTheFewestPossibleMoves()
     {
         var (cluster, workers) = MoveTestCluster.Create(4, MoveTestCluster.Settings with { ShardsPerCollection = 24 });

@@ -40,6 +40,7 @@ public sealed class CollectionSpreadTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void LopsidedCollection_IsReportedAndThenSpread()
     {
         var cluster = CreateCollectionAfterScaleOut(FeatureLevels.CollectionSpread - 1);

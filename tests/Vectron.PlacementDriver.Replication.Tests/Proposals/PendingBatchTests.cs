@@ -50,6 +50,7 @@ public sealed class PendingBatchTests
     /// entry is applied with the old proposer's context.
     /// </summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Batch_WhoseEntryWasReplacedByAnotherLeader_GetsNoOutcome()
     {
         await using var cluster = await TestCluster.StartAsync(3);

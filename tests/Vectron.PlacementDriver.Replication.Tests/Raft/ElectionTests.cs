@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class ElectionTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Election_WhenOneNodeHasALongerLogAndTheOtherALaterTerm_ElectsTheNodeWithTheLongerLog()
     {
         await using var cluster = await TestCluster.StartAsync(3);

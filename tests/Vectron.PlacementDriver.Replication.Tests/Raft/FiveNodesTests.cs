@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class FiveNodesTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Write_OnLeaderWithOneFollower_IsNotCommitted()
     {
         await using var cluster = await TestCluster.StartAsync(5);

@@ -98,6 +98,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task FindSuccessor_WithAStoppedTarget_DoesNotOfferAnotherNode()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -138,6 +139,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task TransferBeforeShutdown_WhenStandForElectionFails_FallsBackToTheElectionTimeout()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -15,6 +15,7 @@ public sealed class LibraryLogTests
     };
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Logging_OfRepeatedFailedElections_StaysAtDebugLevel()
     {
         await using var cluster = await TestCluster.StartAsync(3);

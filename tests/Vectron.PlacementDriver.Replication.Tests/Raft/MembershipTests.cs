@@ -11,6 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class MembershipTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task AddMember_WhenTheNewNodeMissesTheMemberList_StillAllowsAnElection()
     {
         await using var cluster = await TestCluster.StartAsync(1);
@@ -117,6 +118,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ProveLeadership_WhileFollowerDisksStall_DoesNotWaitForTheDisks()
     {
         var stall = new Stall();

@@ -43,6 +43,7 @@ public sealed class MovedNodeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Start_OfAMovedNodeThatBecomesLeader_PublishesItsNewAddress()
     {
         await using var cluster = await TestCluster.StartAsync(3);

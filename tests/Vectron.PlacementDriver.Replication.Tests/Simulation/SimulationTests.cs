@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 public sealed class SimulationTests
 {
-    private const int ShortRunSeedCount = 20;
+    private const int ShortRunSeedCount = 5;
 
     // For longer runs, these environment variables set the number of seeds and the first seed.
     private static readonly int SeedCount = ReadIntVariable("VECTRON_SIMULATIONS", 300);

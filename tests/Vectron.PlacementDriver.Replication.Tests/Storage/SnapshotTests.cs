@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 public sealed class SnapshotTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Restart_AfterSnapshotAndCompaction_GivesTheSameState()
     {
         // Feature level 1 uses DotNext's log, which deletes its page files when it is compacted.

@@ -68,6 +68,7 @@ public sealed class AppendStreamTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Appends_WhoseTotalSizeExceedsTheRequestLimit_SucceedOnOneStream()
     {
         await using var follower = await StandaloneFollower.StartAsync();

@@ -39,6 +39,7 @@ public sealed class FirstStartTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Start_OfANodeThatLostItsDirectory_CannotVoteUntilReadmitted()
     {
         await using var cluster = await TestCluster.StartAsync(3);

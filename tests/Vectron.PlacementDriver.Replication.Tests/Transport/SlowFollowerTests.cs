@@ -14,6 +14,7 @@ public sealed class SlowFollowerTests
     private const int SnapshotInterval = 20;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Follower_ThatFallsBehindTheLeadersSnapshot_CatchesUpFromTheLog()
     {
         // No timeout may expire while the follower is held back.
@@ -44,6 +45,7 @@ public sealed class SlowFollowerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Follower_WhoseSnapshotIsReplacedDuringTheTransfer_NeedsNoSecondOne()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = SnapshotInterval });
@@ -72,6 +74,7 @@ public sealed class SlowFollowerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Log_ForAFollowerThatNeverCatchesUp_IsKeptOnlyWithinItsBound()
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = SnapshotInterval });

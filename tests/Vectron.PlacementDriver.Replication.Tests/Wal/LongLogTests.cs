@@ -47,6 +47,7 @@ public sealed class LongLogTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Follower_ThatMissedManyEntries_CatchesUp()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -124,6 +124,7 @@ public sealed partial class SegmentLogTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Long")]
     public async Task Open_WithTheMiddleOrLastSegmentMissing_NamesTheMissingFile(int missingSegmentIndex)
     {
         await WriteThreeSegmentsAsync();
@@ -135,6 +136,7 @@ public sealed partial class SegmentLogTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Open_WithTheFirstSegmentMissing_ReportsThatTheOldestFileIsLost()
     {
         await WriteThreeSegmentsAsync();
@@ -145,6 +147,7 @@ public sealed partial class SegmentLogTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Append_WhenAnOldSegmentCannotBeDeleted_IsAcknowledged()
     {
         await WriteThreeSegmentsAsync();

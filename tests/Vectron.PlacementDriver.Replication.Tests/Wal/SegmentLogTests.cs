@@ -54,6 +54,7 @@ public sealed partial class SegmentLogTests : IDisposable
 
     // After a power failure, any part of the last write may be on disk. The acknowledged writes before it must survive.
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Open_AfterAPowerFailureDuringAWrite_KeepsAcknowledgedEntries()
     {
         byte[] segmentBeforeWrite, segmentAfterWrite, endMarkerBeforeWrite;

@@ -27,6 +27,7 @@ public sealed class AbuseTests : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(AttackNames))]
+    [Trait("Category", "Long")]
     public async Task Server_UnderAttack_ServesOtherClients(string name)
     {
         var attack = Attack.All.Single(candidate => candidate.Name == name);
@@ -45,6 +46,7 @@ public sealed class AbuseTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task PingFlood_FromOneAddress_ClosesTheConnectionAndDelaysNewConnections()
     {
         var existingConnection = await RawHttp2Connection.ConnectAsync(server.Grpc, CancellationToken.None);

@@ -102,7 +102,9 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     private static readonly Dictionary<string, MethodType> MethodTypesByPath = GetServices().SelectMany(service => service.Methods)
         .ToDictionary(method => $"/{method.Service.FullName}/{method.Name}", GetMethodType);
 
-    public static TheoryData<string> Calls => [.. MethodTypesByPath.Keys];
+    public static TheoryData<string> Calls => [.. MethodTypesByPath.Keys.Where(call => !IsSlow(call))];
+
+    public static TheoryData<string> SlowCalls => [.. MethodTypesByPath.Keys.Where(IsSlow)];
 
     [Fact]
     public void Policy_CoversEveryCall()
@@ -121,6 +123,12 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
             await ShouldFollowTheTableAsync(call, caller);
         }
     }
+
+    [Theory]
+    [MemberData(nameof(SlowCalls))]
+    [Trait("Category", "Long")]
+    public Task PeerCall_ByEachCaller_IsAllowedOnlyForPeers(string call) =>
+        Call_ByEachCaller_IsAllowedOnlyForTheListedRoles(call);
 
     [Theory]
     [InlineData("none")]
@@ -150,6 +158,10 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
 
         violations.Should().BeEmpty();
     }
+
+    // Each refused caller costs a peer call a new TLS handshake. So the short run makes only one kind of them.
+    private static bool IsSlow(string call) =>
+        call.StartsWith(PeerPrefix, StringComparison.Ordinal) && call != PeerPrefix + "Hello";
 
     private static MethodType GetMethodType(MethodDescriptor method) => (method.IsClientStreaming, method.IsServerStreaming) switch
     {

@@ -109,6 +109,7 @@ public sealed class CertificateChainTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Peer_AfterItsCertificateExpired_KeepsItsConnection()
     {
         await RenewNodeCertificateAsync(time.GetUtcNow().AddMinutes(3));

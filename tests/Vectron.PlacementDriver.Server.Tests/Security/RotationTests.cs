@@ -29,6 +29,7 @@ public sealed class RotationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task NewServerCertificate_UnderLoad_IsPresentedToAllClientsAndNoCallFails()
     {
         var seenSerials = new ConcurrentDictionary<int, string>();
@@ -75,6 +76,7 @@ public sealed class RotationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task RenewedClientCertificate_IsUsedBeforeTheOldOneExpires()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
@@ -105,6 +107,7 @@ public sealed class RotationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Stream_WhenTheClientCertificateExpires_IsClosed()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);

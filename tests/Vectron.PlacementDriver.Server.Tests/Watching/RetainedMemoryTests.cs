@@ -16,6 +16,7 @@ public sealed class RetainedMemoryTests
     [Theory]
     [InlineData(1, true)]
     [InlineData(4_000, false)]
+    [Trait("Category", "Long")]
     public void FeedAndArchive_KeepThePastOnlyWithinTheirBudget(int shardsOfTheWorker, bool isKept)
     {
         var time = new FakeTimeProvider();

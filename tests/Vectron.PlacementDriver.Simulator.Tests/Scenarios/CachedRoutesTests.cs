@@ -20,6 +20,7 @@ public sealed class CachedRoutesTests
     [Theory]
     [InlineData("drain-one")]
     [InlineData("cluster-doubled")]
+    [Trait("Category", "Long")]
     public void Play_DrainOrRebalance_NoCallFails(string scenarioName)
     {
         var report = Play(scenarioName, fullSnapshots: true);
@@ -32,6 +33,7 @@ public sealed class CachedRoutesTests
     [InlineData("worker-killed", true)]
     [InlineData("three-workers-one-wiped", true)]
     [InlineData("three-workers-one-wiped", false)]
+    [Trait("Category", "Long")]
     public void Play_Repair_CallsFailOnlyUntilTheDeadWorkerLeavesTheCachedRoutes(string scenarioName, bool fullSnapshots)
     {
         var report = Play(scenarioName, fullSnapshots);

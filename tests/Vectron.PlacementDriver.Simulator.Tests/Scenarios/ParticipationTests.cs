@@ -34,6 +34,7 @@ public sealed class ParticipationTests
     [Theory]
     [InlineData(WorkerKind.Today)]
     [InlineData(WorkerKind.FullSnapshots)]
+    [Trait("Category", "Long")]
     public void Play_RollingRestartOfWorkersThatOpenSlowly_WaitsForEachAndNoSearchFails(WorkerKind kind)
     {
         var scenario = ShortCaches.WithWorkerKind(kind) with

@@ -9,19 +9,16 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// <summary>Plays every scenario file in virtual time against the driver's code.</summary>
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
-    // Scenarios with many workers or much simulated time. They run only in the "Long" test category.
-    private static readonly string[] LargeScenarios =
+    // The other scenarios have more workers or more simulated time. They run only in the "Long" test category.
+    private static readonly string[] SmallScenarios =
     [
-        "all-restart", "batch-load-then-drained", "cluster-doubled", "cluster-halved", "collection-recreated",
-        "cut-off", "driver-leader-killed", "driver-put-back", "driver-restored", "driver-restored-mid-move",
-        "factor-lowered-while-silent", "factor-raised-and-lowered", "liar-reports-foreign-shards",
-        "one-of-hundred-killed", "split-and-merge", "split-worker-killed", "worker-absent-for-long", "worker-wiped",
-        "zone-lost",
+        "addresses-change", "drain-one", "driver-leader-killed-at-rest", "leader-hangs", "restart-in-turn",
+        "search-only", "three-workers-one-wiped", "worker-killed",
     ];
 
-    public static TheoryData<string> Files => [.. ScenarioNames.Except(LargeScenarios)];
+    public static TheoryData<string> Files => [.. SmallScenarios];
 
-    public static TheoryData<string> LargeFiles => [.. LargeScenarios];
+    public static TheoryData<string> LargeFiles => [.. ScenarioNames.Except(SmallScenarios)];
 
     private static IEnumerable<string> ScenarioNames =>
         Directory.GetFiles(GetScenarioDirectory(), "*.json").Select(path => Path.GetFileNameWithoutExtension(path)!).Order(StringComparer.Ordinal);

@@ -19,6 +19,7 @@ public sealed class SearchTests
 
     [Theory]
     [MemberData(nameof(WorkerKinds))]
+    [Trait("Category", "Long")]
     public void Play_OneOfThreeWorkersDies_NoCallFailsAfterDetectionAndRouteExpiry(WorkerKind kind)
     {
         var scenario = new Scenario

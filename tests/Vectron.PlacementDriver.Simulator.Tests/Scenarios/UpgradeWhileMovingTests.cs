@@ -25,6 +25,7 @@ public sealed class UpgradeWhileMovingTests
         """;
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_OperatorConfirmsCopiesAfterTheUpgrade_DrainFinishes()
     {
         PlacementSnapshot[] endStates = [Play(upgradeAtSeconds: 90), Play(upgradeAtSeconds: 130), Play(upgradeAtSeconds: 170)];

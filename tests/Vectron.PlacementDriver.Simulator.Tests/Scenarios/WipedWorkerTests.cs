@@ -14,6 +14,7 @@ public sealed class WipedWorkerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public void Play_OneOfThreeWorkersWiped_AllReplicasAreReplacedWithinTenMinutes(bool fullSnapshots)
     {
         PlacementSnapshot? finalState = null;
@@ -30,6 +31,7 @@ public sealed class WipedWorkerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public void Play_WipeWhileTheOnlyUpToDateReplicaIsDown_LosesNoWritesIfWorkersReportDiskIds(bool fullSnapshots)
     {
         var report = VirtualScenario.Play(CreateWipeDuringOutageScenario() with { ReportsDiskIds = true, FullSnapshots = fullSnapshots });
