@@ -75,6 +75,14 @@ public sealed class ProjectReferenceTests
         offenders.Should().BeEmpty();
     }
 
+    [Fact]
+    public void TestProjects_ShareCodeOnlyThroughTheTestKit() =>
+        Repository.GetFiles("tests", "*.csproj")
+            .SelectMany(path => XDocument.Load(path).Descendants()
+                .Where(item => item.Name.LocalName is "Compile" or "ProjectReference")
+                .Select(item => $"{GetShortName(path)} uses {item.Attribute("Include")?.Value}"))
+            .Should().NotContainMatch("* uses *.Tests/*");
+
     private static string[] GetProjectFiles() =>
         Directory.GetFiles(Path.Combine(Repository.Root, "src"), "*.csproj", SearchOption.AllDirectories);
 
