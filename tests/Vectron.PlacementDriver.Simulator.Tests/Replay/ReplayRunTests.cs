@@ -13,7 +13,6 @@ public sealed class ReplayRunTests
 {
     // The original driver has known bugs, so the contract checks must find them in its recorded responses.
     [Fact]
-    [Trait("Category", "Long")]
     public async Task Run_AgainstRecordedResponses_FindsBugsOfTheOriginalDriver()
     {
         var calls = TraceFile.Read(RecordedTrace.Path);
