@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Client;
 /// <exception cref="OperationCanceledException">The caller cancelled.</exception>
 public sealed partial class PlacementDriverAdmin
 {
-    // The newest version of the backup format that vectron-pd can check and that nodes can restore.
-    private const uint NewestBackupVersion = 4;
+    /// <summary>The newest format of a backup, which is the newest feature level that this library knows.</summary>
+    public static uint NewestBackupVersion => 6;
 
     private readonly CallRunner runner;
 

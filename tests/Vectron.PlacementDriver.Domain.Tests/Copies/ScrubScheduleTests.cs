@@ -36,7 +36,7 @@ public sealed class ScrubScheduleTests
             cluster.Apply(Scrub(id));
         }
 
-        ReportIndexes(0, 20, 0);
+        ReportIndexes(0, 60, 0);
         FindDue().Should().BeEmpty("a shard gets a pause between two visits");
         FindDue(afterMs: 10_000).Should().Equal(2);
         FindDue(afterMs: DayMs).Should().Equal(2, 3, 1);
@@ -70,6 +70,75 @@ public sealed class ScrubScheduleTests
         cluster.UnixMs += 10_000;
         cluster.Register(3);
         FindDue().Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void FindDue_WaitsForFiftyEntriesOrTenMinutes()
+    {
+        ReportIndexes(10, 10, 10);
+        Array.ForEach<ulong>([1, 2, 3], id => cluster.Apply(Scrub(id)));
+
+        ReportIndexes(10, 59, 60);
+
+        FindDue(afterMs: 599_000).Should().Equal(3);
+        FindDue(afterMs: 600_000).Should().Equal(2, 3);
+    }
+
+    [Fact]
+    public void FindDue_OfWorkersThatReportNoIndex_WaitsTenMinutes()
+    {
+        Array.ForEach<ulong>([1, 2, 3], id => cluster.Apply(Scrub(id)));
+
+        FindDue(afterMs: 599_000).Should().BeEmpty();
+        FindDue(afterMs: 600_000).Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void FindDue_AfterAVisitThatMissedAReplica_DoesNotPutARenewedDoubtFirst()
+    {
+        ReportIndexes(10, 10, 10);
+        cluster.Apply(Scrub(3, checkedIds: [1, 2]));
+        cluster.SetShard(cluster.Shard(3) with { CopyRecords = [new(3, CopyReason.Doubt, cluster.Current.Revision)] });
+
+        FindDue(afterMs: 10_000).Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void FindDue_GivesSkippedShardsNoPlace() =>
+        ScrubSchedule.FindDue(cluster.Current, cluster.UnixMs, limit: 1, skips: shard => shard.Id < 3)
+            .Select(shard => shard.Id).Should().Equal(3);
+
+    [Fact]
+    public void EmptyResult_EndsVisitsAndWarnings_ButClearsNoReasonAndReleasesNoRemoval()
+    {
+        cluster.UnixMs += 2 * DayMs;
+        ReportIndexes(10, 10, 10);
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(Scrub(1, differences: [new(1, 2, "a")]));
+        cluster.SetReasons(2, CopyReason.Doubt, 1);
+        cluster.SetReasons(3, CopyReason.Gap, 1);
+
+        Array.ForEach<ulong>([1, 2, 3], id => cluster.Apply(ScrubEmpty(id)));
+
+        FindDue(afterMs: DayMs - 1_000).Should().BeEmpty();
+        cluster.Current.GetFinding("scrub-overdue")!.ShardIds.Should().Equal(3);
+        cluster.Current.GetReplica(cluster.Shard(2), 1).Reason.Should().Be(CopyReason.Doubt);
+        cluster.Current.Shards.Values.Should().NotContain(shard => SurplusRule.WasCompared(cluster.Current, shard));
+        ReportIndexes(10, 11, 10);
+        FindDue(afterMs: 10_000).Should().Equal(2);
+    }
+
+    [Theory]
+    [InlineData(5, null)]
+    [InlineData(6, true)]
+    public void EmptyResult_IsStoredFromLevel6On(int format, bool? wasEmpty)
+    {
+        cluster.Apply(ScrubEmpty(1));
+        using var bytes = new MemoryStream();
+
+        SnapshotCodec.Write(cluster.Current, bytes, maxFeatureLevel: format);
+
+        SnapshotCodec.Read(new MemoryStream(bytes.ToArray())).Shards[1].Scrub!.WasEmpty.Should().Be(wasEmpty);
     }
 
     [Fact]
@@ -135,6 +204,12 @@ public sealed class ScrubScheduleTests
         var shard = cluster.Shard(shardId);
         var result = new ScrubResult(cluster.Current.Revision, ScrubSchedule.GetAppliedIndex(cluster.Current, shard), [], differences ?? []);
         return new RecordScrub([new ScrubbedShard(shardId, shard.Epoch, checkedIds ?? shard.Replicas, [], result)]);
+    }
+
+    private RecordScrub ScrubEmpty(ulong shardId)
+    {
+        var visit = Scrub(shardId, checkedIds: []).Shards[0];
+        return new RecordScrub([visit with { Result = visit.Result! with { IsEmpty = true } }]);
     }
 
     private IEnumerable<ulong> FindDue(long afterMs = 0) => ScrubSchedule.FindDue(cluster.Current, cluster.UnixMs + afterMs, limit: 10).Select(shard => shard.Id);

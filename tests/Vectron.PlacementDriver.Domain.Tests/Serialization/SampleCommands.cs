@@ -89,6 +89,8 @@ internal static class SampleCommands
         ["RecordScrub"] = new RecordScrub([new ScrubbedShard(8, 2, [1, 3], [3])]),
         ["RecordScrubResult"] = new RecordScrub(
             [new ScrubbedShard(8, 2, [1, 3], [], new ScrubResult(40, 900, [new CopyFinding(3, CopyVerdict.Stale, 95, "a")], [new CopyDifference(3, 1, "b"), new CopyDifference(1, 3)]))]),
+        ["RecordEmptyScrub"] = new RecordScrub(
+            [new ScrubbedShard(8, 2, [], [], new ScrubResult(40, 900, [], []) { IsEmpty = true })]),
         ["MoveReplica"] = new MoveReplica(9, 1, 2),
         ["CancelMove"] = new CancelMove(9),
         ["SetDeleteProtection"] = new SetDeleteProtection("docs", IsProtected: true),

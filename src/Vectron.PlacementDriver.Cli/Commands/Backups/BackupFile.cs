@@ -8,8 +8,7 @@ internal static class BackupFile
 {
     private const string FormatName = "vectron placement driver snapshot";
 
-    // The format version of a backup equals its feature level, so this constant must equal the newest feature level.
-    private const int MaxFormatVersion = 5;
+    private static readonly uint MaxFormatVersion = Client.PlacementDriverAdmin.NewestBackupVersion;
 
     /// <summary>The file name that means standard input or output.</summary>
     public const string StandardStreamName = "-";
@@ -90,7 +89,8 @@ internal static class BackupFile
             throw new InvalidDataException($"{name} is not a backup");
         }
 
-        return header.TryGetProperty("version", out var version) && version.GetInt32() is > 0 and <= MaxFormatVersion
+        return header.TryGetProperty("version", out var version)
+            && version.GetInt32() > 0 && version.GetInt32() <= MaxFormatVersion
             ? version.GetInt32()
             : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {MaxFormatVersion}): use the release that wrote the backup, or a newer release");
     }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -14,6 +15,9 @@ public static class ScrubSchedule
 
     // Keeps a scrubber from spending its whole rate on a few busy shards.
     private const long MinPauseMs = 10_000;
+
+    // A replica that misses few entries catches up from the log, so few writes need no prompt visit.
+    private const long FewWritesPauseMs = 600_000;
 
     // If written shards take the whole rate, a quiet one must still get its turn before it is overdue.
     private const long MaxPauseMs = 3 * DayMs / 2;
@@ -29,7 +33,9 @@ public static class ScrubSchedule
     /// The shards that are due. First come those with a doubt or a waiting removal, then those that were written or restarted
     /// since their last scrub, then the rest once a day. Within each group, the longest wait comes first.
     /// </summary>
-    public static IEnumerable<Shard> FindDue(PlacementSnapshot snapshot, long nowUnixMs, int limit) => snapshot.Shards.Values
+    public static IEnumerable<Shard> FindDue(
+        PlacementSnapshot snapshot, long nowUnixMs, int limit, Predicate<Shard>? skips = null) => snapshot.Shards.Values
+        .Where(shard => skips?.Invoke(shard) != true)
         .Select(shard => (Shard: shard, Urgency: FindUrgency(snapshot, shard, nowUnixMs)))
         .Where(due => due.Urgency is not null)
         .OrderBy(due => (due.Urgency, due.Shard.Scrub?.VisitUnixMs ?? 0))
@@ -61,9 +67,11 @@ public static class ScrubSchedule
             return null;
         }
 
-        // A shard goes first only once for each cause. Otherwise a worker that is down would keep all other shards waiting.
+        // A shard goes first only once for each cause, and not after a visit that missed a replica. Otherwise a worker
+        // that hangs would keep all other shards waiting, because each of its heartbeats renews the doubt.
         var wantedRevision = ScrubNeeds.FindWantedRevision(snapshot, shard);
-        if (wantedRevision > (shard.Scrub?.VisitRevision ?? -1))
+        var missedReplica = shard.Scrub is { WasEmpty: not true } last && last.ComparedRevision < last.VisitRevision;
+        if (!missedReplica && wantedRevision > (shard.Scrub?.VisitRevision ?? -1))
         {
             return Urgency.Wanted;
         }
@@ -74,24 +82,26 @@ public static class ScrubSchedule
         }
 
         var pauseMs = nowUnixMs - scrub.VisitUnixMs;
+        var index = GetAppliedIndex(snapshot, shard);
+        var wasWritten = index != scrub.AppliedIndex;
+        var isDueSoon = (wantedRevision is not null && (wasWritten || scrub.WasEmpty != true))
+            || shard.NeedsScrub
+            || index >= scrub.AppliedIndex + CopyEvidence.MaxMissedEntries
+            || snapshot.GetReplicas(shard).Any(static replica => IsNewOrRestarted(replica));
+        var mayHaveChanged = wasWritten
+            || scrub.Differences is not null
+            || snapshot.GetReplicas(shard).Any(static replica => ReportsNoIndex(replica));
         return pauseMs < MinPauseMs ? null
-            : wantedRevision is not null || shard.NeedsScrub || pauseMs >= MaxPauseMs || MayHaveChanged(snapshot, shard, scrub) ? Urgency.Changed
-            : pauseMs >= DayMs || scrub.ComparedRevision < scrub.VisitRevision ? Urgency.Routine
+            : isDueSoon || pauseMs >= (mayHaveChanged ? FewWritesPauseMs : MaxPauseMs) ? Urgency.Changed
+            : pauseMs >= DayMs || missedReplica ? Urgency.Routine
             : null;
     }
 
-    // A restart can damage an index without any write. Basic workers report no writes at all.
-    private static bool MayHaveChanged(PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub)
-    {
-        foreach (var replica in snapshot.GetReplicas(shard))
-        {
-            if (replica is { IsDiskLost: false, Worker: { } worker }
-                && (worker.IsBasic || worker.RegisteredUnixMs > scrub.VisitUnixMs || !scrub.ComparedIds.Contains(worker.Id)))
-            {
-                return true;
-            }
-        }
+    // A restart can damage an index without any write.
+    private static bool IsNewOrRestarted(Replica replica) =>
+        replica is { IsDiskLost: false, Worker: { } worker, Shard.Scrub: { } scrub }
+        && (worker.RegisteredUnixMs > scrub.VisitUnixMs || !scrub.ComparedIds.Contains(worker.Id));
 
-        return GetAppliedIndex(snapshot, shard) != scrub.AppliedIndex;
-    }
+    private static bool ReportsNoIndex(Replica replica) =>
+        replica is { IsDiskLost: false, Worker: { } worker } && (worker.IsBasic || !ReplicaIndexes.AreReported(worker));
 }

@@ -21,6 +21,12 @@ internal enum RouteTier
     /// <summary>The replica is serving and may be complete, but a move is about to remove it.</summary>
     Leaving,
 
+    /// <summary>The replica takes part and is late or has a gap, but has since lacked nothing in a scrub.</summary>
+    Compared,
+
+    /// <summary>Like <see cref="Compared"/>, but its searches miss many vectors.</summary>
+    ComparedWithPoorIndex,
+
     /// <summary>
     /// The replica takes part and is marked, but had at least 90 % of its sample right. One missing vector must not
     /// leave a shard on a single machine.

@@ -135,6 +135,8 @@ public static class ShardRouter
             (ReplicaHealth.Live, true) when replica.IsLeaving => RouteTier.Leaving,
             (ReplicaHealth.Live, true) when replica.HasPoorIndex => RouteTier.PoorIndex,
             (ReplicaHealth.Live, true) => replica.IsComplete ? RouteTier.Complete : RouteTier.Restarted,
+            (ReplicaHealth.Live, false) when replica.TakesPart && ScrubDifferences.LackedNothing(replica) =>
+                replica.HasPoorIndex ? RouteTier.ComparedWithPoorIndex : RouteTier.Compared,
             (ReplicaHealth.Live, false) when replica is { IsNearlyComplete: true, TakesPart: true } => RouteTier.NearlyComplete,
             (ReplicaHealth.Hung, true) => RouteTier.Hung,
             (ReplicaHealth.Silent or ReplicaHealth.Stopped or ReplicaHealth.Dead, true) => RouteTier.Silent,

@@ -20,7 +20,9 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() =>
-        !Shards.IsDefault && Shards.Any(shard => shard?.Result is not null) ? FeatureLevels.ContinuousScrubs : FeatureLevels.ScrubRecords;
+        Shards.IsDefault || Shards.All(shard => shard?.Result is null) ? FeatureLevels.ScrubRecords
+        : Shards.Any(shard => shard?.Result?.IsEmpty is not null) ? FeatureLevels.EmptiedShards
+        : FeatureLevels.ContinuousScrubs;
 
     /// <inheritdoc/>
     public override int EstimateBytes()
@@ -30,10 +32,21 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             BytesPerShard + (BytesPerWorkerId * (shard.CheckedWorkerIds.Length + shard.PoorIndexWorkerIds.Length)) + (shard.Result?.EstimateBytes() ?? 0));
     }
 
+    /// <summary>Drops the readings of workers that were confirmed after the scrub began.</summary>
+    public RecordScrub WithoutOutdatedReadings(HistoryLedger history)
+    {
+        var confirmations = history.Entries.Where(entry => entry.Text.Code == MessageCode.CopiesConfirmed).ToArray();
+        var shards = Shards.Select(shard => confirmations
+            .Where(entry => entry.Revision > shard.Result?.Revision)
+            .Aggregate(shard, (rest, entry) => rest.Without(entry.WorkerId)));
+        return new RecordScrub([.. shards]);
+    }
+
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var events = new List<CopyEvent>();
-        foreach (var scrubbed in Shards)
+        var current = draft.FeatureLevel < FeatureLevels.OutdatedScrubs ? this : WithoutOutdatedReadings(draft.History);
+        foreach (var scrubbed in current.Shards)
         {
             if (draft.FindShard(scrubbed.ShardId) is not { Retiring: false } shard)
             {
@@ -110,7 +123,13 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         {
             VisitRevision = Math.Max(record.VisitRevision, result.Revision),
             VisitUnixMs = draft.ClockUnixMs,
+            WasEmpty = null,
         };
+        if (result.IsEmpty == true && scrubbed.Epoch == shard.Epoch && result.Revision >= record.ComparedRevision)
+        {
+            record = WithDifferences(draft, record, shard, scrubbed with { CheckedWorkerIds = shard.Replicas }, result);
+            return ApplyEmptyResult(draft, shard, record, result);
+        }
 
         // Two scrubbers may finish in another order than they began.
         if (isComparison && result.Revision >= record.ComparedRevision)
@@ -123,6 +142,24 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             && !result.Findings.Any(finding => finding.Verdict != CopyVerdict.None && shard.Replicas.Contains(finding.WorkerId));
         shard = shard with { Scrub = isClean ? record with { CleanUnixMs = draft.ClockUnixMs } : record };
         return isComparison ? CopyProof.ApplyScrub(draft, shard, result.Revision) : shard;
+    }
+
+    private static Shard ApplyEmptyResult(PlacementDraft draft, Shard shard, ScrubRecord record, ScrubResult result)
+    {
+        var isClean = record.Differences is null
+            && !draft.GetReplicas(shard).Any(replica => replica.HasEvidence || replica.HasPoorIndex);
+        return shard with
+        {
+            ScrubbedEpoch = shard.NeedsScrub ? shard.Epoch : shard.ScrubbedEpoch,
+            Scrub = record with
+            {
+                WasEmpty = true,
+                ComparedRevision = 0,
+                ComparedIds = shard.Replicas,
+                AppliedIndex = result.AppliedIndex,
+                CleanUnixMs = isClean ? draft.ClockUnixMs : record.CleanUnixMs,
+            },
+        };
     }
 
     // A sample can miss a difference. So one ends only with a scrub that knew of it, and therefore read its vector again.

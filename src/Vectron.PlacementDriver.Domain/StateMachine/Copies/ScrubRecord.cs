@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -34,6 +35,13 @@ public sealed record ScrubRecord
 
     /// <summary>The revision from which scrubs know of all <see cref="Differences"/>; null if there are none.</summary>
     public long? DifferencesRevision { get; init; }
+
+    /// <summary>
+    /// True if the last visit found every replica empty; otherwise null. Lost indexes look the same, so such a visit is
+    /// no comparison. It sets <see cref="ComparedIds"/> and <see cref="AppliedIndex"/> only for the schedule.
+    /// </summary>
+    [SinceLevel(FeatureLevels.EmptiedShards)]
+    public bool? WasEmpty { get; init; }
 
     /// <summary>Whether a comparison that began at or after a revision has read all these replicas.</summary>
     public bool Covers(long sinceRevision, IEnumerable<ulong> workerIds) =>

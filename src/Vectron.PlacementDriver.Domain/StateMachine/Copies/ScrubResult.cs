@@ -9,6 +9,9 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <param name="Differences">Which replica lacks something that another one holds, whether or not it is to blame.</param>
 public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArray<CopyFinding> Findings, ImmutableArray<CopyDifference> Differences)
 {
+    /// <summary>True if every replica answered, and none returned a vector; otherwise null.</summary>
+    public bool? IsEmpty { get; init; }
+
     /// <summary>Returns an error message if the result is malformed; otherwise null.</summary>
     internal string? Validate() => Revision < 1 ? "revision is required"
         : Findings.IsDefault || Differences.IsDefault ? "a list of results is missing"

@@ -14,5 +14,18 @@ public sealed record ScrubbedShard(
     /// <summary>Returns an error message if the record is malformed; otherwise null.</summary>
     internal string? Validate() => CheckedWorkerIds.IsDefault || PoorIndexWorkerIds.IsDefault ? "a list of workers is missing"
         : PoorIndexWorkerIds.Except(CheckedWorkerIds).Any() ? "poor_index_worker_ids must be among checked_worker_ids"
+        : Result is { IsEmpty: true } && !CheckedWorkerIds.IsEmpty ? "an empty result cannot have checked_worker_ids"
         : Result?.Validate();
+
+    /// <summary>Returns the record as if the scrub had not reached a worker.</summary>
+    internal ScrubbedShard Without(ulong workerId) => this with
+    {
+        CheckedWorkerIds = CheckedWorkerIds.RemoveAll(id => id == workerId),
+        PoorIndexWorkerIds = PoorIndexWorkerIds.RemoveAll(id => id == workerId),
+        Result = Result is null ? null : Result with
+        {
+            Findings = Result.Findings.RemoveAll(finding => finding.WorkerId == workerId),
+            Differences = Result.Differences.RemoveAll(pair => pair.WorkerId == workerId || pair.HolderId == workerId),
+        },
+    };
 }

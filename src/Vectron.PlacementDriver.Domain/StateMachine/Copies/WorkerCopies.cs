@@ -34,7 +34,7 @@ public static class WorkerCopies
         : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
 
     /// <summary>
-    /// Whether a replica votes in a scrub: there is no evidence against it, whatever <c>trust_replicas</c> says. Below
+    /// Whether there is no evidence against a replica, whatever <c>trust_replicas</c> says. Below
     /// feature level 5 it takes a proof, and the result is false for a few seconds after the worker restarts.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker) =>

@@ -18,12 +18,17 @@ internal static partial class EnglishMessages
         (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + EmptyReplicaReason + ". " + EmptyReplicaAdvice + ". " + DeadWorkerAdvice),
         (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
         (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and a split or merge might copy data from this replica. Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
-        (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, so the shard's other replicas must not be removed. Refill the worker, then run 'vectron-pd worker confirm {0}'"),
-        (MessageCode.AllReplicasMarked, "a scrub has marked every replica of shard {0}, and each may hold vectors that the others lack. Do not refill them: write the missing vectors again, then run 'vectron-pd worker confirm ID'"),
+        (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, "
+            + "so the shard's other replicas must not be removed. "
+            + "Repair it as 'vectron-pd doctor' advises, then run 'vectron-pd worker confirm {0}'"),
+        (MessageCode.AllReplicasMarked, "a scrub has marked every replica of shard {0}, and each may hold vectors "
+            + "that the others lack. Do not refill them: load the vectors into a new collection"),
         (MessageCode.MembersNotHeardSinceMove, "only {0} of the {1} members that would remain have reported since the removal became due; a majority must, before the replica on worker {2} is removed"),
         (MessageCode.TooFewProvenCopies, "without worker {1}, shard {0} would have {2} of the {3} proven replicas that it needs; the others might be empty. Check them with 'vectron-pd scrub', then run 'vectron-pd worker confirm ID'"),
         (MessageCode.RemovalAwaitsScrub, "shard {0} gives up no replica before a new scrub has compared all its copies. Run 'vectron-pd scrub {1}', or override this with 'vectron-pd placement set {1} --accept-loss'"),
-        (MessageCode.RemovalWouldLoseVectors, "a scrub found that worker {1} would keep shard {0} but lacks vectors that worker {2} holds. Refill worker {1} and scrub again, or give these vectors up with 'vectron-pd placement set COLLECTION --accept-loss'"),
+        (MessageCode.RemovalWouldLoseVectors, "a scrub found that worker {1} would keep shard {0} but lacks vectors "
+            + "that worker {2} holds. Repair the shard as 'vectron-pd doctor' advises, "
+            + "or give these vectors up with 'vectron-pd placement set COLLECTION --accept-loss'"),
         (MessageCode.LossAccepted, "an operator accepted that collection '{0}' may lose vectors when {1} of its shards give up their surplus replicas"),
         (MessageCode.LossNoLongerAccepted, "an operator no longer accepts that collection '{0}' may lose vectors when {1} of its shards give up their surplus replicas"),
         (MessageCode.CopiesMarked, "a scrub found that worker {0} lacks vectors in {1} of its shards, starting with shard {2}: routes avoid these copies"),

@@ -183,6 +183,12 @@ public static class FeatureLevels
     /// <summary>The first location and size that an imported worker reports do not count as a change.</summary>
     public const int ImportedWorkers = 5;
 
+    /// <summary>A scrub can record that all copies of a written shard are empty.</summary>
+    public const int EmptiedShards = 6;
+
+    /// <summary>A confirmation outdates a scrub even if the scrub's result is already on its way to the log.</summary>
+    public const int OutdatedScrubs = 6;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = FirstPlacement;
+    public const int Newest = EmptiedShards;
 }

@@ -59,10 +59,17 @@ internal static class CopyDescriptions
                 return request.Due is < 1 or > MaxDueShards ? throw RpcStatus.InvalidArgument($"due {request.Due} must be from 1 to {MaxDueShards}")
                     : snapshot.FeatureLevel < FeatureLevels.ContinuousScrubs
                         ? throw new RpcException(new Status(StatusCode.FailedPrecondition, $"scrubs are scheduled from feature level {FeatureLevels.ContinuousScrubs} on"))
-                    : ScrubSchedule.FindDue(snapshot, nowUnixMs, request.Due);
+                    : ScrubSchedule.FindDue(snapshot, nowUnixMs, request.Due, CreateSkipRule(request));
             default:
                 throw RpcStatus.InvalidArgument("collection or worker_id is required, or else all or due");
         }
+    }
+
+    private static Predicate<Shard> CreateSkipRule(DescribeCopiesRequest request)
+    {
+        var collections = request.SkipCollections.ToHashSet(StringComparer.Ordinal);
+        Func<ulong, bool> skipsWorker = request.SkipWorkerIds.ToHashSet().Contains;
+        return shard => collections.Contains(shard.Collection) || shard.Replicas.Any(skipsWorker);
     }
 
     private static ShardCopies Describe(PlacementSnapshot snapshot, Shard shard) => new()
@@ -88,17 +95,27 @@ internal static class CopyDescriptions
         },
     };
 
-    private static CopyDescription Describe(PlacementSnapshot snapshot, Shard shard, Worker worker) => new()
+    private static CopyDescription Describe(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        WorkerId = worker.Id,
-        GrpcAddress = worker.GrpcAddress,
-        SearchOnly = worker.IsSearchOnly,
-        Proven = !worker.IsSearchOnly && WorkerCopies.IsProvenComplete(snapshot, shard, worker),
-        Marked = snapshot.GetReplica(shard, worker).IsMarked,
-        Reason = snapshot.GetReplica(shard, worker).Reason is var reason and not CopyReason.None ? HealthNames.Of(reason) : "",
-        PoorIndex = snapshot.GetReplica(shard, worker).HasPoorIndex,
-        Obstacle = WorkerCopies.FindObstacleToComparison(snapshot.GetReplica(shard, worker)) ?? "",
-        MayBeStopped = worker.MayBeStoppedForMaintenance,
-        TakesPart = worker.IsSearchOnly || snapshot.GetReplica(shard, worker).TakesPart,
-    };
+        var replica = snapshot.GetReplica(shard, worker);
+        var copy = new CopyDescription
+        {
+            WorkerId = worker.Id,
+            GrpcAddress = worker.GrpcAddress,
+            SearchOnly = worker.IsSearchOnly,
+            Proven = !worker.IsSearchOnly && WorkerCopies.IsProvenComplete(snapshot, shard, worker),
+            Marked = replica.IsMarked,
+            Reason = replica.Reason == CopyReason.None ? "" : HealthNames.Of(replica.Reason),
+            PoorIndex = replica.HasPoorIndex,
+            Obstacle = WorkerCopies.FindObstacleToComparison(replica) ?? "",
+            MayBeStopped = worker.MayBeStoppedForMaintenance,
+            TakesPart = worker.IsSearchOnly || replica.TakesPart,
+        };
+        if (snapshot.FeatureLevel >= FeatureLevels.ProvenRemovals)
+        {
+            copy.Newcomer = !worker.IsSearchOnly && ShardContents.HasJoinedUnproven(replica);
+        }
+
+        return copy;
+    }
 }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
@@ -7,10 +8,16 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 internal static class ScrubRequests
 {
     /// <summary>Converts a request. The command is not validated yet.</summary>
-    public static RecordScrub ToCommand(Wire.RecordScrubRequest request) => new(
+    public static RecordScrub ToCommand(Wire.RecordScrubRequest request, int featureLevel) => new(
     [
         .. request.Shards.Select(shard => new ScrubbedShard(
-            shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds], shard.Result is null ? null : Convert(shard.Result))),
+            shard.ShardId,
+            shard.Epoch,
+            [.. shard.CheckedWorkerIds],
+            [.. shard.PoorIndexWorkerIds],
+            shard.Result is not { } result ? null
+                : result.Empty && featureLevel >= FeatureLevels.EmptiedShards ? Convert(result) with { IsEmpty = true }
+                : Convert(result))),
     ]);
 
     private static ScrubResult Convert(Wire.ScrubResult result) => new(

@@ -76,8 +76,11 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     /// <inheritdoc/>
     public override async Task<RecordScrubResponse> RecordScrub(RecordScrubRequest request, ServerCallContext context)
     {
-        var command = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request));
-        await calls.ExecuteCommandAsync(command, request, context);
+        var snapshot = await calls.ReadAsync(context);
+        var command = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
+
+        // Below feature level 6, the state machine does not drop outdated readings itself.
+        await calls.ExecuteCommandAsync(command.WithoutOutdatedReadings(snapshot.History), request, context);
         return new RecordScrubResponse();
     }
 

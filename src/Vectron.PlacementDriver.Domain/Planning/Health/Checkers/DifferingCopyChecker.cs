@@ -25,13 +25,15 @@ internal sealed class DifferingCopyChecker : ShardChecker
         return new Violation(
             Severity.Warning,
             $"a scrub found that the copies of {Wording.FormatShards(shardIds)} differ on {Wording.FormatWorkers(workerIds)}, and could not tell which are right",
-            $"'vectron-pd scrub --output json' lists the vectors, for example for collection {QuotedText.Of(shards[0].Collection)}: write or delete them again, then scrub again");
+            "'vectron-pd scrub --output json' lists the vectors, for example for collection "
+                + $"{QuotedText.Of(shards[0].Collection)}: compare them with your source, "
+                + "repair the copies as docs/vectron-workers.md describes, then scrub again"
+                + ScrubDifferences.DescribeRefillLosses(context.Snapshot, workerIds));
     }
 
-    // What a marked replica lacks, or a stale one holds, is reported with its mark.
-    private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) => (shard.Scrub?.Differences ?? [])
-        .Where(difference => !snapshot.GetReplica(shard, difference.WorkerId).IsMarked && snapshot.GetReplica(shard, difference.HolderId).Reason != CopyReason.Stale)
-        .Select(difference => new[] { difference.WorkerId, difference.HolderId })
-        .Where(ids => ids.All(id => shard.Replicas.Contains(id) && !snapshot.GetReplica(shard, id).IsDiskLost))
-        .SelectMany(ids => ids);
+    // What a marked replica lacks is reported with its mark.
+    private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) =>
+        ScrubDifferences.FindLacks(snapshot, shard)
+            .Where(difference => !snapshot.GetReplica(shard, difference.WorkerId).IsMarked)
+            .SelectMany(difference => new[] { difference.WorkerId, difference.HolderId });
 }

@@ -10,6 +10,9 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class MarkedCopyChecker : ShardChecker
 {
+    private const string NoDonorAdvice = "where all replicas are marked, each may hold vectors that a refill would "
+        + "overwrite, so load the vectors from their source into a new collection. Otherwise ";
+
     public override string Name => "copies-marked";
 
     public override bool DegradesCluster => true;
@@ -35,7 +38,8 @@ internal sealed class MarkedCopyChecker : ShardChecker
             Severity.Error,
             $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} vectors{(hasStaleCopy ? " or later changes" : "")} on {Wording.FormatWorkers(workers)}"
                 + (fullyMarkedShardIds.Length == 0 ? "" : $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, so gateways use marked ones"),
-            (fullyMarkedShardIds.Length == 0 ? "" : "where all replicas are marked, each may hold vectors that a refill would overwrite, so write those shards' vectors again from their source. Otherwise ")
-                + "refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'");
+            (fullyMarkedShardIds.Length == 0 ? "" : NoDonorAdvice)
+                + "refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'"
+                + ScrubDifferences.DescribeRefillLosses(context.Snapshot, workers));
     }
 }

@@ -22,6 +22,7 @@ internal sealed class OverdueScrubChecker : ShardChecker
             $"{Wording.FormatShards(shardIds, "has", "have")} had no clean scrub for two days, and workers without full_snapshots can miss writes unnoticed",
             wereAllVisited
                 ? "their scrubs found a problem or could not reach every replica: run 'vectron-pd scrub --all', and follow its advice"
-                : "keep 'vectron-pd scrub --all --follow' running; if it runs and falls behind, raise its --rate");
+                : "keep 'vectron-pd scrub --all --follow' running; if it runs, see whether it reports a pause, "
+                    + "or else raise its --rate");
     }
 }

@@ -27,7 +27,8 @@ internal sealed class SearchOnlyChecker : WorkerChecker
             return new Violation(
                 Severity.Warning,
                 $"search-only {DescribeWorker(worker)} may have missed writes to {Wording.FormatShards(unroutedIds)}, so those routes leave it out",
-                InvariantText.Of($"write the vectors again, then run 'vectron-pd worker confirm {worker.Id}', which scrubs it"));
+                InvariantText.Of($"run 'vectron-pd worker confirm {worker.Id}', which scrubs it. ")
+                    + "If it lacks vectors, stop it or load them into a new collection");
         }
 
         return worker.WasScrubbed == true ? null : new Violation(

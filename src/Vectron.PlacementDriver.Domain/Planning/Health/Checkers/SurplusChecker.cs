@@ -33,7 +33,10 @@ internal sealed class SurplusChecker : ShardChecker
                 Severity.Warning,
                 problem + ", and the removal waits for a scrub",
                 $"run 'vectron-pd scrub' for collection {QuotedText.Of(unscrubbed.Collection)} while all its workers are up. "
-                    + "Under writes each removal needs a new scrub, so keep 'vectron-pd scrub --all --follow' running");
+                    + (unscrubbed.Scrub?.WasEmpty == true
+                        ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
+                        : "Under writes each removal needs a new scrub, "
+                            + "so keep 'vectron-pd scrub --all --follow' running"));
         }
 
         if (shards[SurplusCheck.Done].FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null) is { } kept)
@@ -41,8 +44,11 @@ internal sealed class SurplusChecker : ShardChecker
             return new(
                 Severity.Warning,
                 problem + ", and the removal waits because it might lose vectors",
-                (CopyRule.AreAllMarked(snapshot, kept) ? "write the missing vectors again" : "refill")
-                    + $" and confirm the workers that should keep collection {QuotedText.Of(kept.Collection)}, or repeat 'vectron-pd placement set' with --accept-loss");
+                (CopyRule.AreAllMarked(snapshot, kept)
+                    ? "load a new collection in place of"
+                    : "repair and confirm the workers that should keep")
+                    + $" collection {QuotedText.Of(kept.Collection)}, "
+                    + "or repeat 'vectron-pd placement set' with --accept-loss");
         }
 
         return shards[SurplusCheck.Waived].FirstOrDefault() is { } waived

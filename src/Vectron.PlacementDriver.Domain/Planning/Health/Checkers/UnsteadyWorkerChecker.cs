@@ -18,6 +18,7 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
             Severity.Warning,
             InvariantText.Of($"{DescribeWorker(worker)} keeps restarting ({lastReturn.Restarts} times in a row), so it gets no new replicas ")
                 + $"until it has run for another {Wording.FormatDuration(lastReturn.UnsteadyUntilUnixMs - context.Snapshot.ClockUnixMs)}",
-            "see its log for the cause; run 'vectron-pd worker maintenance' before a planned restart")
+            "see its log for the cause: Vectron's workers can crash after a vector was deleted "
+                + "(docs/vectron-workers.md); run 'vectron-pd worker maintenance' before a planned restart")
         : null;
 }

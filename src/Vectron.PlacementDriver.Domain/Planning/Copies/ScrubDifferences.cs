@@ -1,0 +1,56 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>Draws conclusions from the differences that scrubs have recorded.</summary>
+internal static class ScrubDifferences
+{
+    private const int MaxLossesShown = 4;
+
+    /// <summary>The differences between present copies, except for the deletes that a marked copy has missed.</summary>
+    public static IEnumerable<CopyDifference> FindLacks(IPlacementState state, Shard shard) =>
+        FindAll(state, shard).Where(difference => !IsOutvoted(state.GetReplica(shard, difference.HolderId)));
+
+    /// <summary>Whether an unmarked copy lacked nothing in a comparison that began after it got its reason.</summary>
+    public static bool LackedNothing(Replica replica) =>
+        replica is { IsMarked: false, Shard: { Scrub: { } scrub } shard }
+        && shard.FindRecord(replica.WorkerId) is { } record
+        && scrub.Covers(record.Revision, [replica.WorkerId])
+        && !FindLacks(replica.State, shard).Any(difference => difference.WorkerId == replica.WorkerId);
+
+    /// <summary>The end of any advice to refill workers: what that is known to lose, in any of their shards.</summary>
+    public static string DescribeRefillLosses(PlacementSnapshot snapshot, IEnumerable<ulong> targetIds)
+    {
+        var losses = (
+            from id in targetIds
+            from shard in WorkerCopies.GetShards(snapshot, snapshot.Workers[id])
+            from difference in FindAll(snapshot, shard)
+            where difference.HolderId == id
+            group (shard.Id, difference) by (id, difference.WorkerId) into pair
+            select DescribeLoss(pair.First().Id, pair.First().difference)).ToArray();
+        return string.Concat(losses.Take(MaxLossesShown))
+            + (losses.Length > MaxLossesShown ? ". Other refills lose some too: see 'vectron-pd scrub --all'" : "");
+    }
+
+    private static string DescribeLoss(ulong shardId, CopyDifference difference) =>
+        InvariantText.Of($". Refilling worker {difference.HolderId} from worker {difference.WorkerId} would lose ")
+        + InvariantText.Of($"vectors of shard {shardId}")
+        + (difference.VectorId is { } id ? $", such as {QuotedText.Of(id)}" : "");
+
+    private static IEnumerable<CopyDifference> FindAll(IPlacementState state, Shard shard)
+    {
+        bool IsPresent(ulong id) => shard.Replicas.Contains(id) && !state.GetReplica(shard, id).IsDiskLost;
+        return (shard.Scrub?.Differences ?? []).Where(pair => IsPresent(pair.WorkerId) && IsPresent(pair.HolderId));
+    }
+
+    // Each write reached a majority. So what a majority lacks was deleted, unless they joined after the write.
+    private static bool IsOutvoted(Replica holder)
+    {
+        var (state, shard) = (holder.State, holder.Shard);
+        var lackingCount = shard.Replicas.Count(id =>
+            shard.Scrub!.Lacks(id, holder.WorkerId) && !ShardContents.HasJoinedUnproven(state.GetReplica(shard, id)));
+        return holder.IsMarked && 2 * lackingCount > shard.Replicas.Length;
+    }
+}
