@@ -6,6 +6,9 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
+    /// <summary>Whether a vector was ever deleted.</summary>
+    public bool HasDeletion => log.Any(entry => entry.IsDeletion);
+
     /// <summary>The vectors in a replica's store.</summary>
     public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding([.. GetMissingEntries(workerId)]);
 

@@ -61,6 +61,9 @@ internal sealed partial class ShardGroups
     /// <inheritdoc cref="ShardGroup.GetVectorsWrittenSince"/>
     public StoredVector[] GetVectorsWrittenSince(ulong shardId, int position) => WithGroup(shardId, (group, _) => group.GetVectorsWrittenSince(position)) ?? [];
 
+    /// <inheritdoc cref="ShardGroup.HasDeletion"/>
+    public bool HasDeletion(ulong shardId) => WithGroup(shardId, (group, _) => group.HasDeletion);
+
     /// <inheritdoc cref="ShardGroup.FindVector"/>
     public StoredVector? FindVector(ulong shardId, ulong workerId, ulong key) => WithGroup(shardId, (group, _) => group.FindVector(workerId, key));
 

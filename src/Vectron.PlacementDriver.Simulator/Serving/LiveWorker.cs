@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Worker.V1;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -34,7 +35,7 @@ public sealed class LiveWorker : IAsyncDisposable
     public string Address => worker.Profile.GrpcAddress;
 
     /// <summary>Whether the worker is running.</summary>
-    public bool IsRunning => heartbeatLoop is not null;
+    public bool IsRunning => heartbeatLoop is not null && WithLock(() => worker.IsListening);
 
     /// <summary>The number of gRPC calls received.</summary>
     public int CallCount => endpoint.CallCount;
@@ -45,6 +46,7 @@ public sealed class LiveWorker : IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         Require(!IsRunning, "is already running");
+        await StopHeartbeatsAsync();
         if (listener is null)
         {
             listener = await WorkerListener.StartAsync(endpoint, cancellationToken);
@@ -94,6 +96,11 @@ public sealed class LiveWorker : IAsyncDisposable
             var response = await driver.HeartbeatAsync(heartbeat, cancellationToken: cancellationToken);
             lock (gate)
             {
+                if (!worker.IsListening)
+                {
+                    return;
+                }
+
                 worker.ApplyHeartbeatResponse(response.Value);
             }
 
@@ -164,6 +171,17 @@ public sealed class LiveWorker : IAsyncDisposable
             endpoint.IndexedPercent = percent;
         }
     }
+
+    /// <summary>Makes searches rank "dot" by the dot product, which the real worker does not.</summary>
+    public void ComputeDotProducts() => WithLock(() => endpoint.ComputesDotProducts = true);
+
+    /// <summary>Ends the worker during each search that matches. The caller's connection breaks.</summary>
+    public void CrashDuringSearch(Func<SearchRequest, bool> isFatal) => WithLock(() => endpoint.IsFatal = isFatal);
+
+    /// <summary>
+    /// Turns on a fault of today's worker: after a delete, each search of that shard ends it, also after a restart.
+    /// </summary>
+    public void CrashAfterDeletes() => CrashDuringSearch(request => groups.HasDeletion(request.ShardId));
 
     /// <summary>Cuts the worker off from its groups, or reconnects it. Meanwhile its heartbeats name no leader.</summary>
     public void SetIsolated(bool isIsolated)

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Microsoft.AspNetCore.Connections.Features;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Simulator.Groups;
@@ -28,6 +29,12 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     /// <summary>The share of the stored vectors that the index holds.</summary>
     public int IndexedPercent { get; set; } = 100;
 
+    /// <summary>Whether "dot" ranks by the dot product. The real worker ranks it by Euclidean distance.</summary>
+    public bool ComputesDotProducts { get; set; }
+
+    /// <summary>Decides whether the worker's process ends during a search.</summary>
+    public Func<SearchRequest, bool> IsFatal { get; set; } = _ => false;
+
     public override Task<SearchResponse> Search(SearchRequest request, ServerCallContext context)
     {
         lock (gate)
@@ -36,6 +43,13 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
             Require(request.Vector.Count > 0, StatusCode.InvalidArgument, "the query has no components");
             RequireEpoch(request.ShardId, request.ShardEpoch);
             Require(!(request.Linearizable && worker.Profile.IsSearchOnly), StatusCode.FailedPrecondition, "a search-only worker cannot search linearizably");
+            if (IsFatal(request))
+            {
+                worker.Stop();
+                context.GetHttpContext().Features.Get<IConnectionLifetimeFeature>()!.Abort();
+                throw new RpcException(Status.DefaultCancelled);
+            }
+
             return Task.FromResult(request.Linearizable ? RunSearch(request) : RunCachedSearch(request));
         }
     }
@@ -123,6 +137,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
             index = [.. index!.Where(vector => (int)(SplitMix.Of(KeyHash.Of(vector.Id) + worker.Id) % 100) < IndexedPercent)];
         }
 
-        return VectorSearch.FindNearest(index!, [.. request.Vector], shard.Distance, worker.Id);
+        var metric = shard.Distance == "dot" && !ComputesDotProducts ? "euclidean" : shard.Distance;
+        return VectorSearch.FindNearest(index!, [.. request.Vector], metric, worker.Id);
     }
 }
