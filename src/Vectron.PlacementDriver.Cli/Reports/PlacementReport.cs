@@ -28,6 +28,14 @@ internal sealed record PlacementReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Scrub { get; init; }
 
+    /// <summary>Why that scrub stopped early; null if it did not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StopReason { get; init; }
+
+    /// <inheritdoc/>
+    [JsonIgnore]
+    public override ExitCode ExitCode => StopReason is null ? ExitCode.Done : ExitCode.No;
+
     /// <summary>Creates the report from a collection's rules.</summary>
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(
         collection, changeSummary, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
@@ -44,9 +52,9 @@ internal sealed record PlacementReport(
         console.WriteLine($"required capabilities  {FormatList(RequiredCapabilities, "none")}");
         console.WriteLine($"allowed zones          {FormatList(UseZones, "any")}");
         console.WriteLine($"forbidden zones        {FormatList(AvoidZones, "none")}");
-        if (Scrub is not null)
+        if ((StopReason ?? Scrub) is { } scrub)
         {
-            console.WriteLine(Scrub);
+            console.WriteLine(StopReason is null ? scrub : $"The rules are set, but the scrub stopped: {scrub}.");
         }
 
         foreach (var warning in Warnings)

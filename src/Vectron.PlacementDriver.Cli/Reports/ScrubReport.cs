@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
@@ -21,13 +22,27 @@ internal sealed record ScrubReport(
     private const int MaxFindingsShown = 10;
 
     /// <summary>Whether every copy was checked, has every sampled vector, and has a good index.</summary>
-    public bool Clean => Copies.All(copy => copy.Status == CopyStatus.Ok);
+    public bool Clean => Break is null && Copies.All(copy => copy.Status == CopyStatus.Ok);
 
     /// <summary>The size of the sample: the number of vectors that were compared, in all shards.</summary>
     public long Sampled => Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
 
     /// <summary>What a reader of the lists of ids must know.</summary>
     public string Note => $"The lists of ids cover only {DescribeSample()}; more may be missing.";
+
+    /// <summary>Why the scrub stopped early; null if it did not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StopReason => Break?.DescribeBreak();
+
+    /// <summary>How many shards were left out, because they were deleted or replaced during the scrub.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int SkippedShards { get; init; }
+
+    /// <summary>The search during which a connection broke; null for none.</summary>
+    internal CopySearch? Break { get; init; }
+
+    /// <summary>Which replica lacks something that another one holds.</summary>
+    internal ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
 
     /// <inheritdoc/>
     [JsonIgnore]
@@ -40,14 +55,31 @@ internal sealed record ScrubReport(
         [.. reports.SelectMany(report => report.Copies).OrderBy(copy => copy.ShardId)],
         reports.Select(report => report.MarkFailure).LastOrDefault(failure => failure is not null),
         reports.Select(report => report.RecordFailure).LastOrDefault(failure => failure is not null),
-        [.. reports.SelectMany(report => report.EmptyShardIds).Order()]);
+        [.. reports.SelectMany(report => report.EmptyShardIds).Order()])
+    {
+        Break = reports.Select(report => report.Break).LastOrDefault(),
+        SkippedShards = reports.Sum(report => report.SkippedShards),
+        Differences = [.. reports.SelectMany(report => report.Differences)],
+    };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
+        if (StopReason is not null)
+        {
+            console.WriteLine($"The scrub stopped: {StopReason}. Another scrub may crash another worker.");
+        }
+
+        if (SkippedShards > 0)
+        {
+            console.WriteLine($"Skipped {Plural.Of(SkippedShards, "shard")}: deleted or replaced during the scrub.");
+        }
+
         if (Shards == 0)
         {
-            console.WriteLine("No shard has more than one copy, so there is nothing to compare.");
+            console.WriteLine(SkippedShards > 0
+                ? "Nothing is left to compare."
+                : "No shard has more than one copy, so there is nothing to compare.");
             return;
         }
 
@@ -108,17 +140,24 @@ internal sealed record ScrubReport(
 
         if (Copies.Any(copy => copy.Status == CopyStatus.Differs))
         {
-            yield return "Where replicas only differ, too few can be trusted to tell which is right, so none is marked. Write these vectors again, or delete them again; --output json lists them.";
+            yield return "Where replicas only differ, no majority shows which is right, so none is marked. "
+                + "Compare the vectors that --output json lists with your source, and see docs/vectron-workers.md.";
         }
 
-        foreach (var advice in GetRepairAdvice().Concat(GetIndexAdvice()))
+        foreach (var advice in GetRepairAdvice().Concat(DescribeRefillLosses()).Concat(GetIndexAdvice()))
         {
             yield return advice;
         }
 
         if (!EmptyShardIds.IsEmpty)
         {
-            yield return $"Nothing was compared in {DescribeEmptyShards()}: no replica returned a vector. If there should be vectors, every replica has lost them or its index.";
+            yield return $"Every copy is empty in {DescribeEmptyShards()}. That is normal after deletes. "
+                + "If there should be vectors, every replica has lost them or its index.";
+            if (Copies.Count(copy => copy.Status != CopyStatus.Ok) > GetProblems().Count())
+            {
+                yield return "Where a copy may have missed writes, an empty shard counts as unchecked. "
+                    + "If it should be empty, run 'vectron-pd worker confirm ID --allow-empty'.";
+            }
         }
 
         if (!GetProblems().Any() && (Sampled > 0 || EmptyShardIds.IsEmpty))
@@ -129,6 +168,16 @@ internal sealed record ScrubReport(
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run 'vectron-pd worker confirm {worker}'.";
             }
         }
+    }
+
+    // A refill replaces the target's copies of all shards, also the good ones.
+    private IEnumerable<string> DescribeRefillLosses()
+    {
+        var targetIds = Copies.Where(copy => copy.Marked || !copy.Examples.IsEmpty).Select(copy => copy.WorkerId);
+        return Differences.DistinctBy(loss => (loss.Pair.HolderId, loss.Pair.WorkerId))
+            .Join(targetIds.Distinct(), loss => loss.Pair.HolderId, id => id, (loss, id) =>
+                $"Refilling worker {id} from worker {loss.Pair.WorkerId} would lose vectors of shard {loss.ShardId}, "
+                + $"such as '{loss.Pair.VectorId}'.");
     }
 
     private IEnumerable<string> GetIndexAdvice()
@@ -151,16 +200,20 @@ internal sealed record ScrubReport(
     {
         var replicas = Copies.Where(copy => !copy.SearchOnly).ToArray();
         var unrepairableShardIds = replicas.GroupBy(copy => copy.ShardId)
-            .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
+            .Where(shard => shard.All(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
+            .Select(shard => shard.Key).ToArray();
         if (unrepairableShardIds.Length > 0)
         {
-            yield return $"In {Plural.Of(unrepairableShardIds.Length, "shard")}, every replica lacks vectors (for example, in shard {unrepairableShardIds[0]}). Gateways still use them. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
+            yield return $"In {Plural.Of(unrepairableShardIds.Length, "shard")}, every replica lacks vectors or "
+                + $"later changes (for example, in shard {unrepairableShardIds[0]}). Gateways still use them. "
+                + "Do not refill the replicas. Load the vectors from your source into a new collection.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {
             if (replicas.Any(copy => copy.Stale > 0))
             {
-                yield return "Some vectors exist on only some replicas, and a refill will remove them. If they were not meant to be deleted, write them again first.";
+                yield return "Some vectors exist on only some replicas, and a refill will remove them. "
+                    + "If they were not meant to be deleted, load a new collection instead.";
             }
 
             yield return replicas.Any(copy => copy.Failure is not null)
@@ -170,7 +223,8 @@ internal sealed record ScrubReport(
 
         if (Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
         {
-            yield return "A search-only worker receives only the writes made after it joined. Write the vectors again, then run 'vectron-pd worker confirm ID'.";
+            yield return "A search-only worker receives only the writes made after it joined. "
+                + "To use it, load the vectors into a new collection.";
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Grpc.Core;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -23,6 +24,20 @@ internal sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Sh
         }
 
         return new CopyListing(revision, [.. shards]);
+    }
+
+    /// <summary>Reads the shards of a collection or a worker; none if it no longer exists.</summary>
+    public static async Task<ImmutableArray<ShardCopies>> ReadUnlessGoneAsync(
+        PlacementDriverAdmin admin, DescribeCopiesRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadAsync(admin, request, cancellationToken)).Shards;
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
+        {
+            return [];
+        }
     }
 
     /// <summary>Returns the copies that one worker holds.</summary>

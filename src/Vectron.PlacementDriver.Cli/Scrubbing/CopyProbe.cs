@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
-using WorkerService = Vectron.PlacementDriver.Protocol.Worker.V1.WorkerService;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -33,8 +32,9 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <returns>The ids, nearest first; empty after a <see cref="Failure"/>.</returns>
     public async Task<IReadOnlyList<string>> SearchAsync(IEnumerable<float> query, int k, CancellationToken cancellationToken)
     {
-        var request = new SearchRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Vector = { query }, K = k, Linearizable = !copy.SearchOnly };
-        return (await TryCallAsync("Search", (client, options) => client.SearchAsync(request, options), cancellationToken))?.Ids ?? [];
+        var search = new CopySearch(shard, copy, query, k);
+        var response = await TryCallAsync("Search", token => worker.SearchAsync(search, token), cancellationToken);
+        return response?.Ids ?? [];
     }
 
     /// <summary>Reads a vector from a replica with a linearizable read.</summary>
@@ -42,7 +42,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     public async Task<Vector?> GetAsync(string id, CancellationToken cancellationToken)
     {
         var request = new GetVectorRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Id = id };
-        return (await TryCallAsync("GetVector", (client, options) => client.GetVectorAsync(request, options), cancellationToken))?.Vector;
+        return (await TryCallAsync("GetVector", token => worker.GetAsync(request, token), cancellationToken))?.Vector;
     }
 
     /// <summary>Records a failure, which stops all further calls to the copy. Only the first reason is kept.</summary>
@@ -73,17 +73,20 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         HasPoorIndex);
 
     private async Task<T?> TryCallAsync<T>(
-        string method, Func<WorkerService.WorkerServiceClient, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
+        string method, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
         where T : class
     {
         try
         {
-            return Failure is null ? await worker.ReadAsync(call, cancellationToken) : null;
+            return Failure is null ? await call(cancellationToken) : null;
         }
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (failure.StatusCode != StatusCode.NotFound || typeof(T) != typeof(GetVectorResponse))
+
+            // A search-only worker refuses every get, which still shows that it runs.
+            var absence = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
+            if (failure.StatusCode != absence || typeof(T) != typeof(GetVectorResponse))
             {
                 RecordFailure($"{method} failed with {failure.StatusCode}{(failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "")}");
             }

@@ -54,6 +54,9 @@ internal sealed record CopyResult(
     /// <summary>Picks the vector to store with a mark. The driver does not store long ids.</summary>
     public string GetShortestId() => BlamedIds.MinBy(id => id.Length) ?? "";
 
+    /// <summary>Returns the result of a check that could not be made.</summary>
+    public CopyResult AsUnchecked(string reason) => this with { Status = CopyStatus.Unchecked, Failure = reason };
+
     /// <summary>Describes the result in one line.</summary>
     public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
     {

@@ -13,12 +13,16 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
 {
     private const int MaxDotQueries = 25;
     private const int ReferenceResults = 20;
+    private const int RankingProbes = 5;
 
     // Workers compute in single precision, so they may rank two vectors either way if their distances are this close.
     private const double TieTolerance = 1e-5;
 
     private readonly CopyProbe[] others = [.. replicas.Where(other => other != replica)];
     private readonly HashSet<string> soughtIds = new(StringComparer.Ordinal);
+
+    // The metrics by which the replica may rank. Vectron's workers rank "dot" by Euclidean distance.
+    private string[] metrics = distance == "dot" ? ["dot", "euclidean"] : [distance];
 
     /// <summary>Searches the replica for sampled vectors until the result is clear or the sample is used up.</summary>
     public async Task RunAsync(IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
@@ -65,11 +69,34 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
             return false;
         }
 
-        var limit = Measure(query, furthest);
-        return Measure(query, expected) < limit - (TieTolerance * (distance == "cosine" ? 1 : Math.Abs(limit)));
+        var verdicts = Array.ConvertAll(metrics, metric => IsNearer(metric, query, expected, furthest));
+        if (verdicts.Distinct().Count() > 1)
+        {
+            await LearnMetricAsync(query, results, cancellationToken);
+        }
+
+        return metrics.All(metric => IsNearer(metric, query, expected, furthest));
     }
 
-    private double Measure(Vector from, Vector to) => distance switch
+    // Keeps one metric if only that one explains the order of some results.
+    private async Task LearnMetricAsync(
+        Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
+    {
+        var reads = results.Chunk(results.Count / RankingProbes)
+            .Select(ids => replica.GetAsync(ids[0], cancellationToken));
+        var ranked = (await Task.WhenAll(reads)).OfType<Vector>().ToArray();
+        var fitting = Array.FindAll(metrics, metric =>
+            !ranked.Zip(ranked.Skip(1)).Any(pair => IsNearer(metric, query, pair.Second, pair.First)));
+        metrics = fitting.Length == 1 ? fitting : metrics;
+    }
+
+    private static bool IsNearer(string metric, Vector query, Vector vector, Vector other)
+    {
+        var limit = Measure(metric, query, other);
+        return Measure(metric, query, vector) < limit - (TieTolerance * (metric == "cosine" ? 1 : Math.Abs(limit)));
+    }
+
+    private static double Measure(string metric, Vector from, Vector to) => metric switch
     {
         "dot" => -Dot(from, to),
         "euclidean" => from.Vector_.Zip(to.Vector_, (left, right) => Math.Pow((double)left - right, 2)).Sum(),

@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Scrubs until it is cancelled. The driver keeps the schedule, so a follower has no state that a restart could lose, and two
-/// followers at worst check a shard twice.
+/// Scrubs until it is cancelled. The driver keeps the schedule, so two followers at worst check a shard twice. A
+/// follower remembers only which workers and collections gave it trouble.
 /// </summary>
 /// <param name="client">The driver's client.</param>
 /// <param name="options">The sample size and the rate limit.</param>
@@ -18,6 +19,9 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
     // Few enough that a shard which becomes urgent gets its turn soon.
     private const int ShardsPerRound = 16;
 
+    // Each shard of a worker that hangs costs a timeout. A few in each round show when it answers again.
+    private const int FailingShardsPerRound = 2;
+
     private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PassPause = TimeSpan.FromSeconds(30);
 
@@ -25,6 +29,8 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
     private static readonly TimeSpan RefusalPatience = TimeSpan.FromMinutes(5);
 
     private readonly Scrubber scrubber = new(client, options, time);
+    private readonly ScrubPauses pauses = new(client.Admin, options, time);
+    private readonly HashSet<ulong> failingWorkerIds = [];
 
     /// <summary>Runs rounds. Waits for a driver that cannot answer. Gives up on one that refuses the caller from the start, or for minutes.</summary>
     /// <param name="collection">The only collection to scrub; null for all.</param>
@@ -58,37 +64,69 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
         }
     }
 
+    /// <summary>Runs one round. Where the schedule does not apply, that is a pass over all shards.</summary>
+    /// <returns>How long to wait before the next one.</returns>
+    public async Task<TimeSpan> RunRoundAsync(string? collection, CancellationToken cancellationToken)
+    {
+        var filter = await pauses.ReviewAsync(cancellationToken);
+        log.WritePauses(pauses.Describe());
+
+        // A dry run records nothing, so the same shards would stay due for ever.
+        if (collection is null && !options.DryRun && await TryReadDueAsync(filter, cancellationToken) is { } due)
+        {
+            var report = await ScrubAsync(due, cancellationToken);
+            var hasMore = report is { RecordFailure: null, Break: null, Shards: >= ShardsPerRound };
+            return hasMore ? TimeSpan.Zero : RoundPause;
+        }
+
+        var shardCount = 0;
+        await foreach (var shards in ScrubQueue.ReadAsync(client, collection, cancellationToken))
+        {
+            var report = await ScrubAsync([.. shards.Where(filter.Allows)], cancellationToken);
+            if (report.Break is not null)
+            {
+                return RoundPause;
+            }
+
+            shardCount += report.Shards;
+        }
+
+        return shardCount == 0 && !filter.WorkerIds.IsEmpty ? RoundPause : PassPause;
+    }
+
     private static bool IsTemporary(StatusCode code, string? collection) =>
         code != StatusCode.InvalidArgument && (code != StatusCode.NotFound || collection is null);
 
-    // Returns how long to pause. Where the schedule does not apply, a round is a pass over all shards. A dry run records
-    // nothing, so the same shards would stay due for ever.
-    private async Task<TimeSpan> RunRoundAsync(string? collection, CancellationToken cancellationToken)
+    private async Task<ImmutableArray<ShardCopies>?> TryReadDueAsync(
+        ShardFilter filter, CancellationToken cancellationToken)
     {
-        if (collection is not null)
+        var due = await ScrubQueue.TryReadDueAsync(client, ShardsPerRound, filter, cancellationToken);
+        var soundOnly = filter with { WorkerIds = filter.WorkerIds.Union(failingWorkerIds) };
+        if (due?.RemoveAll(soundOnly.Allows) is not { Length: > FailingShardsPerRound } failing)
         {
-            await ScrubAsync((await CopyListing.ReadAsync(client.Admin, new DescribeCopiesRequest { Collection = collection }, cancellationToken)).Shards, cancellationToken);
-            return PassPause;
+            return due;
         }
 
-        if (!options.DryRun && await ScrubQueue.TryReadDueAsync(client, ShardsPerRound, cancellationToken) is { } due)
-        {
-            return await ScrubAsync(due, cancellationToken) && due.Length == ShardsPerRound ? TimeSpan.Zero : RoundPause;
-        }
-
-        await foreach (var shards in ScrubQueue.ReadAllAsync(client, cancellationToken))
-        {
-            await ScrubAsync(shards, cancellationToken);
-        }
-
-        return PassPause;
+        var others = await ScrubQueue.TryReadDueAsync(client, ShardsPerRound, soundOnly, cancellationToken);
+        return others?.InsertRange(0, failing.Take(FailingShardsPerRound));
     }
 
-    // Returns whether the driver has recorded the results.
-    private async Task<bool> ScrubAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    private async Task<ScrubReport> ScrubAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
     {
         var report = await scrubber.RunAsync(shards, reportRemaining: _ => { }, cancellationToken);
         log.Write(report);
-        return report.RecordFailure is null;
+        if (report.Break is { } search)
+        {
+            pauses.Add(search);
+            log.WritePauses(pauses.Describe());
+        }
+        else
+        {
+            var failed = report.GetProblems().Where(copy => copy.Failure is not null);
+            failingWorkerIds.ExceptWith(report.Copies.Select(copy => copy.WorkerId));
+            failingWorkerIds.UnionWith(failed.Select(copy => copy.WorkerId));
+        }
+
+        return report;
     }
 }

@@ -6,13 +6,14 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
 /// The output of <c>scrub --follow</c>. People get each finding when it is new, and a summary now and then, after which findings
-/// that persist appear again. Scripts get every report, as one line of JSON.
+/// that persist appear again. Scripts get every report, as one line of JSON, and pauses on standard error.
 /// </summary>
 internal sealed class ScrubLog(bool asJson, TimeProvider time)
 {
     private static readonly TimeSpan SummaryInterval = TimeSpan.FromMinutes(10);
 
     private readonly HashSet<(ulong ShardId, ulong WorkerId, CopyStatus Status)> shownFindings = [];
+    private List<string> pauses = [];
     private long? summaryTimestamp;
     private bool isFailing;
     private (long Shards, long Vectors, long Findings) totals;
@@ -38,6 +39,22 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         {
             CommandOutput.ShowAsJsonLine(report);
         }
+
+        if (summaryTimestamp is not { } last || time.GetElapsedTime(last) >= SummaryInterval)
+        {
+            WriteSummary();
+        }
+    }
+
+    /// <summary>Takes the pauses that are in force, and writes what has changed.</summary>
+    public void WritePauses(IEnumerable<string> current)
+    {
+        (var earlier, pauses) = (pauses, current.ToList());
+        pauses.Except(earlier).ToList().ForEach(WriteLine);
+        if (earlier.Except(pauses).Any())
+        {
+            WriteLine($"a pause has ended; pauses left: {pauses.Count}");
+        }
     }
 
     /// <summary>Writes the first of a series of failures.</summary>
@@ -57,19 +74,29 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         // A worker that does not answer gets one line for all its shards.
         foreach (var copy in findings.Where(copy => shownFindings.Add((copy.Status == CopyStatus.Unchecked ? 0 : copy.ShardId, copy.WorkerId, copy.Status))))
         {
-            Console.Out.WriteLine(VisibleText.EscapeMultiline(copy.Describe() + (copy.Marked ? "; it is marked" : "")));
+            WriteLine(copy.Describe() + (copy.Marked ? "; it is marked" : ""));
         }
 
         totals = (totals.Shards + report.Shards, totals.Vectors + report.Sampled, totals.Findings + findings.Length);
-        if (summaryTimestamp is not { } last || time.GetElapsedTime(last) >= SummaryInterval)
-        {
-            Console.Out.WriteLine($"shards scrubbed: {totals.Shards}, vectors sampled: {totals.Vectors}, copies that were not ok: {totals.Findings}");
-            if (summaryTimestamp is not null)
-            {
-                shownFindings.Clear();
-            }
-
-            (summaryTimestamp, totals) = (time.GetTimestamp(), default);
-        }
     }
+
+    private void WriteSummary()
+    {
+        if (!asJson)
+        {
+            WriteLine($"shards scrubbed: {totals.Shards}, vectors sampled: {totals.Vectors}, "
+                + $"copies that were not ok: {totals.Findings}");
+        }
+
+        pauses.ForEach(WriteLine);
+        if (summaryTimestamp is not null)
+        {
+            shownFindings.Clear();
+        }
+
+        (summaryTimestamp, totals) = (time.GetTimestamp(), default);
+    }
+
+    private void WriteLine(string line) =>
+        (asJson ? Console.Error : Console.Out).WriteLine(VisibleText.EscapeMultiline(line));
 }

@@ -13,12 +13,33 @@ internal static class ScrubQueue
     private const int MaxDueShards = 1_000;
 
     /// <summary>The shards that are due, most urgent first; null if the driver keeps no schedule.</summary>
-    public static async Task<ImmutableArray<ShardCopies>?> TryReadDueAsync(PlacementDriverClient client, int limit, CancellationToken cancellationToken) =>
-        await TryReadPageAsync(client, new DescribeCopiesRequest { Due = limit }, cancellationToken) is { } page ? [.. page.Shards] : null;
-
-    /// <summary>Every shard that has more than one copy, once and in batches. Those that are due come first.</summary>
-    public static async IAsyncEnumerable<ImmutableArray<ShardCopies>> ReadAllAsync(PlacementDriverClient client, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public static async Task<ImmutableArray<ShardCopies>?> TryReadDueAsync(
+        PlacementDriverClient client, int limit, ShardFilter filter, CancellationToken cancellationToken)
     {
+        // Nodes before version 1.2 skip nothing, so ask for enough shards to filter them here.
+        var request = new DescribeCopiesRequest
+        {
+            Due = filter.Collections.IsEmpty && filter.WorkerIds.IsEmpty ? limit : MaxDueShards,
+            SkipCollections = { filter.Collections },
+            SkipWorkerIds = { filter.WorkerIds },
+        };
+        var page = await TryReadPageAsync(client, request, cancellationToken);
+        return page?.Shards.Where(filter.Allows).Take(limit).ToImmutableArray();
+    }
+
+    /// <summary>
+    /// The shards of a collection. For null, every shard with several copies, in batches and the due ones first.
+    /// </summary>
+    public static async IAsyncEnumerable<ImmutableArray<ShardCopies>> ReadAsync(
+        PlacementDriverClient client, string? collection, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (collection is not null)
+        {
+            var request = new DescribeCopiesRequest { Collection = collection };
+            yield return (await CopyListing.ReadAsync(client.Admin, request, cancellationToken)).Shards;
+            yield break;
+        }
+
         var seenIds = new HashSet<ulong>();
         await foreach (var shards in ReadListsAsync(client, cancellationToken))
         {
@@ -31,7 +52,7 @@ internal static class ScrubQueue
 
     private static async IAsyncEnumerable<IEnumerable<ShardCopies>> ReadListsAsync(PlacementDriverClient client, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        yield return await TryReadDueAsync(client, MaxDueShards, cancellationToken) ?? [];
+        yield return await TryReadDueAsync(client, MaxDueShards, new ShardFilter([], []), cancellationToken) ?? [];
         var request = new DescribeCopiesRequest { All = true };
         while (await TryReadPageAsync(client, request, cancellationToken) is { } page)
         {
@@ -46,7 +67,8 @@ internal static class ScrubQueue
 
         foreach (var name in (await client.ListCollectionsAsync(new ListCollectionsRequest(), null, cancellationToken)).Value.Collections)
         {
-            yield return await ReadUnlessDeletedAsync(client, name, cancellationToken);
+            request = new DescribeCopiesRequest { Collection = name };
+            yield return await CopyListing.ReadUnlessGoneAsync(client.Admin, request, cancellationToken);
         }
     }
 
@@ -60,18 +82,6 @@ internal static class ScrubQueue
         catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.InvalidArgument or StatusCode.FailedPrecondition)
         {
             return null;
-        }
-    }
-
-    private static async Task<ImmutableArray<ShardCopies>> ReadUnlessDeletedAsync(PlacementDriverClient client, string collection, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await CopyListing.ReadAsync(client.Admin, new DescribeCopiesRequest { Collection = collection }, cancellationToken)).Shards;
-        }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
-        {
-            return [];
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -25,22 +26,50 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
         ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
 
-    /// <summary>Scrubs shards, in the given order. The report lists them in that order too.</summary>
+    /// <summary>Scrubs shards, in the given order, which the report keeps. Stops if a search breaks.</summary>
     public async Task<ScrubReport> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         await FillInDistancesAsync(shards, cancellationToken);
         var recorder = new ScrubRecorder(client.Admin);
-        var comparison = CompareAsync(shards, options.DryRun ? null : recorder, reportRemaining, cancellationToken);
+        using var gate = new SearchGate(time, cancellationToken);
+        var comparison = CompareAsync(shards, options.DryRun ? null : recorder, gate, reportRemaining);
         await Task.WhenAll(comparison, recorder.RunAsync(comparison, time, cancellationToken));
 
-        var outcomes = await comparison;
+        var outcomes = await RemoveDeletedAsync(await comparison, cancellationToken);
         return new ScrubReport(
             options.DryRun,
-            shards.Length,
+            outcomes.Length,
             [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(copy => recorder.HasMarked(copy) ? copy with { Marked = true } : copy)],
             recorder.MarkFailure,
             recorder.RecordFailure,
-            [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)]);
+            [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
+        {
+            Break = gate.Broken,
+            SkippedShards = shards.Length - outcomes.Length,
+            Differences = [.. outcomes.SelectMany(each => each.Differences.Select(pair => (each.Shard.ShardId, pair)))],
+        };
+    }
+
+    // Workers refuse the shards of a collection that was deleted meanwhile. That is no finding.
+    private async Task<ShardOutcome[]> RemoveDeletedAsync(ShardOutcome[] outcomes, CancellationToken cancellationToken)
+    {
+        var deletedIds = new HashSet<ulong>();
+        var troubled = outcomes.Where(outcome => outcome.Copies.Any(copy => copy.Status != CopyStatus.Ok));
+        try
+        {
+            foreach (var ids in troubled.GroupBy(outcome => outcome.Shard.Collection, outcome => outcome.Shard.ShardId))
+            {
+                var request = new DescribeCopiesRequest { Collection = ids.Key };
+                var present = await CopyListing.ReadUnlessGoneAsync(client.Admin, request, cancellationToken);
+                deletedIds.UnionWith(ids.Except(present.Select(shard => shard.ShardId)));
+            }
+        }
+        catch (PlacementDriverException)
+        {
+            // Without the driver's word, the findings stand.
+        }
+
+        return Array.FindAll(outcomes, outcome => !deletedIds.Contains(outcome.Shard.ShardId));
     }
 
     // Nodes before version 1.1 leave the distance out of their list.
@@ -48,28 +77,34 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     {
         foreach (var collection in shards.Where(shard => shard.Distance.Length == 0).GroupBy(shard => shard.Collection, StringComparer.Ordinal))
         {
-            var status = await client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection.Key }, null, cancellationToken);
-            foreach (var shard in collection)
+            try
             {
-                shard.Distance = status.Value.Distance;
+                var request = new GetCollectionStatusRequest { Name = collection.Key };
+                var status = await client.GetCollectionStatusAsync(request, null, cancellationToken);
+                collection.ToList().ForEach(shard => shard.Distance = status.Value.Distance);
+            }
+            catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
+            {
+                // The collection was deleted, so its findings will be dropped.
             }
         }
     }
 
     private async Task<ShardOutcome[]> CompareAsync(
-        ImmutableArray<ShardCopies> shards, ScrubRecorder? recorder, Action<int> reportRemaining, CancellationToken cancellationToken)
+        ImmutableArray<ShardCopies> shards, ScrubRecorder? recorder, SearchGate gate, Action<int> reportRemaining)
     {
         var connections = shards.SelectMany(shard => shard.Copies).Select(copy => copy.GrpcAddress).Distinct(StringComparer.Ordinal)
-            .ToDictionary(address => address, address => new WorkerConnection(address, options, time), StringComparer.Ordinal);
+            .ToDictionary(address => address, address => new WorkerConnection(address, gate, options, time));
+        var outcomes = new ShardOutcome[shards.Length];
         try
         {
-            var (outcomes, sync, remaining) = (new ShardOutcome[shards.Length], new Lock(), shards.Length);
+            var (sync, remaining) = (new Lock(), shards.Length);
             reportRemaining(remaining);
             var concurrency = (int)Math.Clamp((long)connections.Count * options.Rate / CallsPerSecondForOneShard, MinConcurrentShards, MaxConcurrentShards);
-            await Parallel.ForAsync(0, shards.Length, new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken }, async (i, token) =>
+            var limits = new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = gate.Stopped };
+            await Parallel.ForAsync(0, shards.Length, limits, async (i, token) =>
             {
-                CopyProbe[] probes = [.. shards[i].Copies.Select(copy => new CopyProbe(shards[i], copy, connections[copy.GrpcAddress]))];
-                outcomes[i] = await ShardScrubber.RunAsync(probes, shards[i], options, time, token);
+                outcomes[i] = await ShardScrubber.RunAsync(CreateProbes(shards[i]), shards[i], options, time, token);
                 recorder?.Add(outcomes[i]);
                 lock (sync)
                 {
@@ -78,6 +113,10 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             });
             return outcomes;
         }
+        catch (OperationCanceledException) when (gate.Broken is not null)
+        {
+            return [.. shards.Select((shard, i) => outcomes[i] ?? CreateUnchecked(shard))];
+        }
         finally
         {
             foreach (var connection in connections.Values)
@@ -85,5 +124,11 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
                 connection.Dispose();
             }
         }
+
+        CopyProbe[] CreateProbes(ShardCopies shard) =>
+            [.. shard.Copies.Select(copy => new CopyProbe(shard, copy, connections[copy.GrpcAddress]))];
+
+        ShardOutcome CreateUnchecked(ShardCopies shard) =>
+            new(shard, [.. CreateProbes(shard).Select(probe => probe.ToResult().AsUnchecked("the scrub stopped"))], []);
     }
 }

@@ -14,18 +14,21 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
 
     /// <summary>Whether the outcome must be recorded without delay, because it changes routes or a removal relies on its age.</summary>
     public bool IsUrgent => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done
-        || Copies.Zip(Shard.Copies).Any(pair => (ShouldMark(pair.First) && !pair.Second.Marked) || pair.First.PoorIndex != pair.Second.PoorIndex);
+        || Copies.Zip(Shard.Copies).Any(pair => ShouldMark(pair.First) || pair.First.PoorIndex != pair.Second.PoorIndex);
 
     /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
 
-    /// <summary>The results to report. An empty sample checks nothing, unless no replica has reported a write either.</summary>
-    public IEnumerable<CopyResult> GetReportedCopies() => IsEmpty && Shard.ScrubStart is not { AppliedIndex: 0 }
-        ? Copies.Select(copy => copy with { Status = CopyStatus.Unchecked, Failure = "no replica returned a vector" })
-        : Copies;
+    private bool HasEvidence =>
+        Shard.Copies.Any(copy => copy is { Marked: true } or { SearchOnly: false, Proven: false, Reason: not "doubt" });
 
-    /// <summary>Whether the driver is asked to mark a copy.</summary>
-    public bool ShouldMark(CopyResult copy) => copy.Status == CopyStatus.Lacking || (copy.Status == CopyStatus.Stale && IsStoredInFull);
+    /// <summary>The results to report. An empty shard is normal, unless there is evidence against a copy.</summary>
+    public IEnumerable<CopyResult> GetReportedCopies() =>
+        IsEmpty && HasEvidence ? Copies.Select(copy => copy.AsUnchecked("no replica returned a vector")) : Copies;
+
+    /// <summary>Whether the driver is asked to mark a copy. Marking one again could undo its confirmation.</summary>
+    public bool ShouldMark(CopyResult copy) =>
+        !copy.Marked && (copy.Status == CopyStatus.Lacking || (copy.Status == CopyStatus.Stale && IsStoredInFull));
 
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord()
@@ -47,7 +50,13 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
             Epoch = Shard.Epoch,
             CheckedWorkerIds = { checkedCopies.Select(copy => copy.WorkerId) },
             PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
-            Result = IsStoredInFull ? new ScrubResult { Start = Shard.ScrubStart, Findings = { findings }, Differences = { Differences } } : null,
+            Result = !IsStoredInFull ? null : new ScrubResult
+            {
+                Start = Shard.ScrubStart,
+                Findings = { findings },
+                Differences = { Differences },
+                Empty = isBlind && Copies.All(copy => copy.SearchOnly || copy.Failure is null),
+            },
         };
     }
 }

@@ -58,7 +58,13 @@ internal static class ShardScrubber
     }
 
     // A replica that failed halfway was compared with only a part of the sample, so none of its answers count.
-    private static ShardVote CountVotes(CopyProbe[] replicas, List<VectorReading> readings) => new(
-        [.. replicas.Select(replica => new ShardVote.Participant(replica.Copy.Proven, replica.FoundIds))],
-        [.. readings.Select(reading => reading with { Versions = [.. reading.Versions.Select((version, i) => replicas[i].Failure is null ? version : VectorReading.Unknown)] })]);
+    private static SampleTally CountVotes(CopyProbe[] replicas, List<VectorReading> readings)
+    {
+        int Keep(int version, int position) => replicas[position].Failure is null ? version : VectorReading.Unknown;
+        var valid = readings.ConvertAll(reading => reading with { Versions = [.. reading.Versions.Select(Keep)] });
+        var voters = replicas.Select((replica, i) =>
+            new Voter(i, replica.Copy.Proven, replica.Copy.HasNewcomer ? replica.Copy.Newcomer : null)
+                .WithSample(valid, replica.FoundIds));
+        return new SampleTally([.. voters], valid);
+    }
 }

@@ -19,6 +19,9 @@ internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
     /// <summary>Whether all replicas that answered gave the same answer.</summary>
     public bool IsUnanimous => Versions.Where(version => version != Unknown).Distinct().Count() <= 1;
 
+    /// <summary>The answer of one replica.</summary>
+    public int this[Voter voter] => Versions[voter.Position];
+
     /// <summary>Numbers the values that the replicas returned.</summary>
     public static VectorReading Of(string id, IReadOnlyList<CopyProbe> replicas, Vector?[] values) => new(
         id,

@@ -21,6 +21,7 @@ internal sealed class WorkerConnection : IDisposable
     private readonly Lock sync = new();
     private readonly GrpcChannel? channel;
     private readonly WorkerService.WorkerServiceClient? client;
+    private readonly SearchGate gate;
     private readonly ScrubOptions options;
     private readonly TimeProvider time;
     private readonly long startTimestamp;
@@ -29,11 +30,12 @@ internal sealed class WorkerConnection : IDisposable
 
     /// <summary>Creates the connection object. It connects on the first call.</summary>
     /// <param name="address">The worker's address, as host:port.</param>
+    /// <param name="gate">The gate that the connections to all workers share.</param>
     /// <param name="options">The rate and the timeout.</param>
     /// <param name="time">The clock.</param>
-    public WorkerConnection(string address, ScrubOptions options, TimeProvider time)
+    public WorkerConnection(string address, SearchGate gate, ScrubOptions options, TimeProvider time)
     {
-        (this.options, this.time, startTimestamp) = (options, time, time.GetTimestamp());
+        (this.gate, this.options, this.time, startTimestamp) = (gate, options, time, time.GetTimestamp());
         if (!Uri.TryCreate($"http://{address}", UriKind.Absolute, out var uri))
         {
             return;
@@ -50,9 +52,26 @@ internal sealed class WorkerConnection : IDisposable
         client = new WorkerService.WorkerServiceClient(channel);
     }
 
-    /// <summary>Makes a read-only call, and retries errors that a leader election can cause.</summary>
+    /// <summary>Reads a vector.</summary>
     /// <exception cref="RpcException">The last attempt failed.</exception>
-    public async Task<T> ReadAsync<T>(Func<WorkerService.WorkerServiceClient, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
+    public Task<GetVectorResponse> GetAsync(GetVectorRequest request, CancellationToken cancellationToken) => ReadAsync(
+        () => client!.GetVectorAsync(request, CreateOptions(cancellationToken)).ResponseAsync, cancellationToken);
+
+    /// <summary>Searches through the gate. A break cancels the search, so it is not retried.</summary>
+    /// <exception cref="RpcException">The last attempt failed.</exception>
+    public Task<SearchResponse> SearchAsync(CopySearch search, CancellationToken cancellationToken)
+    {
+        return ReadAsync(() => gate.RunAsync(search, SendAsync), cancellationToken);
+
+        Task<SearchResponse> SendAsync() =>
+            client!.SearchAsync(search.ToRequest(), CreateOptions(cancellationToken)).ResponseAsync;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => channel?.Dispose();
+
+    // Retries the errors that a leader election can cause.
+    private async Task<T> ReadAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
     {
         if (client is null)
         {
@@ -69,7 +88,7 @@ internal sealed class WorkerConnection : IDisposable
             await Task.Delay(ReserveSlot(), time, cancellationToken);
             try
             {
-                var response = await call(client, new CallOptions(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken));
+                var response = await call();
                 Volatile.Write(ref consecutiveTimeouts, 0);
                 return response;
             }
@@ -85,8 +104,8 @@ internal sealed class WorkerConnection : IDisposable
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => channel?.Dispose();
+    private CallOptions CreateOptions(CancellationToken cancellationToken) =>
+        new(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken);
 
     // Reserves the next time slot that the rate limit allows, and returns how long the caller must wait for it. Unused
     // slots do not accumulate.

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Cli.Commands.Collections;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -63,13 +64,27 @@ public sealed class LowerFactorCommandTests
     }
 
     [Fact]
+    public async Task EmptiedCollection_KeepsItsReplicas_AndDoctorNamesTheWayOut()
+    {
+        await using var fixture = await StartAsync();
+        fixture.Docs.Delete(fixture.Docs.VectorIds);
+
+        (await LowerAsync(fixture)).Output.Should().ContainAll("nothing was compared", "the removal waits in 2 shards");
+
+        (await fixture.RunAsync("doctor")).Output.Should().Contain("--accept-loss");
+    }
+
+    [Fact]
     [Trait("Category", "Long")]
     public async Task BusyCollection_IsScrubbedAgain_UntilItHasItsFactor()
     {
         var time = new SkippingClock();
         await using var fixture = await StartAsync(time: time);
         await fixture.RunAsync("scheduling", "resume", "all");
-        var lowering = LowerAsync(fixture);
+        await fixture.Client.Admin.SetPlacementAsync(
+            new SetPlacementRequest { Collection = "docs", Rules = new() { ReplicationFactor = 1 } });
+        var lowering = new RemovalScrub(fixture.Client, "docs", new HurriedClock())
+            .RunAsync(1, LiveWorkersFixture.QuickScrub, CancellationToken.None);
         await Eventually.ResultAsync(fixture.GetShardsAsync, shards => shards.All(shard => shard.SurplusCheck == SurplusCheck.Done));
 
         // Removals wait until the workers have run for five minutes. By then the first scrub has long expired.
@@ -79,9 +94,8 @@ public sealed class LowerFactorCommandTests
         }
 
         await Eventually.ResultAsync(() => PassHeartbeatAsync(writes: 0), shards => shards.All(shard => shard.Copies.Count == 1));
-        var run = await lowering;
 
-        (run.ExitCode, run.Output.Contains("the removal waits", StringComparison.Ordinal)).Should().Be((0, false), run.ToString());
+        (await lowering).Warnings.Should().NotContainMatch("*the removal waits*").And.NotContainMatch("*failed, so*");
         fixture.Workers.All.SelectMany(worker => worker.GetVectorIds("docs")).Distinct().Should().HaveCount(330);
 
         async Task<ShardCopies[]> PassHeartbeatAsync(int writes)

@@ -21,14 +21,18 @@ internal static class InProcessCli
         Console.SetError(new RedirectingWriter(Console.Error, static () => CurrentWriters.Value?.Errors));
     }
 
-    public static async Task<CliRun> RunAsync(params string[] arguments)
+    public static Task<CliRun> RunAsync(params string[] arguments) =>
+        CaptureAsync(() => CommandTree.RunAsync(arguments));
+
+    /// <summary>Runs a part of the CLI, and collects what it prints.</summary>
+    public static async Task<CliRun> CaptureAsync(Func<Task<ExitCode>> run)
     {
         using var output = new StringWriter();
         using var errors = new StringWriter();
         var runTask = Task.Run(() =>
         {
             CurrentWriters.Value = (output, errors);
-            return CommandTree.RunAsync(arguments);
+            return run();
         });
         var exitCode = await runTask.WaitAsync(RunTimeout);
         return new CliRun((int)exitCode, output.ToString(), errors.ToString());

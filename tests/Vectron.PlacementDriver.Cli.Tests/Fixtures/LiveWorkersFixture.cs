@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -27,6 +29,9 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         Workers = new LiveWorkers([Address], time);
         Client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Address], CallTimeout = Eventually.Limit });
     }
+
+    /// <summary>The options of a scrub that waits neither for its rate nor for a timeout.</summary>
+    public static ScrubOptions QuickScrub { get; } = new(2, int.MaxValue, Eventually.Limit, DryRun: false);
 
     public LiveWorkers Workers { get; }
 
@@ -83,6 +88,10 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
             .Where(finding => !finding.EndsWith(":ok", StringComparison.Ordinal));
         return (run.ExitCode, string.Join(' ', findings.Distinct().Order(StringComparer.Ordinal)));
     }
+
+    /// <summary>Scrubs shards as they were listed earlier, without real waits.</summary>
+    public Task<ScrubReport> ScrubListedAsync(IEnumerable<ShardCopies> shards) =>
+        new Scrubber(Client, QuickScrub, new ScrubClock()).RunAsync([.. shards], _ => { }, CancellationToken.None);
 
     /// <summary>Runs a command and compares its output with a golden file.</summary>
     public async Task ShouldMatchGoldenAsync(string name, params string[] arguments)

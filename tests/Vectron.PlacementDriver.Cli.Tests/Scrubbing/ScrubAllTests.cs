@@ -64,7 +64,8 @@ public sealed class ScrubAllTests
     [Trait("Category", "Long")]
     public async Task TwoFollowers_OutliveTheDriverAndAWorker_AndMarkOnlyTheCopiesThatMissedWrites(int featureLevel)
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
+        var driverTime = new SkippingClock();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel, time: driverTime);
         fixture.Docs.Write(200);
         await fixture.Workers.SendHeartbeatsAsync();
         await fixture.Workers[0].StopAsync();
@@ -80,6 +81,13 @@ public sealed class ScrubAllTests
         await Eventually.ResultAsync(() => Task.FromResult(fixture.Workers[1].CallCount), calls => calls > 0);
         await fixture.Workers[0].StartAsync();
         await fixture.Workers[2].RunCutOffAsync(() => fixture.Docs.Write(400));
+
+        // Skip the pause between two visits of a shard, in steps that keep the workers healthy.
+        for (var i = 0; i < 3; i++)
+        {
+            driverTime.Skip(TimeSpan.FromSeconds(4));
+            await fixture.ReportWritesAsync();
+        }
 
         var copies = await Eventually.ResultAsync(fixture.GetCopiesAsync, all => all.Count(copy => copy.Marked) >= 2);
         copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Should().Equal(3, 3);
@@ -123,21 +131,5 @@ public sealed class ScrubAllTests
     {
         using var json = JsonDocument.Parse((await fixture.RunAsync(command, "-o", "json")).Output);
         return [.. json.RootElement.GetProperty(command).EnumerateArray().Select(row => row.GetProperty(property).ToString())];
-    }
-
-    /// <summary>A real clock whose timers wait for at most 50 ms.</summary>
-    private sealed class HurriedClock : TimeProvider
-    {
-        private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(50);
-
-        private int longPauses;
-
-        public int LongPauses => Volatile.Read(ref longPauses);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Interlocked.Add(ref longPauses, dueTime > MaxWait ? 1 : 0);
-            return base.CreateTimer(callback, state, dueTime > MaxWait ? MaxWait : dueTime, period);
-        }
     }
 }

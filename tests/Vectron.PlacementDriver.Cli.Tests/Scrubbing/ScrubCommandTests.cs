@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client.Routes;
 using Vectron.PlacementDriver.Testing;
@@ -180,11 +181,15 @@ public sealed class ScrubCommandTests
         fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
         await fixture.Workers.SendHeartbeatsAsync();
         await fixture.Workers.AddSearchOnlyAsync();
+        fixture.Workers.All.ToList().ForEach(worker => worker.ComputeDotProducts());
         fixture.Docs.Write(100);
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
         (await fixture.RunAsync("doctor")).Output.Should().Contain("no scrub has checked search-only worker 4").And.Contain("may have missed writes to 2 shards");
 
-        (await fixture.ScrubAsync()).Should().Be((7, "5:lacking"));
+        var report = await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+
+        report.ExitCode.Should().Be(ExitCode.No);
+        report.GetProblems().Should().OnlyContain(copy => copy.WorkerId == 5 && copy.Status == CopyStatus.Lacking);
 
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
         (await fixture.RunAsync("doctor")).Output.Should().NotContain("search-only worker 4");
@@ -193,7 +198,7 @@ public sealed class ScrubCommandTests
     [Fact]
     public async Task Scrub_BelowFeatureLevel3_ReportsIncompleteCopiesWithoutMarkingThem()
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync(featureLevel: 2);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 2);
         fixture.Workers[0].LoseVector(fixture.Docs.Write(20)[0]);
 
         var run = await fixture.RunAsync("scrub", "docs");

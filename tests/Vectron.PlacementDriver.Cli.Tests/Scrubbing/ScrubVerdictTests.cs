@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 public sealed class ScrubVerdictTests
 {
     [Fact]
-    public async Task Scrub_WhenProvenReplicasTie_MarksTheOneThatLacksTheVector()
+    public async Task Scrub_CountsTheVoteOfAMarkedCopy_AndSaysWhatARefillWouldLose()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
@@ -18,8 +18,11 @@ public sealed class ScrubVerdictTests
 
         fixture.Workers[1].LoseVector(id);
 
-        (await fixture.ScrubAsync()).Should().Be((7, "2:lacking 3:lacking"));
-        (await ConfirmAsync(fixture, "3")).ExitCode.Should().Be(5);
+        (await fixture.ScrubAsync()).Should().Be((7, "1:stale"));
+        (await ConfirmAsync(fixture, "1")).ExitCode.Should().Be(5);
+        var loss = $"Refilling worker 1 from worker 2 would lose vectors of shard {fixture.Docs.GetShardId(id)}";
+        (await fixture.RunAsync("scrub", "docs")).Output.Should().ContainAll(loss, id);
+        (await fixture.RunAsync("doctor", "-o", "json")).Output.Should().ContainAll(loss, id);
     }
 
     [Fact]
@@ -73,11 +76,45 @@ public sealed class ScrubVerdictTests
         (await fixture.ScrubAsync("--dry-run")).Should().Be((7, "2:lacking 3:lacking"));
 
         Array.ForEach(ids, fixture.Workers[0].LoseVector);
-        (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Nothing was compared in 2 shards").And.NotContain("No sampled vector is missing");
+        (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Every copy is empty in 2 shards").And.NotContain("No sampled vector is missing");
+        (await fixture.ScrubAsync()).Should().Be((0, ""));
+        fixture.Replication.Current.Shards.Values.Should().OnlyContain(shard => shard.Scrub!.WasEmpty == true);
+        fixture.Replication.Apply(new Domain.Copies.MarkCopies(1, [1]));
         (await fixture.ScrubAsync()).Should().Be((7, "1:unchecked 2:unchecked 3:unchecked"));
         var refused = await ConfirmAsync(fixture, "1");
         (refused.ExitCode, refused.Errors.Contains("the sample is empty in 2 shards", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());
         (await ConfirmAsync(fixture, "1", "--allow-empty")).ExitCode.Should().Be(0);
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(5)]
+    public async Task Scrub_OfAnEmptiedCollection_SucceedsAtEarlierLevelsToo(int featureLevel)
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
+        fixture.Docs.Delete(fixture.Docs.Write(20));
+        await fixture.ReportWritesAsync();
+
+        var report = await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+
+        (report.ExitCode, report.RecordFailure, report.EmptyShardIds.Length).Should().Be((ExitCode.Done, null, 2));
+    }
+
+    // Far from the origin, the two rankings have little in common.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Scrub_OfADotCollection_JudgesIndexesByTheWorkersOwnRanking(bool computesDotProducts)
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: "dot");
+        fixture.Workers.All.Where(_ => computesDotProducts).ToList().ForEach(worker => worker.ComputeDotProducts());
+        fixture.Docs.ValueRange = (1, 2);
+        fixture.Docs.Write(600);
+        fixture.Workers[1].SetIndexedPercent(45);
+
+        var report = await fixture.ScrubListedAsync((await fixture.GetShardsAsync())[..1]);
+
+        report.Copies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId).Should().Equal(2);
     }
 
     [Theory]

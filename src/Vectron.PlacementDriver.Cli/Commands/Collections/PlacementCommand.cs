@@ -98,7 +98,12 @@ internal static class PlacementCommand
             : withdrawsLoss ? "it already has these rules"
             : "nothing was changed: it already has these rules";
         summary += withdrawsLoss ? ". The earlier --accept-loss is withdrawn" : "";
-        return PlacementReport.Of(name, summary, rules) with { Scrub = scrub, Warnings = [.. response.Warnings, .. scrubWarnings] };
+        return PlacementReport.Of(name, summary, rules) with
+        {
+            Scrub = scrub,
+            StopReason = removalScrub.StopReason,
+            Warnings = [.. response.Warnings, .. scrubWarnings],
+        };
     }
 
     private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>

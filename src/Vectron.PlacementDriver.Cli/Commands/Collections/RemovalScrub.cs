@@ -26,6 +26,9 @@ internal sealed class RemovalScrub(PlacementDriverClient client, string collecti
     private readonly Dictionary<ulong, ulong> scrubbedIndexes = [];
     private readonly List<CopyResult> problems = [];
 
+    /// <summary>Why the scrubs stopped early; null if they did not.</summary>
+    public string? StopReason { get; private set; }
+
     /// <summary>Whether an earlier <c>--accept-loss</c> is still in force.</summary>
     public async Task<bool> IsWaivedAsync(CancellationToken cancellationToken) =>
         (await ListAsync(cancellationToken)).Any(shard => shard.SurplusCheck == SurplusCheck.Waived);
@@ -48,6 +51,8 @@ internal sealed class RemovalScrub(PlacementDriverClient client, string collecti
             var scrubber = new Scrubber(client, options, time);
             var report = await scrubber.RunWithProgressAsync(waiting, cancellationToken);
             var unreadIds = report.Copies.Where(copy => copy is { SearchOnly: false, Failure: not null }).Select(copy => copy.ShardId).ToHashSet();
+            unreadIds.UnionWith(report.EmptyShardIds);
+            StopReason = report.StopReason;
             problems.AddRange(report.GetProblems());
             Follow(waiting.Where(shard => report.RecordFailure is null && !unreadIds.Contains(shard.ShardId)));
             warnings.AddRange(report.EmptyShardIds.IsEmpty ? [] : [$"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector"]);
@@ -73,7 +78,9 @@ internal sealed class RemovalScrub(PlacementDriverClient client, string collecti
     {
         var reportRemaining = ProgressDisplay.CreateLines("busy shards, which need a new scrub for each removal", CommandOutput.WriteNote, time);
         var (lastScrub, lastRemoval, copyCount) = (time.GetTimestamp(), time.GetTimestamp(), int.MaxValue);
-        while (await ListShrinkingAsync(cancellationToken) is [_, ..] shards && !await AreRemovalsPausedAsync(cancellationToken))
+        while (StopReason is null
+            && await ListShrinkingAsync(cancellationToken) is [_, ..] shards
+            && !await AreRemovalsPausedAsync(cancellationToken))
         {
             if (shards.Sum(shard => shard.Copies.Count) is var count && count < copyCount)
             {
@@ -111,6 +118,7 @@ internal sealed class RemovalScrub(PlacementDriverClient client, string collecti
     {
         var report = await scrubber.RunAsync(shards, reportRemaining: _ => { }, cancellationToken);
         problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
+        StopReason = report.StopReason;
         Follow(shards);
     }
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Cli.Scrubbing;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
@@ -44,16 +43,12 @@ internal static class ScrubCommand
 
         var scrubber = new Scrubber(session.Client, options, time);
         var reports = new List<ScrubReport>();
-        if (collection is not null)
+        await foreach (var shards in ScrubQueue.ReadAsync(session.Client, collection, cancellationToken))
         {
-            var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = collection }, cancellationToken);
-            reports.Add(await scrubber.RunWithProgressAsync(listing.Shards, cancellationToken));
-        }
-        else
-        {
-            await foreach (var shards in ScrubQueue.ReadAllAsync(session.Client, cancellationToken))
+            reports.Add(await scrubber.RunWithProgressAsync(shards, cancellationToken));
+            if (reports[^1].Break is not null)
             {
-                reports.Add(await scrubber.RunWithProgressAsync(shards, cancellationToken));
+                break;
             }
         }
 

@@ -44,7 +44,7 @@ internal static class ConfirmCommand
         {
             CommandOutput.Show(scrubReport, session.IsJsonOutput);
             CommandOutput.WriteError($"worker {workerId} is not confirmed: {obstacle}");
-            return ExitCode.Refused;
+            return scrubReport.Break is null ? ExitCode.Refused : ExitCode.No;
         }
 
         foreach (var otherCopy in scrubReport.GetProblems().DistinctBy(copy => copy.WorkerId))
@@ -69,7 +69,8 @@ internal static class ConfirmCommand
     }
 
     private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty) =>
-        report.GetProblems().FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId)?.Describe()
+        report.StopReason
+        ?? report.GetProblems().FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId)?.Describe()
         ?? (allowsEmpty || report.EmptyShardIds.IsEmpty
             ? null
             : $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. If no vectors are expected there, add {AllowEmpty.Name}");

@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>Adds up the votes on all vectors of a shard's sample. Replicas are known by their position.</summary>
+internal sealed class SampleTally
+{
+    private readonly IReadOnlyList<Voter> voters;
+    private readonly HashSet<string> existingIds = new(StringComparer.Ordinal);
+    private readonly Dictionary<(int Replica, int Holder), string> differences = [];
+
+    /// <summary>Holds a vote on each vector that some replica returned.</summary>
+    public SampleTally(IReadOnlyList<Voter> voters, IReadOnlyList<VectorReading> readings)
+    {
+        this.voters = voters;
+        Findings = [.. voters.Select(_ => new CopyFindings())];
+        var heldReadings = readings.Where(reading => reading.Versions.Any(version => version > VectorReading.Absent));
+        foreach (var reading in heldReadings.OrderBy(reading => reading.Id.Length))
+        {
+            Add(reading);
+        }
+    }
+
+    /// <summary>The findings for each replica.</summary>
+    public ImmutableArray<CopyFindings> Findings { get; }
+
+    /// <summary>
+    /// Which replica lacks a vector or a value that another one holds, with the shortest such id. Stale values do not
+    /// count. A vector that only stale replicas hold does, because the others may have lost it together.
+    /// </summary>
+    public IReadOnlyDictionary<(int Replica, int Holder), string> Differences => differences;
+
+    /// <summary>Whether a sampled vector is known to exist.</summary>
+    public bool Exists(string id) => existingIds.Contains(id);
+
+    private void Add(VectorReading reading)
+    {
+        var versions = reading.Versions;
+        var answering = Enumerable.Range(0, voters.Count).Where(i => versions[i] != VectorReading.Unknown).ToArray();
+        var unblamed = Array.FindAll(answering, i => !IsBlamed(reading, voters[i]));
+        var isDeleted = !unblamed.Any(reading.IsHeldBy);
+        if (unblamed.All(reading.IsHeldBy))
+        {
+            existingIds.Add(reading.Id);
+        }
+
+        foreach (var i in answering)
+        {
+            var (findings, holds) = (Findings[i], reading.IsHeldBy(i));
+            findings.Sampled += isDeleted ? 0 : 1;
+            findings.Held += holds && unblamed.Contains(i) ? 1 : 0;
+            findings.Undeleted += holds && isDeleted ? 1 : 0;
+            var rivals = Array.FindAll(unblamed, other => versions[other] != versions[i]);
+            if (!unblamed.Contains(i))
+            {
+                (holds ? findings.Stale : findings.Missing).Add(reading.Id);
+            }
+            else if (rivals.Any(other => voters[other] is not { IsEmpty: true, IsProven: false }))
+            {
+                findings.Differing.Add(reading.Id);
+            }
+
+            foreach (var holder in (isDeleted && !holds ? answering : rivals).Where(reading.IsHeldBy))
+            {
+                differences.TryAdd((i, holder), reading.Id);
+            }
+        }
+    }
+
+    private bool IsBlamed(VectorReading reading, Voter copy) => copy.IsNewcomer is null
+        ? LegacyVote.Blames(voters, reading, copy)
+        : new ShardVote(voters, reading).Blames(copy);
+}

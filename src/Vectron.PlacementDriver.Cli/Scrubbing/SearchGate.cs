@@ -1,0 +1,62 @@
+using Grpc.Core;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>
+/// Lets one search run at a time, and none after a connection has broken during one. A search can crash a worker, and
+/// would then crash the shard's other workers too. This class is thread-safe.
+/// </summary>
+internal sealed class SearchGate(TimeProvider time, CancellationToken cancellationToken) : IDisposable
+{
+    // A worker that hangs must not hold up the others for a whole timeout.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
+    private readonly SemaphoreSlim turn = new(1);
+    private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+    private CopySearch? broken;
+
+    /// <summary>The first search during which a connection broke; null for none.</summary>
+    public CopySearch? Broken => broken;
+
+    /// <summary>Cancelled by a break, or by the caller's token.</summary>
+    public CancellationToken Stopped => stop.Token;
+
+    /// <summary>Sends a search when it is its turn.</summary>
+    /// <exception cref="OperationCanceledException">This search or another one is <see cref="Broken"/>.</exception>
+    public async Task<T> RunAsync<T>(CopySearch search, Func<Task<T>> send)
+    {
+        await turn.WaitAsync(Stopped);
+        var answer = SendAsync(search, send);
+        await ((Task)answer).WaitAsync(Patience, time, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        turn.Release();
+        return await answer;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        turn.Dispose();
+        stop.Dispose();
+    }
+
+    // The worker's own errors have no local cause, and a refused connection has no I/O error.
+    private static bool IsBreak(Exception? cause) =>
+        cause is not (null or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
+        && (cause is IOException || IsBreak(cause.InnerException));
+
+    private async Task<T> SendAsync<T>(CopySearch search, Func<Task<T>> send)
+    {
+        Stopped.ThrowIfCancellationRequested();
+        try
+        {
+            return await send();
+        }
+        catch (RpcException failure)
+            when (failure.StatusCode != StatusCode.DeadlineExceeded && IsBreak(failure.Status.DebugException))
+        {
+            Interlocked.CompareExchange(ref broken, search, null);
+            await stop.CancelAsync();
+            throw new OperationCanceledException(Stopped);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+using Vectron.PlacementDriver.Simulator.Serving;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
+
+/// <summary>Tests scrubs of workers that crash or fail. The tests run a follower's rounds one by one.</summary>
+public sealed class ScrubPauseTests : IAsyncLifetime
+{
+    private readonly ScrubClock time = new();
+    private LiveWorkersFixture fixture = null!;
+    private ScrubFollower follower = null!;
+
+    private IEnumerable<LiveWorker> Crashed => fixture.Workers.All.Where(worker => !worker.IsRunning);
+
+    private IEnumerable<ulong> VisitedShardIds =>
+        fixture.Replication.Current.Shards.Values.Where(shard => shard.Scrub is not null).Select(shard => shard.Id);
+
+    public async Task InitializeAsync()
+    {
+        fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await fixture.RunAsync("scheduling", "pause", "all");
+        fixture.Docs.Delete(fixture.Docs.Write(20)[..10]);
+        await fixture.ReportWritesAsync();
+        follower = new ScrubFollower(fixture.Client, LiveWorkersFixture.QuickScrub, new(asJson: false, time), time);
+    }
+
+    public async Task DisposeAsync() => await fixture.DisposeAsync();
+
+    [Theory]
+    [InlineData("scrub docs")]
+    [InlineData("scrub --all --dry-run -o json")]
+    [InlineData("worker confirm 1 --yes")]
+    [InlineData("placement set docs --replication-factor 1")]
+    public async Task SingleRun_AfterABreak_StopsAndSaysWhy(string command)
+    {
+        fixture.Workers[1].CrashAfterDeletes();
+
+        var run = await fixture.RunAsync(command.Split(' '));
+
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().ContainAll("the connection to worker 2", "broke during a search");
+        VisitedShardIds.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task FatalSearches_EndOneWorkerTwice_AndThenOnlyOtherCollectionsAreScrubbedForADay()
+    {
+        fixture.Workers.All.ToList().ForEach(worker => worker.CrashAfterDeletes());
+
+        (await RunRoundAsync()).Should().ContainAll("paused until worker", "docs/vectron-workers.md");
+        var victim = Crashed.Single();
+        await victim.StartAsync();
+        await fixture.Workers.CreateCollectionAsync("other");
+
+        (await RunRoundAsync()).Should().Contain("paused for a day in collection 'docs'");
+        await RunRoundAsync();
+        Crashed.Should().Equal(victim);
+        VisitedShardIds.Should().BeEmpty("the other collection is on the same workers");
+
+        await victim.StartAsync();
+        time.Skip(TimeSpan.FromHours(23));
+        (await RunRoundAsync()).Should().ContainAll("shards scrubbed", "paused for a day");
+        await RunRoundAsync("docs");
+        Crashed.Should().BeEmpty();
+        VisitedShardIds.Should().Equal(3, 4);
+
+        time.Skip(TimeSpan.FromHours(1));
+        await RunRoundAsync();
+        Crashed.Should().ContainSingle();
+    }
+
+    [Fact]
+    public async Task OrdinaryKillDuringASearch_CostsOnlyThePause()
+    {
+        var searches = KillDuringNextSearch(fixture.Workers[0]);
+        (await RunRoundAsync()).Should().Contain("paused until worker 1 answers again");
+        await RunRoundAsync();
+        VisitedShardIds.Should().BeEmpty();
+
+        await fixture.Workers[0].StartAsync();
+
+        (await RunRoundAsync()).Should().Contain("a pause has ended; pauses left: 0");
+        searches[1].Should().Be(searches[0]);
+        fixture.Replication.Current.Shards.Values.Should().OnlyContain(shard => shard.Scrub!.CleanUnixMs > 0);
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
+    }
+
+    [Theory]
+    [InlineData(29, true)]
+    [InlineData(31, false)]
+    public async Task ThreeBreaks_PauseTheCollection_OnlyWithinAnHour(int minutesApart, bool pauses)
+    {
+        var output = "";
+        foreach (var worker in fixture.Workers.All)
+        {
+            KillDuringNextSearch(worker);
+            output = await RunRoundAsync("docs");
+            await worker.StartAsync();
+            time.Skip(TimeSpan.FromMinutes(minutesApart));
+        }
+
+        output.Contains("paused for a day", StringComparison.Ordinal).Should().Be(pauses, output);
+    }
+
+    [Fact]
+    public async Task Pause_SparesUnrelatedWorkers_AndEndsWhenTheWorkerIsNoMember()
+    {
+        await CreateOnNewWorkersAsync();
+        KillDuringNextSearch(fixture.Workers[0]);
+        await RunRoundAsync("docs");
+
+        await RunRoundAsync();
+        VisitedShardIds.Should().Equal(3, 4);
+
+        await fixture.Client.DeleteCollectionAsync(new() { Name = "docs" });
+        (await RunRoundAsync()).Should().Contain("pauses left: 0");
+    }
+
+    [Fact]
+    public async Task FailingWorker_GetsTwoPlacesInARound_AndTheOtherShardsGetTheRest()
+    {
+        await fixture.RunAsync("settings", "set", "shards_per_collection=20");
+        await fixture.Workers.CreateCollectionAsync("many");
+        await CreateOnNewWorkersAsync();
+        fixture.Workers[0].SetIsolated(true);
+        await RunRoundAsync("docs");
+        await fixture.Client.DeleteCollectionAsync(new() { Name = "docs" });
+
+        await RunRoundAsync();
+
+        VisitedShardIds.Where(id => id > 2).Should().Equal(3, 4, 23, 24);
+    }
+
+    // Returns the searches that the worker gets from now on.
+    private static List<SearchRequest> KillDuringNextSearch(LiveWorker worker)
+    {
+        var searches = new List<SearchRequest>();
+        worker.CrashDuringSearch(search =>
+        {
+            searches.Add(search);
+            return searches.Count == 1;
+        });
+        return searches;
+    }
+
+    private async Task CreateOnNewWorkersAsync()
+    {
+        await fixture.Workers.AddAsync(3, Simulator.Workers.WorkerKind.FullSnapshots);
+        var run = await fixture.RunAsync(
+            "collections", "create", "other", "--dimension", "4", "--shards", "2", "--require", "full_snapshots");
+        run.ExitCode.Should().Be(0, run.ToString());
+        while (!fixture.Replication.Current.Shards.Values.All(shard => shard.Bootstrapped))
+        {
+            await fixture.Workers.SendHeartbeatsAsync();
+        }
+    }
+
+    private async Task<string> RunRoundAsync(string? collection = null)
+    {
+        var run = await InProcessCli.CaptureAsync(async () =>
+        {
+            await follower.RunRoundAsync(collection, CancellationToken.None);
+            return ExitCode.Done;
+        });
+        return run.Output;
+    }
+}

@@ -1,0 +1,46 @@
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
+
+/// <summary>Tests scrubs whose list of shards is out of date.</summary>
+public sealed class ScrubRaceTests
+{
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(5, true)]
+    [InlineData(5, false)]
+    [InlineData(6, false)]
+    public async Task Scrub_ThatBeganBeforeAConfirmation_DoesNotUndoIt(int featureLevel, bool wasMarked)
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
+        var id = fixture.Docs.Write(20)[0];
+        fixture.Replication.Apply(new Domain.Copies.MarkCopies(3, wasMarked ? [1, 2] : [9]));
+        var oldList = await fixture.GetShardsAsync();
+        (await fixture.RunAsync("worker", "confirm", "3", "--yes", "--rate", "100000")).ExitCode.Should().Be(0);
+
+        // To the driver, this is the same as a reading from before the repair.
+        fixture.Workers[2].LoseVector(id);
+        (await fixture.ScrubListedAsync(oldList)).Clean.Should().BeFalse();
+
+        (await fixture.GetCopiesAsync()).Should().NotContain(copy => copy.Marked);
+        (await fixture.RunAsync("doctor")).Output.Should().NotContain("differ");
+        await fixture.ScrubAsync();
+        (await fixture.GetCopiesAsync()).Should().ContainSingle(copy => copy.Marked, "a later scrub counts");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Scrub_OfACollectionThatIsDeletedMeanwhile_SkipsIt(bool isCreatedAgain)
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        var oldList = await fixture.GetShardsAsync();
+        oldList[0].Distance = "";
+        await fixture.Client.DeleteCollectionAsync(new() { Name = "docs" });
+        await fixture.Workers.CreateCollectionAsync(isCreatedAgain ? "docs" : "other");
+
+        var report = await fixture.ScrubListedAsync(oldList);
+
+        (report.ExitCode, report.Shards, report.SkippedShards).Should().Be((ExitCode.Done, 0, 2));
+    }
+}

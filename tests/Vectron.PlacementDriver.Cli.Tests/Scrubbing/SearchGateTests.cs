@@ -1,0 +1,64 @@
+using System.Net;
+using System.Net.Sockets;
+using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
+
+/// <summary>Tests that searches take turns, and what counts as a break.</summary>
+public sealed class SearchGateTests
+{
+    private static readonly CopySearch Search = new(new(), new(), [1], 1);
+
+    private readonly FakeTimeProvider time = new();
+    private readonly TaskCompletionSource<int> firstAnswer = new();
+
+    [Fact]
+    public async Task Search_WithoutAnAnswer_HoldsUpTheNextForOneSecond()
+    {
+        using var gate = new SearchGate(time, CancellationToken.None);
+        var first = gate.RunAsync(Search, () => firstAnswer.Task);
+        var second = gate.RunAsync(Search, () => Task.FromResult(time.GetUtcNow()));
+
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        (await second).Should().Be(time.Start.AddSeconds(1));
+        firstAnswer.SetResult(1);
+        (await first).Should().Be(1);
+    }
+
+    [Theory]
+    [InlineData(StatusCode.Unavailable, true, true)]
+    [InlineData(StatusCode.Cancelled, true, true)]
+    [InlineData(StatusCode.DeadlineExceeded, true, false)]
+    [InlineData(StatusCode.Unavailable, false, false)]
+    [InlineData(StatusCode.Unknown, false, false)]
+    public async Task Failure_StopsTheWaitingSearches_OnlyIfItIsABreak(StatusCode code, bool hasIoError, bool isBreak)
+    {
+        using var gate = new SearchGate(time, CancellationToken.None);
+        var wasSent = false;
+        var first = gate.RunAsync(Search, () => firstAnswer.Task);
+        var second = gate.RunAsync(Search, () => Task.FromResult(wasSent = true));
+
+        firstAnswer.SetException(new RpcException(new Status(code, "", hasIoError ? new IOException() : null)));
+
+        await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(first, second));
+        (gate.Broken is not null, wasSent).Should().Be((isBreak, !isBreak));
+    }
+
+    [Fact]
+    public async Task RefusedConnection_IsNoBreak()
+    {
+        using var port = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        port.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        using var gate = new SearchGate(time, CancellationToken.None);
+        using var worker = new WorkerConnection(
+            $"{port.LocalEndPoint}", gate, LiveWorkersFixture.QuickScrub, new ScrubClock());
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => worker.SearchAsync(Search, CancellationToken.None));
+
+        (failure.StatusCode, gate.Broken).Should().Be((StatusCode.Unavailable, null));
+    }
+}
