@@ -50,6 +50,15 @@ internal sealed class ScrubFixture : IAsyncDisposable
         }
     }
 
+    /// <summary>Fails if scrubbing has stopped, which would look like a light scrub without false marks.</summary>
+    public static void RequireScrubbing(ChildProcess scrubber, bool isOnTime)
+    {
+        if (scrubber.HasExited || !isOnTime)
+        {
+            throw new InvalidOperationException($"scrubbing has stopped. The scrubber wrote:\n{scrubber.LastLines}");
+        }
+    }
+
     /// <summary>Starts <c>scrub --all --follow</c> with its defaults.</summary>
     public ChildProcess StartScrubber() => ChildProcess.Start(Programs.CliPath, "scrub", "--all", "--follow", "--address", Address);
 

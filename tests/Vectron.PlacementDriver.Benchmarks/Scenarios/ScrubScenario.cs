@@ -28,6 +28,7 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
     private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Downtime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MarkLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan VisitLimit = TimeSpan.FromMinutes(2);
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
@@ -55,10 +56,14 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
         }
 
         await MeasureLargeShardAsync(run);
-        await CountFalseMarksAsync(run);
+
+        // Both take ten minutes and measure no times, so they run side by side.
+        var load = ScrubLoad.MeasureAsync(Shards, Shards * VectorsPerShard, 200 * run.Duration, run.Cancellation);
+        await Task.WhenAll(load, CountFalseMarksAsync(run));
+        Array.ForEach(await load, figure => run.Record(figure));
     }
 
-    // One write for each shard and second keeps all shards due, as in a cluster that is in use.
+    // One write for each shard and second makes all shards due every minute, as in a cluster that is in use.
     private static async Task<List<double>> MeasureSearchesAsync(ScrubFixture fixture, TimeSpan duration, ScenarioRun run)
     {
         var (shards, random, times) = (await fixture.GetShardsAsync(), new Random(1), new List<double>());
@@ -130,8 +135,16 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
         await using var load = fixture.Docs.StartLoad();
         var (marks, random, duration) = (new HashSet<(ulong, ulong)>(), new Random(1), 200 * run.Duration);
         var (drains, restarted, moves) = (0, new List<LiveWorker>(), 0);
+        var (calls, lastVisit) = (0, TimeSpan.Zero);
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < duration; await Task.Delay(PollInterval, run.Cancellation))
         {
+            // A paused scrubber makes a few calls too.
+            if (fixture.Workers.All.Sum(worker => worker.CallCount) is var count && count >= calls + VectorsPerShard)
+            {
+                (calls, lastVisit) = (count, clock.Elapsed);
+            }
+
+            ScrubFixture.RequireScrubbing(scrubber, isOnTime: clock.Elapsed - lastVisit < VisitLimit);
             marks.UnionWith(await fixture.GetMarksAsync());
             var shards = await fixture.GetShardsAsync();
 
@@ -152,7 +165,7 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
             }
         }
 
-        var calls = fixture.Workers.All.Sum(worker => worker.CallCount);
+        calls = fixture.Workers.All.Sum(worker => worker.CallCount);
         if (moves == 0 || calls == 0)
         {
             throw new InvalidOperationException($"{moves} moves and {calls} calls of the scrub are too few to count false marks. The scrubber wrote:\n{scrubber.LastLines}");
