@@ -28,7 +28,6 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
     // While credentials are being replaced, some nodes may refuse them. If that lasts, only a restart reads the new ones.
     private static readonly TimeSpan RefusalPatience = TimeSpan.FromMinutes(5);
 
-    private readonly Scrubber scrubber = new(client, options, time);
     private readonly ScrubPauses pauses = new(client.Admin, options, time);
     private readonly HashSet<ulong> failingWorkerIds = [];
 
@@ -74,7 +73,8 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
         // A dry run records nothing, so the same shards would stay due for ever.
         if (collection is null && !options.DryRun && await TryReadDueAsync(filter, cancellationToken) is { } due)
         {
-            var report = await ScrubAsync(due, cancellationToken);
+            // When a worker begins to fail, the round ends early, so that the next one has fewer of its shards.
+            var report = await ScrubAsync(due, endsAfter: IsNewFailure, cancellationToken);
             var hasMore = report is { RecordFailure: null, Break: null, Shards: >= ShardsPerRound };
             return hasMore ? TimeSpan.Zero : RoundPause;
         }
@@ -82,7 +82,7 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
         var shardCount = 0;
         await foreach (var shards in ScrubQueue.ReadAsync(client, collection, cancellationToken))
         {
-            var report = await ScrubAsync([.. shards.Where(filter.Allows)], cancellationToken);
+            var report = await ScrubAsync([.. shards.Where(filter.Allows)], endsAfter: _ => false, cancellationToken);
             if (report.Break is not null)
             {
                 return RoundPause;
@@ -111,8 +111,12 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
         return others?.InsertRange(0, failing.Take(FailingShardsPerRound));
     }
 
-    private async Task<ScrubReport> ScrubAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    private bool IsNewFailure(CopyResult copy) => copy.Failure is not null && !failingWorkerIds.Contains(copy.WorkerId);
+
+    private async Task<ScrubReport> ScrubAsync(
+        ImmutableArray<ShardCopies> shards, Func<CopyResult, bool> endsAfter, CancellationToken cancellationToken)
     {
+        var scrubber = new Scrubber(client, options, time) { EndsAfter = endsAfter };
         var report = await scrubber.RunAsync(shards, reportRemaining: _ => { }, cancellationToken);
         log.Write(report);
         if (report.Break is { } search)

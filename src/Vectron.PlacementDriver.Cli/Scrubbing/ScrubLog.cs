@@ -69,7 +69,9 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
 
     private void WriteText(ScrubReport report)
     {
-        var findings = report.Copies.Where(copy => copy.Status != CopyStatus.Ok).ToArray();
+        // After a break, the pause explains the unchecked copies.
+        var findings = report.Copies.RemoveAll(copy =>
+            copy.Status == CopyStatus.Ok || (copy.Status == CopyStatus.Unchecked && report.Break is not null));
 
         // A worker that does not answer gets one line for all its shards.
         foreach (var copy in findings.Where(copy => shownFindings.Add((copy.Status == CopyStatus.Unchecked ? 0 : copy.ShardId, copy.WorkerId, copy.Status))))

@@ -22,6 +22,9 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     // Shards share their workers' rate. More of them at once than it can feed would only delay every verdict.
     private const int CallsPerSecondForOneShard = 200;
 
+    /// <summary>After a result that matches, no further shard is begun. The report leaves those shards out.</summary>
+    public Func<CopyResult, bool> EndsAfter { get; init; } = _ => false;
+
     /// <summary>Scrubs shards and shows the progress.</summary>
     public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
         ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
@@ -45,7 +48,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
         {
             Break = gate.Broken,
-            SkippedShards = shards.Length - outcomes.Length,
+            SkippedShards = (await comparison).Length - outcomes.Length,
             Differences = [.. outcomes.SelectMany(each => each.Differences.Select(pair => (each.Shard.ShardId, pair)))],
         };
     }
@@ -98,20 +101,26 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         var outcomes = new ShardOutcome[shards.Length];
         try
         {
-            var (sync, remaining) = (new Lock(), shards.Length);
+            var (sync, remaining, hasEnded) = (new Lock(), shards.Length, false);
             reportRemaining(remaining);
             var concurrency = (int)Math.Clamp((long)connections.Count * options.Rate / CallsPerSecondForOneShard, MinConcurrentShards, MaxConcurrentShards);
             var limits = new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = gate.Stopped };
             await Parallel.ForAsync(0, shards.Length, limits, async (i, token) =>
             {
+                if (Volatile.Read(ref hasEnded))
+                {
+                    return;
+                }
+
                 outcomes[i] = await ShardScrubber.RunAsync(CreateProbes(shards[i]), shards[i], options, time, token);
                 recorder?.Add(outcomes[i]);
                 lock (sync)
                 {
+                    hasEnded |= outcomes[i].Copies.Any(EndsAfter);
                     reportRemaining(--remaining);
                 }
             });
-            return outcomes;
+            return [.. outcomes.OfType<ShardOutcome>()];
         }
         catch (OperationCanceledException) when (gate.Broken is not null)
         {

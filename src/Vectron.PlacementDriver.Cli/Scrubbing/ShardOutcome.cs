@@ -14,7 +14,8 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
 
     /// <summary>Whether the outcome must be recorded without delay, because it changes routes or a removal relies on its age.</summary>
     public bool IsUrgent => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done
-        || Copies.Zip(Shard.Copies).Any(pair => ShouldMark(pair.First) || pair.First.PoorIndex != pair.Second.PoorIndex);
+        || Copies.Any(ShouldMark)
+        || Copies.Zip(Shard.Copies).Any(pair => pair.First.PoorIndex != pair.Second.PoorIndex);
 
     /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });

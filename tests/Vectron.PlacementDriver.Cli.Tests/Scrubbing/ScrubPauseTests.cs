@@ -119,18 +119,19 @@ public sealed class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task FailingWorker_GetsTwoPlacesInARound_AndTheOtherShardsGetTheRest()
+    public async Task FailingWorker_EndsItsRoundEarly_AndThenGetsOnlyTwoPlaces()
     {
-        await fixture.RunAsync("settings", "set", "shards_per_collection=20");
+        await fixture.RunAsync("settings", "set", "shards_per_collection=24");
         await fixture.Workers.CreateCollectionAsync("many");
         await CreateOnNewWorkersAsync();
         fixture.Workers[0].SetIsolated(true);
-        await RunRoundAsync("docs");
-        await fixture.Client.DeleteCollectionAsync(new() { Name = "docs" });
 
         await RunRoundAsync();
+        ulong[] firstIds = [.. VisitedShardIds];
+        await RunRoundAsync();
 
-        VisitedShardIds.Where(id => id > 2).Should().Equal(3, 4, 23, 24);
+        firstIds.Length.Should().BeInRange(1, 8, "at most eight shards are scrubbed at once");
+        VisitedShardIds.Except(firstIds).Should().Contain([27, 28]).And.HaveCountLessThanOrEqualTo(4);
     }
 
     // Returns the searches that the worker gets from now on.

@@ -70,7 +70,8 @@ internal static class ConfirmCommand
 
     private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty) =>
         report.StopReason
-        ?? report.GetProblems().FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId)?.Describe()
+        ?? report.GetProblems().FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId)
+            ?.Describe()
         ?? (allowsEmpty || report.EmptyShardIds.IsEmpty
             ? null
             : $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. If no vectors are expected there, add {AllowEmpty.Name}");
