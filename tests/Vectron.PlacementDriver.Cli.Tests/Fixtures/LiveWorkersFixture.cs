@@ -19,7 +19,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Fixtures;
 internal sealed class LiveWorkersFixture : IAsyncDisposable
 {
     /// <summary>Enough writes to make both shards compact their logs.</summary>
-    public const int WritesToForceCompaction = 1_000;
+    public const int WritesToForceCompaction = 400;
 
     private readonly IAsyncDisposable node;
 
@@ -31,7 +31,7 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
     }
 
     /// <summary>The options of a scrub that waits neither for its rate nor for a timeout.</summary>
-    public static ScrubOptions QuickScrub { get; } = new(2, int.MaxValue, Eventually.Limit, DryRun: false);
+    public static ScrubOptions QuickScrub { get; } = new(1, int.MaxValue, Eventually.Limit, DryRun: false);
 
     public LiveWorkers Workers { get; }
 

@@ -16,11 +16,12 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 public sealed class ScrubCommandTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ScrubThenRefillThenConfirm_AfterAWorkerMissedWrites_RestoresThreeCompleteCopies()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var (donor, staleWorker) = (fixture.Workers[0], fixture.Workers[2]);
-        var earlyIds = fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
+        var earlyIds = fixture.Docs.Write(100);
 
         // While it is stopped, the stale worker misses both writes and deletes. The deleted vectors that it still holds
         // must not count as missing from the other replicas.
@@ -29,7 +30,7 @@ public sealed class ScrubCommandTests
             await fixture.RunWhileStoppedAsync(staleWorker, () =>
             {
                 fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
-                fixture.Docs.Delete(earlyIds.Take(LiveWorkersFixture.WritesToForceCompaction / 4));
+                fixture.Docs.Delete(earlyIds.Take(25));
             });
             (await fixture.ScrubAsync()).Should().Be((7, "3:lacking"));
         }
@@ -148,7 +149,7 @@ public sealed class ScrubCommandTests
 
         // After these writes, a new sample covers only about one vector in thirty, so it would probably miss the lost
         // vector.
-        fixture.Docs.Write(20 * LiveWorkersFixture.WritesToForceCompaction);
+        fixture.Docs.Write(20_000);
         var run = await fixture.RunAsync("worker", "confirm", "3", "--yes", "--searches", "1", "--rate", "100000");
 
         (run.ExitCode, run.Errors.Contains($"such as '{lostId}'", StringComparison.Ordinal)).Should().Be((5, true), run.ToString());
@@ -182,7 +183,7 @@ public sealed class ScrubCommandTests
         await fixture.Workers.SendHeartbeatsAsync();
         await fixture.Workers.AddSearchOnlyAsync();
         fixture.Workers.All.ToList().ForEach(worker => worker.ComputeDotProducts());
-        fixture.Docs.Write(100);
+        fixture.Docs.Write(40);
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
         (await fixture.RunAsync("doctor")).Output.Should().Contain("no scrub has checked search-only worker 4").And.Contain("may have missed writes to 2 shards");
 
@@ -195,10 +196,12 @@ public sealed class ScrubCommandTests
         (await fixture.RunAsync("doctor")).Output.Should().NotContain("search-only worker 4");
     }
 
+    // Only a real node refuses the commands of a later level.
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_BelowFeatureLevel3_ReportsIncompleteCopiesWithoutMarkingThem()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 2);
+        await using var fixture = await LiveWorkersFixture.StartAsync(featureLevel: 2);
         fixture.Workers[0].LoseVector(fixture.Docs.Write(20)[0]);
 
         var run = await fixture.RunAsync("scrub", "docs");

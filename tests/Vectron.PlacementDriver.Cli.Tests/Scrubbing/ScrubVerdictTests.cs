@@ -52,7 +52,7 @@ public sealed class ScrubVerdictTests
         await fixture.Workers[2].RunCutOffAsync(() =>
         {
             fixture.Docs.Update(ids);
-            fixture.Docs.Delete(fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction / 2));
+            fixture.Docs.Delete(fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction));
         });
 
         using var json = JsonDocument.Parse((await fixture.RunAsync("scrub", "docs", "-o", "json", "--rate", "100000")).Output);
@@ -76,7 +76,8 @@ public sealed class ScrubVerdictTests
         (await fixture.ScrubAsync("--dry-run")).Should().Be((7, "2:lacking 3:lacking"));
 
         Array.ForEach(ids, fixture.Workers[0].LoseVector);
-        (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Every copy is empty in 2 shards").And.NotContain("No sampled vector is missing");
+        (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Every copy is empty in 2 shards")
+            .And.NotContain("No sampled vector is missing");
         (await fixture.ScrubAsync()).Should().Be((0, ""));
         fixture.Replication.Current.Shards.Values.Should().OnlyContain(shard => shard.Scrub!.WasEmpty == true);
         fixture.Replication.Apply(new Domain.Copies.MarkCopies(1, [1]));

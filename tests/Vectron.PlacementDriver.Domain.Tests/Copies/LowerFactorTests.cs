@@ -158,7 +158,8 @@ public sealed class LowerFactorTests
         fixture.Scrub([new(1, CopyVerdict.Lacking, 50), new(2, CopyVerdict.Lacking, 50), new(3, CopyVerdict.Lacking, 50)]);
 
         WaitsFor.Should().Be(MessageCode.AllReplicasMarked);
-        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("load a new collection").And.NotContain("refill and");
+        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("load a new collection")
+            .And.NotContain("refill and");
     }
 
     [Fact]
