@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Net;
+using System.Net.NetworkInformation;
 using System.Text.RegularExpressions;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -29,6 +31,23 @@ public sealed partial class SurroundingsTests
         await cluster.EnrollWorkerAsync();
         node.SendSignal(Signals.Terminate);
         (await node.WaitForExitAsync()).Should().Be(0);
+    }
+
+    [Fact]
+    public async Task StopSignal_AsSoonAsAPortIsOpen_EndsTheNodeCleanly()
+    {
+        await using var cluster = ProcessCluster.Create(1);
+        var node = cluster.Nodes[0];
+        var address = IPEndPoint.Parse(node.Addresses.Grpc);
+        node.Start();
+        await Eventually.TrueAsync(
+            () => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Contains(address));
+
+        node.SendSignal(Signals.Terminate);
+
+        (await node.WaitForExitAsync()).Should().Be(0, node.Output);
+        node.Start();
+        await node.WaitUntilReadyAsync();
     }
 
     [Fact]

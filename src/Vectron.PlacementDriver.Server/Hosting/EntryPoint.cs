@@ -127,7 +127,7 @@ internal static partial class EntryPoint
                 var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
                 ignoredSignals.Logger = logger;
                 Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
-                await app.StartAsync();
+                await StartUnlessStoppedAsync(app);
                 failure = app.Services.GetRequiredService<ReplicationHost>().Failure;
                 await app.WaitForShutdownAsync();
             }
@@ -145,6 +145,18 @@ internal static partial class EntryPoint
             await Task.Run(() => error.WriteLine($"{ProgramName}: {text}"))
                 .WaitAsync(LogQueue.FlushTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return exitCode;
+        }
+    }
+
+    private static async Task StartUnlessStoppedAsync(WebApplication app)
+    {
+        try
+        {
+            await app.StartAsync();
+        }
+        catch (OperationCanceledException) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            // A stop signal during the start is no failure. The ordinary stop ends whatever has started.
         }
     }
 
