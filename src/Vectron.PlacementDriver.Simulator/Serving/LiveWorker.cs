@@ -46,7 +46,12 @@ public sealed class LiveWorker : IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         Require(!IsRunning, "is already running");
-        await StopHeartbeatsAsync();
+        if (heartbeatLoop is not null)
+        {
+            // A crash leaves the heartbeat loop behind.
+            await StopAsync();
+        }
+
         if (listener is null)
         {
             listener = await WorkerListener.StartAsync(endpoint, cancellationToken);

@@ -83,13 +83,14 @@ public sealed class ScrubAllTests
         await fixture.Workers[2].RunCutOffAsync(() => fixture.Docs.Write(400));
 
         // Skip the pause between two visits of a shard, in steps that keep the workers healthy.
-        for (var i = 0; i < 3; i++)
+        async Task<Protocol.Admin.V1.CopyDescription[]> PassTimeAsync()
         {
-            driverTime.Skip(TimeSpan.FromSeconds(4));
+            driverTime.Skip(TimeSpan.FromSeconds(1));
             await fixture.ReportWritesAsync();
+            return await fixture.GetCopiesAsync();
         }
 
-        var copies = await Eventually.ResultAsync(fixture.GetCopiesAsync, all => all.Count(copy => copy.Marked) >= 2);
+        var copies = await Eventually.ResultAsync(PassTimeAsync, all => all.Count(copy => copy.Marked) >= 2);
         copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Should().Equal(3, 3);
         followers.Should().NotContain(follower => follower.IsCompleted);
         await stop.CancelAsync();

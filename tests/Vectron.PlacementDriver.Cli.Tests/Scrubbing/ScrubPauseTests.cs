@@ -156,6 +156,8 @@ public sealed class ScrubPauseTests : IAsyncLifetime
         {
             await fixture.Workers.SendHeartbeatsAsync();
         }
+
+        await fixture.Workers.SendHeartbeatsAsync();
     }
 
     private async Task<string> RunRoundAsync(string? collection = null)
