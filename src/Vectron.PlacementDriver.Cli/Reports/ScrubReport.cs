@@ -38,8 +38,11 @@ internal sealed record ScrubReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int SkippedShards { get; init; }
 
-    /// <summary>The search during which a connection broke; null for none.</summary>
-    internal CopySearch? Break { get; init; }
+    /// <summary>The searches during which a connection broke.</summary>
+    internal ImmutableArray<CopySearch> Breaks { get; init; } = [];
+
+    /// <summary>The break that stopped the scrub; null for none.</summary>
+    internal CopySearch? Break => Breaks.FirstOrDefault();
 
     /// <summary>Which replica lacks something that another one holds.</summary>
     internal ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
@@ -57,7 +60,7 @@ internal sealed record ScrubReport(
         reports.Select(report => report.RecordFailure).LastOrDefault(failure => failure is not null),
         [.. reports.SelectMany(report => report.EmptyShardIds).Order()])
     {
-        Break = reports.Select(report => report.Break).LastOrDefault(),
+        Breaks = [.. reports.SelectMany(report => report.Breaks)],
         SkippedShards = reports.Sum(report => report.SkippedShards),
         Differences = [.. reports.SelectMany(report => report.Differences)],
     };

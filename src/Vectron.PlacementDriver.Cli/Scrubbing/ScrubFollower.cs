@@ -119,9 +119,13 @@ internal sealed class ScrubFollower(PlacementDriverClient client, ScrubOptions o
         var scrubber = new Scrubber(client, options, time) { EndsAfter = endsAfter };
         var report = await scrubber.RunAsync(shards, reportRemaining: _ => { }, cancellationToken);
         log.Write(report);
-        if (report.Break is { } search)
+        if (report.Break is not null)
         {
-            pauses.Add(search);
+            foreach (var search in report.Breaks)
+            {
+                pauses.Add(search);
+            }
+
             log.WritePauses(pauses.Describe());
         }
         else

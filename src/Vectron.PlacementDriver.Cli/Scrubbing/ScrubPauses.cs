@@ -85,7 +85,7 @@ internal sealed class ScrubPauses(PlacementDriverAdmin admin, ScrubOptions optio
             {
                 await probe.SearchAsync(search.Query, search.K, cancellationToken);
             }
-            catch (OperationCanceledException) when (gate.Broken is not null)
+            catch (OperationCanceledException) when (gate.Breaks.Count > 0)
             {
                 Add(search, isRepeat: true);
                 return false;

@@ -47,7 +47,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             recorder.RecordFailure,
             [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
         {
-            Break = gate.Broken,
+            Breaks = [.. gate.Breaks],
             SkippedShards = (await comparison).Length - outcomes.Length,
             Differences = [.. outcomes.SelectMany(each => each.Differences.Select(pair => (each.Shard.ShardId, pair)))],
         };
@@ -122,7 +122,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             });
             return [.. outcomes.OfType<ShardOutcome>()];
         }
-        catch (OperationCanceledException) when (gate.Broken is not null)
+        catch (OperationCanceledException) when (gate.Breaks.Count > 0)
         {
             return [.. shards.Select((shard, i) => outcomes[i] ?? CreateUnchecked(shard))];
         }

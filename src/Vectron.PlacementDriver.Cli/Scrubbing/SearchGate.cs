@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
@@ -13,22 +14,28 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
 
     private readonly SemaphoreSlim turn = new(1);
     private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-    private CopySearch? broken;
+    private readonly ConcurrentQueue<CopySearch> breaks = [];
 
-    /// <summary>The first search during which a connection broke; null for none.</summary>
-    public CopySearch? Broken => broken;
+    /// <summary>The searches during which a connection broke.</summary>
+    public IReadOnlyCollection<CopySearch> Breaks => breaks;
 
     /// <summary>Cancelled by a break, or by the caller's token.</summary>
     public CancellationToken Stopped => stop.Token;
 
     /// <summary>Sends a search when it is its turn.</summary>
-    /// <exception cref="OperationCanceledException">This search or another one is <see cref="Broken"/>.</exception>
+    /// <exception cref="OperationCanceledException">This search or another one is in <see cref="Breaks"/>.</exception>
     public async Task<T> RunAsync<T>(CopySearch search, Func<Task<T>> send)
     {
-        await turn.WaitAsync(Stopped);
+        await TakeTurnOrStopAsync();
         var answer = SendAsync(search, send);
         await ((Task)answer).WaitAsync(Patience, time, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         turn.Release();
+        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!breaks.IsEmpty)
+        {
+            await TakeTurnOrStopAsync();
+        }
+
         return await answer;
     }
 
@@ -44,9 +51,20 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         cause is not (null or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
         && (cause is IOException || IsBreak(cause.InnerException));
 
+    // Stopping needs the turn too. Otherwise it could cancel a search that is crashing another worker, unnoticed.
+    private async Task TakeTurnOrStopAsync()
+    {
+        await turn.WaitAsync(Stopped);
+        if (!breaks.IsEmpty)
+        {
+            await stop.CancelAsync();
+        }
+
+        Stopped.ThrowIfCancellationRequested();
+    }
+
     private async Task<T> SendAsync<T>(CopySearch search, Func<Task<T>> send)
     {
-        Stopped.ThrowIfCancellationRequested();
         try
         {
             return await send();
@@ -54,9 +72,8 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         catch (RpcException failure)
             when (failure.StatusCode != StatusCode.DeadlineExceeded && IsBreak(failure.Status.DebugException))
         {
-            Interlocked.CompareExchange(ref broken, search, null);
-            await stop.CancelAsync();
-            throw new OperationCanceledException(Stopped);
+            breaks.Enqueue(search);
+            throw;
         }
     }
 }

@@ -4,6 +4,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
@@ -45,7 +46,30 @@ public sealed class SearchGateTests
         firstAnswer.SetException(new RpcException(new Status(code, "", hasIoError ? new IOException() : null)));
 
         await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(first, second));
-        (gate.Broken is not null, wasSent).Should().Be((isBreak, !isBreak));
+        (gate.Breaks.Count > 0, wasSent).Should().Be((isBreak, !isBreak));
+    }
+
+    [Fact]
+    public async Task Break_OfASlowSearch_DoesNotHideTheBreakOfTheNext()
+    {
+        using var gate = new SearchGate(time, CancellationToken.None);
+        var (secondSent, secondAnswer) = (new TaskCompletionSource(), new TaskCompletionSource<int>());
+        var failure = new RpcException(new Status(StatusCode.Unavailable, "", new IOException()));
+        var first = gate.RunAsync(Search, () => firstAnswer.Task);
+        var second = gate.RunAsync(Search with { K = 2 }, () =>
+        {
+            secondSent.SetResult();
+            return secondAnswer.Task.WaitAsync(gate.Stopped);
+        });
+        time.Advance(TimeSpan.FromSeconds(1));
+        await secondSent.Task;
+
+        firstAnswer.SetException(failure);
+        await Eventually.TrueAsync(() => gate.Breaks.Count == 1);
+        secondAnswer.SetException(failure);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(first, second));
+        gate.Breaks.Select(search => search.K).Should().Equal(1, 2);
     }
 
     [Fact]
@@ -59,6 +83,6 @@ public sealed class SearchGateTests
 
         var failure = await Assert.ThrowsAsync<RpcException>(() => worker.SearchAsync(Search, CancellationToken.None));
 
-        (failure.StatusCode, gate.Broken).Should().Be((StatusCode.Unavailable, null));
+        (failure.StatusCode, gate.Breaks.Count).Should().Be((StatusCode.Unavailable, 0));
     }
 }
