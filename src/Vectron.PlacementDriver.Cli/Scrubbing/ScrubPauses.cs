@@ -10,13 +10,16 @@ internal sealed class ScrubPauses(PlacementDriverAdmin admin, ScrubOptions optio
 {
     private const int MaxBreaks = 3;
 
+    // A restarted worker may refuse searches while it loads. One that always does must not pause its peers for good.
+    private const int MaxRefusedRepeats = 100;
+
     // Any id will do, because NOT_FOUND is an answer too.
     private const string ProbeId = "0";
 
     private static readonly TimeSpan BreakWindow = TimeSpan.FromHours(1);
     private static readonly TimeSpan CollectionPause = TimeSpan.FromDays(1);
 
-    private readonly Dictionary<ulong, (CopySearch Search, bool MustRepeat)> awaitedWorkers = [];
+    private readonly Dictionary<ulong, (CopySearch Search, int RepeatsLeft)> awaitedWorkers = [];
     private readonly List<(CopySearch Search, long Timestamp)> recentBreaks = [];
     private readonly List<(CopySearch Search, long Timestamp)> collectionPauses = [];
 
@@ -41,7 +44,7 @@ internal sealed class ScrubPauses(PlacementDriverAdmin admin, ScrubOptions optio
             collectionPauses.Add((search, time.GetTimestamp()));
         }
 
-        awaitedWorkers[search.Copy.WorkerId] = (search, MustRepeat: !isRepeat);
+        awaitedWorkers[search.Copy.WorkerId] = (search, isRepeat ? 0 : MaxRefusedRepeats);
     }
 
     /// <summary>Ends the pauses that are over, and returns what the others leave out.</summary>
@@ -68,7 +71,7 @@ internal sealed class ScrubPauses(PlacementDriverAdmin admin, ScrubOptions optio
         return new ShardFilter([.. collectionPauses.Select(pause => pause.Search.Shard.Collection)], workerIds);
     }
 
-    // Asks the worker itself, because the driver's view of it is seconds old. Then repeats the query, once: that tells
+    // Asks the worker itself, because the driver's view of it is seconds old. Then repeats the query. That tells
     // a fatal search from an ordinary restart, and endangers no other worker.
     private async Task<bool> IsBackAsync(ShardCopies shard, CopyDescription copy, CancellationToken cancellationToken)
     {
@@ -76,11 +79,11 @@ internal sealed class ScrubPauses(PlacementDriverAdmin admin, ScrubOptions optio
         using var connection = new WorkerConnection(copy.GrpcAddress, gate, options, time);
         var probe = new CopyProbe(shard, new CopyDescription(copy) { Obstacle = "" }, connection);
         await probe.GetAsync(ProbeId, cancellationToken);
-        var (search, mustRepeat) = awaitedWorkers[copy.WorkerId];
-        if (probe.Failure is null && mustRepeat && shard.ShardId == search.Shard.ShardId
+        var (search, repeatsLeft) = awaitedWorkers[copy.WorkerId];
+        if (probe.Failure is null && repeatsLeft > 0 && shard.ShardId == search.Shard.ShardId
             && !collectionPauses.Exists(pause => pause.Search.Shard.Collection == shard.Collection))
         {
-            awaitedWorkers[copy.WorkerId] = (search, MustRepeat: false);
+            awaitedWorkers[copy.WorkerId] = (search, repeatsLeft - 1);
             try
             {
                 await probe.SearchAsync(search.Query, search.K, cancellationToken);

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
@@ -85,6 +86,21 @@ public sealed class ScrubPauseTests : IAsyncLifetime
         searches[1].Should().Be(searches[0]);
         fixture.Replication.Current.Shards.Values.Should().OnlyContain(shard => shard.Scrub!.CleanUnixMs > 0);
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public async Task Repeat_ThatTheWorkerRefuses_IsTriedAgainBeforeThePauseEnds()
+    {
+        var worker = fixture.Workers[0];
+        KillDuringNextSearch(worker);
+        await RunRoundAsync();
+        await worker.StartAsync();
+        worker.CrashDuringSearch(_ => throw new RpcException(new Status(StatusCode.Unavailable, "not ready")));
+        (await RunRoundAsync()).Should().NotContain("a pause has ended");
+
+        KillDuringNextSearch(worker);
+
+        (await RunRoundAsync()).Should().Contain("paused for a day");
     }
 
     [Theory]
