@@ -79,7 +79,8 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
             WriteLine(copy.Describe() + (copy.Marked ? "; it is marked" : ""));
         }
 
-        totals = (totals.Shards + report.Shards, totals.Vectors + report.Sampled, totals.Findings + findings.Length);
+        var shards = report.Copies.Where(copy => copy.Status != CopyStatus.Unchecked).DistinctBy(copy => copy.ShardId);
+        totals = (totals.Shards + shards.Count(), totals.Vectors + report.Sampled, totals.Findings + findings.Length);
     }
 
     private void WriteSummary()

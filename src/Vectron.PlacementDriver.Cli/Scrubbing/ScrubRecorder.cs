@@ -21,6 +21,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 
     private readonly ConcurrentQueue<ShardOutcome> pending = new();
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> marked = [];
+    private readonly HashSet<ulong> confirmedWorkerIds = [];
 
     /// <summary>Why the driver failed to mark some copies; null if it did not.</summary>
     public string? MarkFailure { get; private set; }
@@ -31,8 +32,11 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     /// <summary>Queues an outcome. Safe for concurrent callers.</summary>
     public void Add(ShardOutcome outcome) => pending.Enqueue(outcome);
 
-    /// <summary>Whether this scrub has marked a copy.</summary>
-    public bool HasMarked(CopyResult copy) => marked.Contains((copy.ShardId, copy.WorkerId));
+    /// <summary>Returns a result that says whether the copy is marked now.</summary>
+    public CopyResult UpdateMark(CopyResult copy) =>
+        confirmedWorkerIds.Contains(copy.WorkerId) ? copy with { Marked = false }
+        : marked.Contains((copy.ShardId, copy.WorkerId)) ? copy with { Marked = true }
+        : copy;
 
     /// <summary>Sends outcomes until the scrub has ended and none is left.</summary>
     public async Task RunAsync(Task scrub, TimeProvider time, CancellationToken cancellationToken)
@@ -91,7 +95,9 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         var copiesToMark = GetCopiesToMark(batch.Where(outcome => outcome.IsStoredInFull)).ToArray();
         try
         {
-            await admin.RecordScrubAsync(new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } }, null, cancellationToken);
+            var request = new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } };
+            var response = await admin.RecordScrubAsync(request, null, cancellationToken);
+            confirmedWorkerIds.UnionWith(response.Value.ConfirmedWorkerIds);
             marked.UnionWith(copiesToMark.Select(copy => (copy.ShardId, copy.WorkerId)));
         }
         catch (PlacementDriverException failure)

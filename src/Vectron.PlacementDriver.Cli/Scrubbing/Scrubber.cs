@@ -42,7 +42,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         return new ScrubReport(
             options.DryRun,
             outcomes.Length,
-            [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(copy => recorder.HasMarked(copy) ? copy with { Marked = true } : copy)],
+            [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.UpdateMark)],
             recorder.MarkFailure,
             recorder.RecordFailure,
             [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])

@@ -42,6 +42,7 @@ public sealed class ScrubPauseTests : IAsyncLifetime
 
         run.ExitCode.Should().Be(7, run.ToString());
         run.Output.Should().ContainAll("the connection to worker 2", "broke during a search");
+        run.ToString().Should().NotContainAny("'vectron-pd scrub docs'", "--accept-loss");
         VisitedShardIds.Should().BeEmpty();
     }
 
@@ -50,7 +51,7 @@ public sealed class ScrubPauseTests : IAsyncLifetime
     {
         fixture.Workers.All.ToList().ForEach(worker => worker.CrashAfterDeletes());
 
-        (await RunRoundAsync()).Should().ContainAll("paused until worker", "docs/vectron-workers.md");
+        (await RunRoundAsync()).Should().ContainAll("paused until worker", "docs/vectron-workers.md", "scrubbed: 0");
         var victim = Crashed.Single();
         await victim.StartAsync();
         await fixture.Workers.CreateCollectionAsync("other");

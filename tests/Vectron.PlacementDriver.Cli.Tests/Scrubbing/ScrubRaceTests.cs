@@ -20,8 +20,10 @@ public sealed class ScrubRaceTests
 
         // To the driver, this is the same as a reading from before the repair.
         fixture.Workers[2].LoseVector(id);
-        (await fixture.ScrubListedAsync(oldList)).Clean.Should().BeFalse();
+        var report = await fixture.ScrubListedAsync(oldList);
 
+        report.Clean.Should().BeFalse();
+        report.Copies.Any(copy => copy.Marked).Should().Be(featureLevel < 5, "later levels know when a scrub began");
         (await fixture.GetCopiesAsync()).Should().NotContain(copy => copy.Marked);
         (await fixture.RunAsync("doctor")).Output.Should().NotContain("differ");
         await fixture.ScrubAsync();

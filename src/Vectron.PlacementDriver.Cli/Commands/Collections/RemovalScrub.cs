@@ -58,7 +58,12 @@ internal sealed class RemovalScrub(PlacementDriverClient client, string collecti
             warnings.AddRange(report.EmptyShardIds.IsEmpty ? [] : [$"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector"]);
             warnings.AddRange(report.RecordFailure is null ? [] : [$"the driver could not record the scrub: {report.RecordFailure}"]);
             warnings.AddRange(await FollowRemovalsAsync(scrubber, cancellationToken) ? [] : [$"no replica was removed for {StallLimit.Minutes} minutes; see 'vectron-pd doctor'"]);
-            if ((await ListAsync(cancellationToken)).RemoveAll(shard => shard.RemovalObstacle.Length == 0) is [var first, ..] stillWaiting)
+            var stillWaiting = (await ListAsync(cancellationToken)).RemoveAll(shard => shard.RemovalObstacle == "");
+            if (StopReason is not null)
+            {
+                warnings.Add("removals wait for a scrub, but another scrub may crash another worker");
+            }
+            else if (stillWaiting is [var first, ..])
             {
                 warnings.Add($"the removal waits in {Plural.Of(stillWaiting.Length, "shard")}: {first.RemovalObstacle}");
             }

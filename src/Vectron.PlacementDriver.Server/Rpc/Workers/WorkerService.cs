@@ -80,8 +80,11 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var command = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
 
         // Below feature level 6, the state machine does not drop outdated readings itself.
-        await calls.ExecuteCommandAsync(command.WithoutOutdatedReadings(snapshot.History), request, context);
-        return new RecordScrubResponse();
+        var current = command.WithoutOutdatedReadings(snapshot.History);
+        await calls.ExecuteCommandAsync(current, request, context);
+        var dropped = command.Shards.Zip(current.Shards)
+            .SelectMany(pair => pair.First.CheckedWorkerIds.Except(pair.Second.CheckedWorkerIds));
+        return new RecordScrubResponse { ConfirmedWorkerIds = { dropped.Distinct() } };
     }
 
     /// <inheritdoc/>
