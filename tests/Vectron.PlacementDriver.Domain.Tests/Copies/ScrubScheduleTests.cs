@@ -104,6 +104,19 @@ public sealed class ScrubScheduleTests
     }
 
     [Fact]
+    public void FindDue_WhileTheMissedWorkerIsAway_WaitsForItOrForTenMinutes()
+    {
+        ReportIndexes(60, 60, 60);
+        cluster.MarkUnhealthy(3);
+        Array.ForEach<ulong>([1, 2, 3], id => cluster.Apply(Scrub(id, checkedIds: [1, 2])));
+
+        FindDue(afterMs: 599_000).Should().BeEmpty();
+        FindDue(afterMs: 600_000).Should().Equal(1, 2, 3);
+        ReportIndexes(60, 60, 60);
+        FindDue(afterMs: 10_000).Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
     public void FindDue_GivesSkippedShardsNoPlace() =>
         ScrubSchedule.FindDue(cluster.Current, cluster.UnixMs, limit: 1, skips: shard => shard.Id < 3)
             .Select(shard => shard.Id).Should().Equal(3);

@@ -91,7 +91,11 @@ public static class ScrubSchedule
         var mayHaveChanged = wasWritten
             || scrub.Differences is not null
             || snapshot.GetReplicas(shard).Any(static replica => ReportsNoIndex(replica));
-        return pauseMs < MinPauseMs ? null
+
+        // While a worker is away, no visit can be complete, so the shard would stay due and keep the others busy.
+        var wouldMissAgain = missedReplica && snapshot.GetReplicas(shard)
+            .Any(static replica => replica is { IsDiskLost: false, Worker: not { IsServing: true } });
+        return pauseMs < (wouldMissAgain ? FewWritesPauseMs : MinPauseMs) ? null
             : isDueSoon || pauseMs >= (mayHaveChanged ? FewWritesPauseMs : MaxPauseMs) ? Urgency.Changed
             : pauseMs >= DayMs || missedReplica ? Urgency.Routine
             : null;
