@@ -48,7 +48,7 @@ public sealed class ScrubAllTests
         fixture.Replication.Current.History.Entries.Should().HaveCount(historyLength);
 
         Array.ForEach(ids[..20], fixture.Workers[2].LoseVector);
-        await fixture.ScrubAsync();
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
         await fixture.ScrubAsync();
 
         (await fixture.RunAsync("workers")).Output.Should().Contain("up, 2 incomplete copies");

@@ -25,12 +25,14 @@ public sealed class DecidingCodeTests
             MessageCode.PlanTarget, MessageCode.PlanReplicasWanted, MessageCode.DeciderDraining, MessageCode.PlanLack,
             MessageCode.PlanFullDisk, MessageCode.RequestedByOperator,
             MessageCode.BackupBeingRestored, MessageCode.IndexGoodAgain, MessageCode.WorkerRegistered,
+            MessageCode.CopiesConfirmed,
         ];
 
         codes.Select(code => JsonSerializer.SerializeToElement(code.With())[0].GetString()).Should().Equal(
             "planTarget", "planReplicasWanted", "deciderDraining", "planLack",
             "planFullDisk", "requestedByOperator",
-            "backupBeingRestored", "indexGoodAgain", "workerRegistered");
+            "backupBeingRestored", "indexGoodAgain", "workerRegistered",
+            "copiesConfirmed");
     }
 
     [Fact]

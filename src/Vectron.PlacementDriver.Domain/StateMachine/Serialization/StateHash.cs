@@ -22,9 +22,9 @@ public readonly record struct StateHash(int Version, string Hash)
     /// <remarks>
     /// Some decisions do read what is left out, so nodes with equal hashes can still decide differently later.
     /// <c>ObsoleteMoves</c> and <c>ShardMove</c> read the codes in a move's reason, an abandoned restore reads the
-    /// code of the freeze's reason, and <c>ConfirmCopies</c> and <c>Level3Copies</c> read the history.
-    /// <c>DecidingCodeTests</c> pins these codes. Also, <c>PauseScheduling</c> compares the operator's reason with the
-    /// stored one.
+    /// code of the freeze's reason, and <c>ConfirmCopies</c>, <c>RecordScrub</c> and <c>Level3Copies</c> read the
+    /// history. <c>DecidingCodeTests</c> pins these codes. Also, <c>PauseScheduling</c> compares the operator's reason
+    /// with the stored one.
     /// </remarks>
     public const int WithoutMessagesVersion = 2;
 
