@@ -275,7 +275,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             members.Dispose();
             Directory.Dispose();
             lifetime.Dispose();
-            watchdog.CheckClosedLog();
+            await watchdog.CheckClosedLogAsync();
         }
     }
 

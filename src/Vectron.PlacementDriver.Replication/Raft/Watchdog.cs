@@ -21,11 +21,11 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
         Task.WhenAll(MonitorLogAsync(cancellationToken), MonitorRoleAndFreeSpaceAsync(cancellationToken));
 
     /// <summary>Reports a disk error during the stop. Other errors may only mean that the log is closed.</summary>
-    public void CheckClosedLog()
+    public async Task CheckClosedLogAsync()
     {
-        if (log.Failed is { IsCompletedSuccessfully: true, Result: IOException or UnauthorizedAccessException })
+        if (log.Failed.IsCompletedSuccessfully && await log.Failed is IOException or UnauthorizedAccessException)
         {
-            ReportUnlessStopping(log.Failed.Result, CancellationToken.None);
+            ReportUnlessStopping(await log.Failed, CancellationToken.None);
         }
     }
 

@@ -1,5 +1,3 @@
-using Vectron.PlacementDriver.Cli.Tests.Backups;
-
 namespace Vectron.PlacementDriver.Cli.Tests.Manual;
 
 /// <summary>Every fenced block of the manual is used by a <see cref="Session"/>, or is listed here with the reason why not.</summary>
