@@ -93,8 +93,7 @@ public static class ScrubSchedule
             || snapshot.GetReplicas(shard).Any(static replica => ReportsNoIndex(replica));
 
         // While a worker is away, no visit can be complete, so the shard would stay due and keep the others busy.
-        var wouldMissAgain = missedReplica && snapshot.GetReplicas(shard)
-            .Any(static replica => replica is { IsDiskLost: false, Worker: not { IsServing: true } });
+        var wouldMissAgain = missedReplica && snapshot.GetReplicas(shard).Any(static replica => IsStillAway(replica));
         return pauseMs < (wouldMissAgain ? FewWritesPauseMs : MinPauseMs) ? null
             : isDueSoon || pauseMs >= (mayHaveChanged ? FewWritesPauseMs : MaxPauseMs) ? Urgency.Changed
             : pauseMs >= DayMs || missedReplica ? Urgency.Routine
@@ -105,6 +104,10 @@ public static class ScrubSchedule
     private static bool IsNewOrRestarted(Replica replica) =>
         replica is { IsDiskLost: false, Worker: { } worker, Shard.Scrub: { } scrub }
         && (worker.RegisteredUnixMs > scrub.VisitUnixMs || !scrub.ComparedIds.Contains(worker.Id));
+
+    private static bool IsStillAway(Replica replica) =>
+        replica is { IsDiskLost: false, Worker: { Healthy: false } worker, Shard.Scrub: { } scrub }
+        && worker.RegisteredUnixMs <= scrub.VisitUnixMs;
 
     private static bool ReportsNoIndex(Replica replica) =>
         replica is { IsDiskLost: false, Worker: { } worker } && (worker.IsBasic || !ReplicaIndexes.AreReported(worker));
