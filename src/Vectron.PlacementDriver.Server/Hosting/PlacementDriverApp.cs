@@ -56,6 +56,13 @@ internal static class PlacementDriverApp
             .AddHostedService<FailedLoopCheck>(); // Registered last, so that it runs before anything is stopped.
 
         var app = builder.Build();
+        MapListeners(app, options, mapPeers);
+        return app;
+    }
+
+    private static void MapListeners(
+        WebApplication app, PlacementDriverOptions options, Action<IEndpointRouteBuilder> mapPeers)
+    {
         MapListener(
             ListenerKind.Clients,
             endpoints => endpoints.MapPlacementRpc(),
@@ -67,7 +74,6 @@ internal static class PlacementDriverApp
             ListenerKind.Http,
             endpoints => endpoints.MapNodeHealth().MapNodeMetrics().MapDebugState().MapPage(),
             options is { Tls: null, HttpListen.IsLoopback: true } ? [DnsRebindingGuard.InvokeAsync] : []);
-        return app;
 
         // Each listener has its own routes: an endpoint that is mapped for one listener cannot be reached through
         // another listener.
