@@ -26,6 +26,7 @@ public sealed class LowerFactorCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task UnreachableWorker_LeavesTheRemovalWaiting_UntilTheCommandIsRepeated()
     {
         await using var fixture = await StartAsync();

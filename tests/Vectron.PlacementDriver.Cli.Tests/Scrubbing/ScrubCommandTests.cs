@@ -140,6 +140,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Confirm_OfAMarkedCopyThatWasNotRefilled_RechecksTheMissingVectorAndFails()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

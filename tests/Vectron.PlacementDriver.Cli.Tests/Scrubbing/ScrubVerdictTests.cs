@@ -105,6 +105,7 @@ public sealed class ScrubVerdictTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Scrub_OfADotCollection_JudgesIndexesByTheWorkersOwnRanking(bool computesDotProducts)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: "dot");
@@ -121,6 +122,7 @@ public sealed class ScrubVerdictTests
     [Theory]
     [InlineData("cosine")]
     [InlineData("dot")]
+    [Trait("Category", "Long")]
     public async Task ScrubAndConfirm_OfAPoorIndex_AvoidTheReplicaUntilItIsGoodAgain(string distance)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance, dimension: 8);

@@ -118,6 +118,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Import_FromAnUnreachableAddress_ReportsTheAddressAsUnreachable()
     {
         var run = await sharedCluster.RunAsync("import", "127.0.0.1:1", "--timeout", "3s");

@@ -69,6 +69,7 @@ public sealed class MaintenanceCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Wait_WhileAWorkerNamesNoLeader_NeitherEndsForItNorLetsAnotherStop()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);

@@ -52,6 +52,7 @@ public sealed class AssignmentListSizeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Split_OnAWorkerWhoseAssignmentListIsFull_IsNotAllowed()
     {
         var cluster = FillAssignmentLists(TestCluster.WithWorkers(1, LargeCollectionSettings with { ReplicationFactor = 1 }));

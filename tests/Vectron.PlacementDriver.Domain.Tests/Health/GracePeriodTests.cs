@@ -151,6 +151,7 @@ public sealed class GracePeriodTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Progress_IsEstimatedFromTheDurationOfCompletedMoves()
     {
         var fleet = new Fleet("a a a a a a").CreateCollection().CreateCollection("more");

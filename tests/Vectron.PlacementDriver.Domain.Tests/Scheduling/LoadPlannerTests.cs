@@ -69,6 +69,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Replicas_WhenOneWorkerReportsImplausibleLoad_DoNotMove()
     {
         var (cluster, workers) = Cluster(workers: 6, shards: 24);
@@ -83,6 +84,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Leaders_OfHotShards_AreSpreadByLeadershipTransfer()
     {
         var (cluster, workers) = Cluster(workers: 3, shards: 9, WorkerCapability.LeaderTransfer);
