@@ -28,7 +28,8 @@ public sealed class ReplicaFieldTests
     public void NotionsOfEarlierLevels_AreUsedOnlyInLegacy() =>
         SourceFile.ProductFiles
             .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal))
-            .Where(file => file.Nodes.OfType<IdentifierNameSyntax>().Any(name => name.Identifier.Text is "WasComplete" or "IsRecordedAsComplete" or "HasProof"))
+            .Where(file => file.Nodes.OfType<IdentifierNameSyntax>()
+                .Any(name => name.Identifier.Text is "WasComplete" or "IsRecordedAsComplete" or "HasProof"))
             .Should().NotBeEmpty().And.OnlyContain(file => file.Path.Contains("/Legacy/", StringComparison.Ordinal));
 
     private static bool IsReadOfRawField(IdentifierNameSyntax name) => RawFields.Contains(name.Identifier.Text) && name.Parent switch

@@ -26,7 +26,8 @@ public sealed class ReadmissionTests
             () => $"the wiped node should say how to readmit it; it printed:\n{wipedNode.Output}");
         var incarnation = readmitHint.Match(wipedNode.Output).Groups[1].Value;
 
-        (await otherFollower.ReadmitAsync(wipedNode.NodeId, new string('0', 32))).Code.Should().Be(1, "no node has that incarnation");
+        (await otherFollower.ReadmitAsync(wipedNode.NodeId, new string('0', 32))).Code
+            .Should().Be(1, "no node has that incarnation");
         (await otherFollower.ReadmitAsync(wipedNode.NodeId, "nonsense")).Code.Should().Be(2);
         var firstResult = await ReadmitWhenAvailableAsync(otherFollower, wipedNode.NodeId, incarnation);
         firstResult.Code.Should().Be(0, firstResult.Output);

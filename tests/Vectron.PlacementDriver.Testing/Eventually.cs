@@ -33,7 +33,8 @@ public static class Eventually
                 results.Add(await query());
                 return isExpected(results[^1]);
             },
-            () => $"the first of {results.Count} results was {results.FirstOrDefault()}, and the last was {results.LastOrDefault()}");
+            () => $"the first of {results.Count} results was {results.FirstOrDefault()}, "
+                + $"and the last was {results.LastOrDefault()}");
         return results[^1];
     }
 
@@ -58,7 +59,8 @@ public static class Eventually
         {
             return await condition();
         }
-        catch (Exception unreachable) when (unreachable is HttpRequestException or RpcException or SocketException or TaskCanceledException)
+        catch (Exception unreachable)
+            when (unreachable is HttpRequestException or RpcException or SocketException or TaskCanceledException)
         {
             return false;
         }

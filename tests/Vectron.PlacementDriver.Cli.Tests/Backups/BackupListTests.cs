@@ -100,7 +100,8 @@ public sealed class BackupListTests : IDisposable
     {
         var file = WriteBackup("saved", 'a', index: 7, hasCollection);
 
-        var run = await InProcessCli.RunAsync("restore", file, "--yes", "--timeout", "1ms", "--address", $"127.0.0.1:{FreePorts.Take()}");
+        var run = await InProcessCli.RunAsync(
+            "restore", file, "--yes", "--timeout", "1ms", "--address", $"127.0.0.1:{FreePorts.Take()}");
 
         run.Errors.Contains("holds no collections", StringComparison.Ordinal).Should().Be(!hasCollection);
     }

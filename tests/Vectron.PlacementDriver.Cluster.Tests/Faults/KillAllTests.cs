@@ -23,7 +23,8 @@ public sealed class KillAllTests(ITestOutputHelper output)
     {
         var (maxCycles, maxSeconds) = (RunSettings.GetInt32("VECTRON_CYCLES", DefaultCycles), RunSettings.GetInt32("VECTRON_SECONDS", 3_600));
         var random = new Random(RunSettings.GetInt32("VECTRON_SEED", 1));
-        await using var cluster = await ProcessCluster.StartAsync(FaultTestCluster.NodeCount, "-shards-per-collection", "1", "-unhealthy-after", "1h");
+        await using var cluster = await ProcessCluster.StartAsync(
+            FaultTestCluster.NodeCount, "-shards-per-collection", "1", "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
         var acknowledged = new HashSet<string>(StringComparer.Ordinal);
         var startedAt = Stopwatch.GetTimestamp();

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 internal static partial class MonitoringFiles
 {
     /// <summary>The folder that contains these files.</summary>
-    public static string Folder { get; } = Path.Combine(Repository.Root, "src", "Vectron.PlacementDriver.Server", "Monitoring");
+    public static string Folder { get; } =
+        Path.Combine(Repository.Root, "src", "Vectron.PlacementDriver.Server", "Monitoring");
 
     /// <summary>The text of the README that lists every metric.</summary>
     public static string ReadmeText => File.ReadAllText(Path.Combine(Folder, "README.md"));

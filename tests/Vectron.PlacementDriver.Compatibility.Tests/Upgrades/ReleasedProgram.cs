@@ -17,7 +17,8 @@ internal static class ReleasedProgram
 
     private static async Task<string> BuildAsync()
     {
-        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Repository.Root, "tests", "released.sh"), ["program", Release.Commit])
+        var path = Path.Combine(Repository.Root, "tests", "released.sh");
+        using var script = Process.Start(new ProcessStartInfo(path, ["program", Release.Commit])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

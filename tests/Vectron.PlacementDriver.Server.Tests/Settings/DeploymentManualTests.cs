@@ -12,7 +12,8 @@ public sealed partial class DeploymentManualTests
     [InlineData(1, "vectron-pd-{0}.vectron-pd", "vectron-pd-{0}.vectron-pd.search.svc.cluster.local")]
     public void Settings_OfEachNode_AreReadWithoutErrorOrWarning(int yamlBlockIndex, string raftHostFormat, string grpcHostFormat)
     {
-        var yaml = File.ReadAllText(Path.Combine(Repository.Root, "docs", "hosts.md")).Split("```yaml")[yamlBlockIndex + 1];
+        var yaml = File.ReadAllText(Path.Combine(Repository.Root, "docs", "hosts.md"))
+            .Split("```yaml")[yamlBlockIndex + 1];
         foreach (var node in new[] { "1", "2", "3" })
         {
             var variables = EnvironmentVariableRegex().Matches(yaml).ToDictionary(

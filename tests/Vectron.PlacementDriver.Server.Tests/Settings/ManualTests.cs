@@ -42,7 +42,8 @@ public sealed class ManualTests
     public void ExitCodeTable_EveryCode_IsExplained(int code) =>
         ReadTableRows(OperationsPage).Should().ContainSingle(cells => cells[0] == $"{code}").Which[1].Should().NotBeEmpty();
 
-    private static IEnumerable<string[]> ReadTableRows(string page) => File.ReadLines(Path.Combine(Repository.Root, "docs", page))
+    private static IEnumerable<string[]> ReadTableRows(string page) => File
+        .ReadLines(Path.Combine(Repository.Root, "docs", page))
         .Where(line => line.StartsWith("| ", StringComparison.Ordinal))
         .Select(line => line.Trim().Trim('|').Split('|', StringSplitOptions.TrimEntries));
 }

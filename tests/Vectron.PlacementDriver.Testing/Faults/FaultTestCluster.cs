@@ -194,7 +194,8 @@ public sealed class FaultTestCluster : IAsyncDisposable
 
     private ImmutableArray<FaultTestNode> CreateProxyNodes()
     {
-        var ports = Enumerable.Range(0, NodeCount).Select(_ => (Advertised: FreePorts.Take(), Raft: FreePorts.Take())).ToArray();
+        var ports = Enumerable.Range(0, NodeCount)
+            .Select(_ => (Advertised: FreePorts.Take(), Raft: FreePorts.Take())).ToArray();
         var members = string.Join(',', ports.Select((port, i) => $"{i + 1}:127.0.0.1:{port.Advertised}"));
         return [.. ports.Select((port, i) =>
         {
@@ -209,7 +210,8 @@ public sealed class FaultTestCluster : IAsyncDisposable
 
     private ImmutableArray<FaultTestNode> CreateNamespaceNodes()
     {
-        var members = string.Join(',', Enumerable.Range(1, NodeCount).Select(nodeId => $"{nodeId}:{TestNetwork.GetPeerAddress(nodeId)}:7001"));
+        var members = string.Join(
+            ',', Enumerable.Range(1, NodeCount).Select(nodeId => $"{nodeId}:{TestNetwork.GetPeerAddress(nodeId)}:7001"));
         var nodes = ImmutableArray.CreateBuilder<FaultTestNode>();
         for (var nodeId = 1; nodeId <= NodeCount; nodeId++)
         {
