@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Backups;
 
-/// <summary>Restores a backup of one cluster into another, with real processes.</summary>
+/// <summary>Restores a backup of one cluster into another.</summary>
 [Collection(SharedCluster.Name)]
 public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 {

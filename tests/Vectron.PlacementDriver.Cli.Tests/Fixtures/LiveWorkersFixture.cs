@@ -42,12 +42,12 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
     /// <summary>The node's state, if it runs in the test process.</summary>
     public InMemoryReplicationHost Replication { get; private init; } = null!;
 
-    /// <summary>What the node has logged, if it is a real process.</summary>
+    /// <summary>What the node has logged, if it runs with Raft.</summary>
     public string Log => ((ProcessCluster)node).Nodes[0].Output;
 
     public string Address { get; }
 
-    /// <summary>Starts the node as a real process.</summary>
+    /// <summary>Starts a whole node, with Raft and a log.</summary>
     public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 4)
     {
         var cluster = await ProcessCluster.StartLightweightAsync(
