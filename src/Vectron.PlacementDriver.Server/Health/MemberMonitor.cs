@@ -19,9 +19,9 @@ internal sealed class MemberMonitor(IReplicationHost replication, TimeProvider t
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Period, time);
         try
         {
+            using var timer = new PeriodicTimer(Period, time);
             do
             {
                 Reports = await SurveyAsync(stoppingToken);

@@ -11,9 +11,9 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Period, time);
         try
         {
+            using var timer = new PeriodicTimer(Period, time);
             var log = new WorkerHealthLog(await CatchUpAsync(timer, stoppingToken), time, logger);
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {

@@ -16,9 +16,9 @@ internal sealed class JournalUpdater(Journal journal, IReplicationHost replicati
     {
         var (state, status, reports) = (replication.Current, replication.Status, members.Reports);
         journal.SeedFromHistory(state);
-        using var timer = new PeriodicTimer(Period, time);
         try
         {
+            using var timer = new PeriodicTimer(Period, time);
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
                 var (newState, newStatus, newReports) = (replication.Current, replication.Status, members.Reports);

@@ -88,6 +88,7 @@ public sealed class FailingLoopTests
     }
 
     /// <summary>Gives each background loop a periodic timer that throws when the ending loop disposes it.</summary>
+    /// <remarks>On .NET 10.0.0, this ends the process if the timer is disposed right after a catch block.</remarks>
     private sealed class FailingTimerClock() : FakeTimeProvider(System.GetUtcNow())
     {
         private int failingTimerCount;
