@@ -55,6 +55,8 @@ public sealed class ScrubVerdictTests
             fixture.Docs.Delete(fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction));
         });
 
+        // With a real clock, a slow scrub would record each shard in a call of its own.
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
         using var json = JsonDocument.Parse((await fixture.RunAsync("scrub", "docs", "-o", "json", "--rate", "100000")).Output);
 
         var copies = json.RootElement.GetProperty("copies").EnumerateArray().ToArray();
