@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Probing;
 using Vectron.PlacementDriver.Testing;
@@ -10,11 +11,14 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Proxying;
 /// <summary>The simulated clients have the habits that make the proxy necessary.</summary>
 public sealed class ProbingClientTests
 {
+    // Puts the clients' deadlines far ahead: on a slow machine, a server's first answer takes more than five seconds.
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UtcNow + Eventually.Limit);
+
     [Fact]
     public async Task Gateway_AfterAFailedCall_ProbesOverItsExistingConnection()
     {
         await using var server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null);
-        using var gateway = ProbingClient.ForGateway([$"127.0.0.1:{FreePorts.Take()}", server.Grpc.Authority], TimeProvider.System);
+        using var gateway = ProbingClient.ForGateway([$"127.0.0.1:{FreePorts.Take()}", server.Grpc.Authority], clock);
 
         // Without a reranker, this call is UNAVAILABLE although the probe succeeds.
         var call = () => gateway.CallAsync<GetRerankerResponse>("GetReranker", new GetRerankerRequest(), CancellationToken.None);
@@ -27,7 +31,7 @@ public sealed class ProbingClientTests
     public async Task Worker_AfterAFailedHeartbeat_ProbesOverANewConnection()
     {
         await using var server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null);
-        using var worker = ProbingClient.ForWorker([server.Grpc.Authority], TimeProvider.System);
+        using var worker = ProbingClient.ForWorker([server.Grpc.Authority], clock);
 
         var call = () => worker.CallAsync<HeartbeatResponse>("Heartbeat", new HeartbeatRequest { WorkerId = "malformed" }, CancellationToken.None);
 
