@@ -25,7 +25,14 @@ public sealed class ScrubFollowerTests
     {
         var driver = new ScriptedDriver(answers, refusal);
         await using var app = await StartAsync(driver);
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [new Uri(app.Urls.Single()).Authority], CallTimeout = TimeSpan.FromMinutes(1) });
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
+        {
+            Addresses = [new Uri(app.Urls.Single()).Authority],
+            CallTimeout = TimeSpan.FromMinutes(1),
+
+            // A repeated attempt would use up an answer of the script.
+            AttemptTimeout = TimeSpan.FromMinutes(1),
+        });
         var time = new CallClock(driver);
         var follower = new ScrubFollower(client, new ScrubOptions(1, 1, TimeSpan.FromMinutes(1), DryRun: false), new ScrubLog(asJson: true, time), time);
 
