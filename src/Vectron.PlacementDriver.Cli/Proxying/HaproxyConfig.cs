@@ -36,6 +36,8 @@ internal static class HaproxyConfig
             # Written by 'vectron-pd haproxy-config'. Write it again when the members change.
             global
                 maxconn 4000
+                # After a reload, the old process checks no health, so it must not keep its connections.
+                hard-stop-after 5s
             {(targets.Any(target => target.HasDnsName) ? Resolvers : "")}
             defaults
                 # Each client connection is one connection to a node, so the node notices a worker's crash. TLS passes through.

@@ -92,6 +92,25 @@ public sealed class HaproxyConfigTests
         Task<string> AskAsync() => http.GetStringAsync(new Uri($"http://{proxy.Address}/"));
     }
 
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Haproxy_AfterAReload_ClosesTheConnectionsOfTheOldProcess()
+    {
+        Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
+        var (nodePort, address) = (FreePorts.Take(), $"127.0.0.1:{FreePorts.Take()}");
+        using var node = StartNode("127.0.0.1", nodePort);
+        var config = HaproxyConfig.Write([new(1, "127.0.0.1", nodePort, nodePort)], address, usesTls: false);
+        await using var proxy = new HaproxyProcess(config, address);
+        await proxy.WaitUntilUpAsync("pd1");
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPEndPoint.Parse(address));
+        await Eventually.ResultAsync(proxy.ReadServersAsync, servers => servers.Any(server => server.Connections > 0));
+
+        await proxy.SoftStopAsync();
+
+        proxy.Output.Should().Contain("hard-stop");
+    }
+
     private static GetClusterStatusResponse CreateStatus(params string[] addresses) =>
         new() { Nodes = { addresses.Select((address, i) => new NodeStatus { NodeId = (ulong)i + 1, GrpcAddress = address, Member = true }) } };
 

@@ -65,6 +65,13 @@ public sealed class HaproxyProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>Sends the signal that a reload sends to the old process, and waits until that has ended.</summary>
+    public Task SoftStopAsync()
+    {
+        Signals.Send(process.Id, Signals.User1);
+        return process.WaitForExitAsync().WaitAsync(Eventually.Limit);
+    }
+
     /// <summary>Waits until the given servers have passed their latest checks.</summary>
     public Task WaitUntilUpAsync(params string[] servers) => Eventually.TrueAsync(
         async () => !servers.Except((await ReadServersAsync()).Where(server => server.Status == "UP").Select(server => server.Name)).Any(), () => Output);
