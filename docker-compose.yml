@@ -40,6 +40,8 @@ x-settings: &settings
   # Nodes refuse unencrypted traffic beyond loopback unless the network is declared trusted. Here the nodes use only the
   # compose network, and their ports are published only on loopback. docs/security.md shows how to turn TLS on.
   VECTRON_PD_INSECURE: "true"
+  # Keeps gateways going while the majority is lost: docs/connect.md.
+  VECTRON_PD_STALE_ROUTES: 10m
   # Hourly backups of the placement, not of the vectors: docs/recovery.md.
   VECTRON_PD_BACKUP_DIR: /backups
   # Passed through from the host's environment, if set. See docs/upgrading.md, "Keep the way back open".
@@ -88,9 +90,9 @@ services:
 
   # Keeps workers and gateways on a node that works: docs/connect.md. It does not depend on the nodes, so it stays up without them.
   pd:
-    image: haproxy:2.6.22
+    image: haproxy:3.2.26
     restart: unless-stopped
-    # The image's own signal waits for all connections to end, which gRPC's never do.
+    # The image's own signal would wait five seconds for connections to end, which gRPC's never do.
     stop_signal: SIGTERM
     logging: *logging
     volumes:
@@ -106,7 +108,8 @@ services:
     security_opt:
       - no-new-privileges:true
 
-  # Compares the replicas on the workers all the time: docs/vectron-workers.md. It must reach the workers' gRPC addresses.
+  # Compares the copies on the workers all the time: docs/vectron-workers.md. It dials each worker's -grpc-addr from
+  # this container, so workers on this machine must use the machine's IP address, not localhost.
   scrub:
     <<: *node
     entrypoint: [vectron-pd]
@@ -157,6 +160,7 @@ services:
       - ./src/Vectron.PlacementDriver.Server/Monitoring/alerts.yml:/etc/prometheus/alerts.yml:ro
       - prometheus-data:/prometheus
     ports:
+      # This is also a worker's default port. Give workers on this machine other ports.
       - 127.0.0.1:9090:9090
 
   # Grafana is reachable only from this machine. It needs no login and is read-only.

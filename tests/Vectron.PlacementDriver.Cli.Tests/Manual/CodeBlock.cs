@@ -9,22 +9,25 @@ namespace Vectron.PlacementDriver.Cli.Tests.Manual;
 /// <param name="Text">The lines between the fences, without the indentation of a list.</param>
 internal sealed partial record CodeBlock(string Page, string Language, string Text)
 {
-    private static readonly Dictionary<string, string> Pages = Repository.GetFiles("docs", "*.md")
-        .Append(Path.Combine(Repository.Root, "README.md"))
-        .ToDictionary(path => Path.GetFileName(path), path => File.ReadAllText(path).ReplaceLineEndings("\n"));
+    private static readonly (string Name, string Text)[] Pages =
+    [
+        .. Repository.GetFiles("docs", "*.md")
+            .Append(Path.Combine(Repository.Root, "README.md"))
+            .Select(path => (Path.GetFileName(path), File.ReadAllText(path).ReplaceLineEndings("\n"))),
+    ];
 
     public static IReadOnlyList<CodeBlock> All { get; } =
     [
-        .. Pages.SelectMany(page => FenceRegex().Matches(page.Value).Select(match => new CodeBlock(
-            page.Key,
+        .. Pages.SelectMany(page => FenceRegex().Matches(page.Text).Select(match => new CodeBlock(
+            page.Name,
             match.Groups["language"].Value,
             string.Join('\n', match.Groups["line"].Captures.Select(line => line.Value))))),
     ];
 
     /// <summary>The code in backticks outside the blocks, with the name of its page.</summary>
     public static IEnumerable<(string Page, string Code)> InlineCode => Pages.SelectMany(page => InlineCodeRegex()
-        .Matches(FenceRegex().Replace(page.Value, ""))
-        .Select(match => (page.Key, match.Groups[1].Value.ReplaceLineEndings(" "))));
+        .Matches(FenceRegex().Replace(page.Text, ""))
+        .Select(match => (page.Name, match.Groups[1].Value.ReplaceLineEndings(" "))));
 
     /// <summary>The commands that follow a prompt, each with what it prints. A block without prompts has none.</summary>
     public IReadOnlyList<(string Command, string Output)> Prompts =>

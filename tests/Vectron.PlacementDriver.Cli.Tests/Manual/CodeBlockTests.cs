@@ -36,7 +36,6 @@ public sealed class CodeBlockTests
             ("installation.md", "dotnet tool install"),
         ],
         ["is a benchmark that takes minutes"] = [("performance.md", "bench scenario table"), ("performance.md", "--workers 10000")],
-        ["is read by DeploymentManualTests"] = [("hosts.md", "network_mode: host"), ("hosts.md", "kind: StatefulSet")],
         ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
         ["is a diagram or a pattern"] = [("architecture.md", "one of them leads"), ("security.md", "CLUSTER_ID/ROLE/NAME")],
     };

@@ -116,16 +116,18 @@ public sealed class ScrubAllTests
     }
 
     [Theory]
-    [InlineData("docker-compose.yml", 1)]
-    [InlineData("docs/hosts.md", 2)]
-    [InlineData("src/Vectron.PlacementDriver.Server/Packaging/vectron-pd-scrub.service", 1)]
-    public void ShippedServices_RunAValidCommandLine(string path, int count)
+    [InlineData("docker-compose.yml")]
+    [InlineData("docs/deploy/three-hosts.yml")]
+    [InlineData("docs/deploy/kubernetes.yml")]
+    [InlineData("src/Vectron.PlacementDriver.Server/Packaging/vectron-pd-scrub.service")]
+    public void ShippedServices_RunAValidCommandLine(string path)
     {
         var lines = File.ReadLines(Path.Combine(Repository.Root, path))
             .Where(line => (line.Contains("command: [", StringComparison.Ordinal) || line.StartsWith("ExecStart=", StringComparison.Ordinal)) && line.Contains("--follow", StringComparison.Ordinal))
             .Select(line => line[line.IndexOf("scrub", StringComparison.Ordinal)..].Replace(", ", " ", StringComparison.Ordinal).TrimEnd(']'));
 
-        lines.Should().HaveCount(count).And.OnlyContain(line => line.StartsWith("scrub --all --follow", StringComparison.Ordinal) && CommandTree.Build().Parse(line, null).Errors.Count == 0);
+        lines.Should().ContainSingle().Which.Should().StartWith("scrub --all --follow");
+        CommandTree.Build().Parse(lines.Single()).Errors.Should().BeEmpty();
     }
 
     private static async Task<string[]> GetColumnAsync(LiveWorkersFixture fixture, string command, string property)

@@ -4,7 +4,8 @@ example security.md '>> tokens'
 example security.md 'mkdir -p tls'
 
 # The service's settings file, with the certificate of node 2. The node waits for the others.
-(set -a; example installation.md 'VECTRON_PD_NODE_ID=2'; printenv) | grep ^VECTRON_PD_ | sed 's|/etc/vectron|tls/pd2|' >service.env
+(set -a; example installation.md 'VECTRON_PD_NODE_ID=2'; example installation.md 'VECTRON_PD_TLS_CERT'; printenv) |
+  grep ^VECTRON_PD_ | grep -v INSECURE | sed 's|/etc/vectron|tls/pd2|' >service.env
 as=service env $(cat service.env) vectron-placementdriver -auth-tokens tokens >>service.log &
 await curl --silent --fail --cacert tls/ca.pem https://pd2:8001/healthz
 curl --silent --fail --cacert tls/ca.pem --user "tom:$(cat tom.token)" https://pd2:8001/metrics >/dev/null

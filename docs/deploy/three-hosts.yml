@@ -1,0 +1,53 @@
+# One node of three, for Docker Compose. Replace the registry and the host names, and follow docs/hosts.md.
+services:
+  pd:
+    image: registry.example.com/vectron-placementdriver:1.2.0
+    restart: unless-stopped
+    # The host's firewall does not apply to ports that Docker publishes, but it does in the host's network.
+    network_mode: host
+    environment:
+      VECTRON_PD_NODE_ID: "${NODE:?set NODE to 1, 2 or 3 in .env}"
+      VECTRON_PD_INITIAL_MEMBERS: "1:pd1.example.com:7001,2:pd2.example.com:7001,3:pd3.example.com:7001"
+      VECTRON_PD_GRPC_ADDR: "0.0.0.0:6001"
+      VECTRON_PD_RAFT_ADDR: "0.0.0.0:7001"
+      VECTRON_PD_HTTP_ADDR: "0.0.0.0:8001"
+      VECTRON_PD_ADVERTISE_GRPC_ADDR: "pd${NODE}.example.com:6001"
+      VECTRON_PD_INSECURE: "true"
+      VECTRON_PD_STALE_ROUTES: "10m"
+      VECTRON_PD_BACKUP_DIR: "/backups"
+    volumes:
+      - data:/data
+      - backups:/backups
+    tmpfs:
+      - /tmp:size=256m
+    logging:
+      driver: json-file
+      options: {max-size: 10m, max-file: "5"}
+    stop_grace_period: 20s
+    mem_limit: 1g
+    ulimits:
+      nofile: 20000
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+
+  # Compares the copies on the workers. Run it on one host, which must reach the workers' gRPC addresses.
+  scrub:
+    image: registry.example.com/vectron-placementdriver:1.2.0
+    profiles: [scrub]
+    restart: unless-stopped
+    network_mode: host
+    entrypoint: [vectron-pd]
+    command: [scrub, --all, --follow, --address, "pd1.example.com:6001,pd2.example.com:6001,pd3.example.com:6001"]
+    healthcheck: {disable: true}
+    logging:
+      driver: json-file
+      options: {max-size: 10m, max-file: "5"}
+    mem_limit: 512m
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+
+volumes:
+  data:
+  backups:
