@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>Checks that links between Markdown pages, and paths to those pages in code and scripts, are not broken.</summary>
 public sealed partial class ManualLinkTests
 {
-    private static readonly string[] SourceFolders = ["src", "tests", "protos"];
+    private static readonly string[] SourceFolders = ["src", "tests", "protos", "docs"];
     private static readonly string[] SourcePatterns = ["*.cs", "*.proto", "*.yml", "*.sh", "*.service"];
 
     [Fact]

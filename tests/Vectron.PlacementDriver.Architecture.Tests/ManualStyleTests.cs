@@ -14,6 +14,11 @@ public sealed partial class ManualStyleTests
     public void EveryPage_IsAtMost15Kilobytes() =>
         Pages.Where(page => new FileInfo(page).Length > MaxPageBytes).Select(Repository.GetRelativePath).Should().BeEmpty();
 
+    // Such pages cannot both be checked out on macOS or Windows.
+    [Fact]
+    public void PageNames_DifferInMoreThanLetterCase() =>
+        Pages.Select(page => page.ToUpperInvariant()).Should().OnlyHaveUniqueItems();
+
     [Fact]
     public void FeatureLevelsAndEarlierReleases_AreNamedOnlyInTheUpgradeGuide() =>
         Pages.Where(page => EarlierVersionRegex().IsMatch(File.ReadAllText(page))).Select(Repository.GetRelativePath).Should().Equal("docs/upgrading.md");

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 /// <remarks>
 /// An unsalted hash is enough because tokens are long and random. The node cannot check that tokens are random, so
-/// docs/security.md explains how to create good tokens. Looking up a hash, unlike comparing tokens, leaks nothing
+/// docs/tls-and-access.md explains how to create good tokens. Looking up a hash, unlike comparing tokens, leaks nothing
 /// through timing.
 /// </remarks>
 internal sealed class TokenList

@@ -30,14 +30,14 @@ public sealed class CodeBlockTests
         ["builds, packs or tests the repository, as .ci/run does"] =
         [
             ("changing-decisions.md", "--filter GoldenFileTests"),
-            ("contributing.md", "dotnet format"),
-            ("contributing.md", ".ci/native"),
+            ("CONTRIBUTING.md", "dotnet format"),
+            ("CONTRIBUTING.md", ".ci/native"),
             ("installation.md", ".ci/archive"),
             ("installation.md", "dotnet tool install"),
         ],
         ["is a benchmark that takes minutes"] = [("performance.md", "bench scenario table"), ("performance.md", "--workers 10000")],
         ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
-        ["is a diagram or a pattern"] = [("architecture.md", "one of them leads"), ("security.md", "CLUSTER_ID/ROLE/NAME")],
+        ["is a diagram or a pattern"] = [("architecture.md", "one of them leads"), ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME")],
     };
 
     [Fact]

@@ -4,7 +4,7 @@ for id in 1 2 3; do
     -initial-members 1:localhost:7001,2:localhost:7002,3:localhost:7003
 done
 await_ready localhost:800{1,2,3}
-extra=--fast example contributing.md 'replay'
+extra=--fast example CONTRIBUTING.md 'replay'
 example recovery.md 'backup check saved.jsonl'
 
 stop node3

@@ -1,7 +1,7 @@
 # Certificates, tokens and the audit log.
 needs openssl haproxy
-example security.md '>> tokens'
-example security.md 'mkdir -p tls'
+example tls-and-access.md '>> tokens'
+example tls-and-access.md 'mkdir -p tls'
 
 # The service's settings file, with the certificate of node 2. The node waits for the others.
 (set -a; example installation.md 'VECTRON_PD_NODE_ID=2'; example installation.md 'VECTRON_PD_TLS_CERT'; printenv) |
@@ -11,7 +11,7 @@ await curl --silent --fail --cacert tls/ca.pem https://pd2:8001/healthz
 curl --silent --fail --cacert tls/ca.pem --user "tom:$(cat tom.token)" https://pd2:8001/metrics >/dev/null
 stop service KILL
 
-example security.md 'docker-compose.override.yml' >started.log
+example tls-and-access.md 'docker-compose.override.yml' >started.log
 grep -q '"stateHash"' started.log
 await vectron-placementdriver healthcheck -tls-ca tls/ca.pem
 await vectron-pd leader --address pd:6001 --ca tls/ca.pem --token-file tls/tom.token
@@ -26,4 +26,4 @@ await grep 'Audit: .*DeleteCollection' pd1.log
 # A node may deny the call before its body arrives, and then resets the stream. curl reports that with exit code 92.
 call DrainWorker '\0\0\0\0\3\n\0011' --cert tls/edge.pem --key tls/edge.key || [ $? = 92 ]
 await grep 'Audit: gateway/edge .* was denied access to .*DrainWorker' pd1.log
-grep -o 'Audit: operator.*' pd1.log | shows security.md 'Audit: operator/tom'
+grep -o 'Audit: operator.*' pd1.log | shows tls-and-access.md 'Audit: operator/tom'
