@@ -35,7 +35,6 @@ public sealed class CodeBlockTests
             ("installation.md", ".ci/archive"),
             ("installation.md", "dotnet tool install"),
         ],
-        ["is a benchmark that takes minutes"] = [("performance.md", "bench scenario table"), ("performance.md", "--workers 10000")],
         ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
         ["is a diagram or a pattern"] = [("architecture.md", "one of them leads"), ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME")],
     };
