@@ -1,7 +1,7 @@
 # Sourced by .ci/image and .ci/compose. Runs a private dockerd, and removes it with all its data when the script ends.
 # dockerd needs root and Debian. If it cannot run, the calling script prints "skipped" and exits with 0.
 say() { printf '\n-- %s\n' "$*"; }
-fail() { echo "!! $*"; exit 1; }
+fail() { failure=$*; exit 1; }
 skip() { echo "skipped: $*"; exit 0; }
 
 [ "$(id -u)" = 0 ] || skip "containers need root"
@@ -20,6 +20,8 @@ finish() {
   }
   umount "$work"/exec/netns/* 2>/dev/null || true
   rm -rf "$work"
+  # The cause comes after the logs, because long output is cut at its start.
+  [ -z "${failure:-}" ] || echo "!! $failure"
   exit $code
 }
 trap finish EXIT

@@ -94,7 +94,8 @@ internal sealed partial class ObservedCluster
         }
     }
 
-    private static bool IsOutcomeUnknown(Exchange exchange) => exchange.Status is StatusCode.Unavailable
+    /// <summary>Whether a write that failed with this status may have been carried out.</summary>
+    public static bool IsOutcomeUnknown(StatusCode status) => status is StatusCode.Unavailable
         or StatusCode.Internal or StatusCode.DeadlineExceeded or StatusCode.Cancelled or StatusCode.Unknown;
 
     private void RecordRegistration(RegisterWorkerRequest request, RegisterWorkerResponse response)
@@ -118,7 +119,7 @@ internal sealed partial class ObservedCluster
     {
         var exists = exchange.Status == StatusCode.OK
             || (exchange.Status == StatusCode.AlreadyExists && exchange.WasRetried);
-        if ((exists || IsOutcomeUnknown(exchange)) && FindExistingCollection(request.Name) is null)
+        if ((exists || IsOutcomeUnknown(exchange.Status)) && FindExistingCollection(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)
             {
@@ -141,7 +142,7 @@ internal sealed partial class ObservedCluster
         }
 
         collection.IsDeleted |= isDeleted;
-        collection.IsUncertain = !isDeleted && (collection.IsUncertain || IsOutcomeUnknown(exchange));
+        collection.IsUncertain = !isDeleted && (collection.IsUncertain || IsOutcomeUnknown(exchange.Status));
     }
 
     private void RecordHeartbeat(HeartbeatRequest request, Exchange exchange)

@@ -32,9 +32,7 @@ internal sealed class GatewayLoop(
             };
             // Tell the inspector first, because workers may learn of the collection before CreateCollection returns.
             inspector.Announce(request);
-            var created = await driver.CallAsync(
-                "CreateCollection", request, driver.Client.CreateCollectionAsync, cancellationToken);
-            if (created is not null)
+            if (await TryCreateAsync(request, cancellationToken))
             {
                 counters.CountCollection();
                 await FetchRoutesAsync(request.Name, cancellationToken);
@@ -102,6 +100,22 @@ internal sealed class GatewayLoop(
             inspector.Report(new ContractBreach(
                 "key-ranges", "A collection's shards cover the key space exactly.", failure.Message, collection));
             return null;
+        }
+    }
+
+    // A call may fail although it created the collection. Its repeat then gets ALREADY_EXISTS.
+    private async Task<bool> TryCreateAsync(CreateCollectionRequest request, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (_, status, _) = await driver.TryCallAsync(
+                "CreateCollection", request, driver.Client.CreateCollectionAsync, cancellationToken);
+            if (!ObservedCluster.IsOutcomeUnknown(status))
+            {
+                return status is StatusCode.OK or StatusCode.AlreadyExists;
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 

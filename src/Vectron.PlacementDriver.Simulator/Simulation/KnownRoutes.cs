@@ -10,7 +10,7 @@ internal sealed class KnownRoutes
 
     /// <summary>The routes of all known collections, ordered by collection name.</summary>
     public CollectionRoutes[] All =>
-        [.. routesByCollection.OrderBy(route => route.Key, StringComparer.Ordinal).Select(route => route.Value)];
+        [.. routesByCollection.Values.OrderBy(routes => routes.Collection, StringComparer.Ordinal)];
 
     /// <summary>The number of shards that have a leader.</summary>
     public int ShardsWithLeader => All.Sum(CountShardsWithLeader);

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Contract;
@@ -112,17 +113,11 @@ public sealed class SimulationRunTests
     [Fact]
     public async Task Gateway_FirstFetchFailed_DiscoversTheCollectionLater()
     {
-        await using var server = await RunningServer.StartAsync(
-            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Grpc.Authority] });
-        var worker = await server.Placement.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "w:1", RaftAddress = "w:2" });
-        await server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId });
+        await using var server = await StartServerWithWorkerAsync();
+        await using var client = CreateClient(server);
         await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var (inspector, counters, knownRoutes) = (new ContractInspector([]), new RunCounters(), new KnownRoutes());
-        var groups = new ShardGroups(1);
-        var calls = new CheckedDriverClient("gateway", client, counters, inspector, TimeProvider.System);
-        var gateway = new GatewayLoop(
-            calls, new SimulationOptions { Addresses = [] }, knownRoutes, groups, counters, inspector, new CollectionVerifier(calls, inspector, groups), TimeProvider.System);
+        var knownRoutes = new KnownRoutes();
+        var gateway = CreateGateway(client, knownRoutes, new RunCounters());
         using var cancellation = new CancellationTokenSource();
 
         // The gateway starts without routes, as if fetching the routes of the new collection had failed.
@@ -131,6 +126,20 @@ public sealed class SimulationRunTests
         await cancellation.CancelAsync();
 
         await pollTask.Invoking(watch => watch).Should().ThrowAsync<OperationCanceledException>();
+    }
+
+    [Fact]
+    public async Task Gateway_AnswerToItsCreationWasLost_CountsTheCollection()
+    {
+        await using var server = await StartServerWithWorkerAsync();
+        await using var client = CreateClient(server);
+        await server.Placement.CreateCollectionAsync(new() { Name = "simulated-1-0", Dimension = 128 });
+        var counters = new RunCounters();
+
+        await CreateGateway(client, new KnownRoutes(), counters).CreateCollectionsAsync(CancellationToken.None);
+
+        counters.Errors.Should().ContainSingle().Which.Status.Should().Be(StatusCode.AlreadyExists);
+        counters.CreatedCollections.Should().Be(1);
     }
 
     [Fact]
@@ -154,6 +163,17 @@ public sealed class SimulationRunTests
             new Scenario { Workers = 3 }, [server.Grpc.Authority], TimeProvider.System, _ => { }, CancellationToken.None);
 
         await act.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*already has 1 worker*");
+    }
+
+    private static PlacementDriverClient CreateClient(RunningServer server) =>
+        new(new PlacementDriverClientOptions { Addresses = [server.Grpc.Authority], CallTimeout = Eventually.Limit });
+
+    private static GatewayLoop CreateGateway(PlacementDriverClient client, KnownRoutes routes, RunCounters counters)
+    {
+        var (inspector, groups) = (new ContractInspector([]), new ShardGroups(1));
+        var calls = new CheckedDriverClient("gateway", client, counters, inspector, TimeProvider.System);
+        var verifier = new CollectionVerifier(calls, inspector, groups);
+        return new(calls, new() { Addresses = [] }, routes, groups, counters, inspector, verifier, TimeProvider.System);
     }
 
     private static async Task<RunningServer> StartServerWithWorkerAsync()
