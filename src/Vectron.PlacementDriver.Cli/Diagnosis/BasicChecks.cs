@@ -18,7 +18,9 @@ internal static class BasicChecks
     public static IEnumerable<HealthFinding> Run(ClusterPicture picture, GetSchedulingResponse scheduling, ClusterCounts counts)
     {
         BasicHealth.Fill(picture);
-        return CheckScheduling(scheduling, counts).Concat(CheckShards(picture)).Concat(picture.Workers.Values.SelectMany(CheckWorker)).Concat(CheckWorkerCount(picture))
+        return CheckScheduling(scheduling, counts).Concat(CheckShards(picture))
+            .Concat(picture.Workers.Values.SelectMany(worker => CheckWorker(worker, scheduling.Freeze is not null)))
+            .Concat(CheckWorkerCount(picture))
             .GroupBy(found => found.Check, found => found.Finding)
             .SelectMany(findings => Findings.OfCheck(findings.Key, findings));
     }
@@ -73,7 +75,7 @@ internal static class BasicChecks
         }
     }
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorker(WorkerView worker)
+    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorker(WorkerView worker, bool isFrozen)
     {
         (string Check, bool IsViolated, bool IsError, string Problem, string Advice)[] checks =
         [
@@ -82,7 +84,8 @@ internal static class BasicChecks
             ("worker-retired", worker.Health == "retired", false, "is retired, and its replicas are not replaced yet", "see 'vectron-pd moves'"),
             ("worker-joining", worker.Health == "joining", false, "has registered, but sent no heartbeat since", "see its log"),
             ("worker-later", worker.ShowsLaterState, true, "reports a newer state than the driver has, so it gets empty lists",
-                "mount the right data directory; if the driver was put back to an old state, run 'vectron-pd freeze declare'"),
+                "mount the right data directory; if the driver was put back to an old state, "
+                + (isFrozen ? "see 'vectron-pd scheduling'" : "run 'vectron-pd freeze declare'")),
             ("worker-disk", worker is { ShowsLaterState: false, StrangeShardId: not 0 }, true,
                 $"runs shard {worker.StrangeShardId}, which was never assigned to it", "mount the right data directory"),
             ("worker-hung", worker.HungShards.Count > 0, true, $"does not serve {worker.HungShards.Count} of its shards", "see its log, and restart it"),

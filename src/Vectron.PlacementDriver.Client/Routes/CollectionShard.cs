@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Client.Routes;
 /// <summary>One shard of a collection as the driver described it.</summary>
 /// <param name="Id">The shard's id.</param>
 /// <param name="Range">The vector hashes that belong to the shard.</param>
-/// <param name="Epoch">The shard's epoch. Workers require it with every read and write.</param>
+/// <param name="Epoch">The epoch that workers require with every read and write. It can fall after a restore.</param>
 /// <param name="LeaderAddress">The shard leader's gRPC address; empty while there is none.</param>
 /// <param name="ReplicaAddresses">
 /// The gRPC addresses that searches may use, including the leader's. Replicas that are silent, incomplete or in

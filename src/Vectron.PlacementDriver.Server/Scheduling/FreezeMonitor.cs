@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
@@ -23,11 +24,11 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
             return null;
         }
 
-        if (replication.Current.Freeze is { } freeze)
+        if (replication.Current is { Freeze: not null } state)
         {
             if (!hasLoggedFreeze || time.GetElapsedTime(lastLogTimestamp) >= LogInterval)
             {
-                Log.Frozen(logger, freeze.Reason);
+                Log.Frozen(logger, LostState.DescribeFreeze(state));
                 (hasLoggedFreeze, lastLogTimestamp) = (true, time.GetTimestamp());
             }
         }

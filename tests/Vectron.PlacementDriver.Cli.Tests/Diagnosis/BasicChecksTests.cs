@@ -42,6 +42,16 @@ public sealed class BasicChecksTests
         string.Join(", ", BasicChecks.Run(picture, scheduling, new ClusterCounts()).Select(finding => $"{finding.Severity} {finding.Check}")).Should().Be(expected);
     }
 
+    [Fact]
+    public void Run_OnAFrozenCluster_DoesNotAdviseAFreeze()
+    {
+        var picture = DoctorSamples.CreateClusterPicture();
+        picture.Workers[2].ShowsLaterState = true;
+
+        BasicChecks.Run(picture, new GetSchedulingResponse { Freeze = new() }, new ClusterCounts())
+            .Single(finding => finding.Check == "worker-later").Advice.Should().NotContain("freeze declare");
+    }
+
     private static void Silence(params WorkerView[] workers)
     {
         foreach (var worker in workers)

@@ -52,10 +52,9 @@ public sealed class FreezeTests
 
         cluster.Apply(heartbeat);
 
-        // The message means: the heartbeat contains an id or epoch that the driver has not issued yet, so the driver's
-        // state is outdated.
         cluster.Current.Freeze!.Reason.Should().Be(
-            $"a heartbeat of worker {heartbeat.WorkerId} shows {evidenceText}, which this state has not come to yet: it is older than the world");
+            $"a heartbeat of worker {heartbeat.WorkerId} shows {evidenceText}, which is unknown here: "
+            + "the workers belong to a state that these nodes lack");
         cluster.GetAssignmentsJson(1).Should().Be("[]");
         cluster.GetAssignmentsJson(3).Should().Be("[]");
         cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1);

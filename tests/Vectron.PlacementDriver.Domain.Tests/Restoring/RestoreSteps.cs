@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 
@@ -14,9 +15,9 @@ internal static class RestoreSteps
     public static ClusterIdentity NewIdentity { get; } = new(8, new string('8', 32));
 
     /// <summary>Creates and initializes a new cluster.</summary>
-    public static TestCluster CreateCluster()
+    public static TestCluster CreateCluster(int featureLevel = FeatureLevels.Newest)
     {
-        var cluster = new TestCluster();
+        var cluster = new TestCluster(featureLevel);
         cluster.Apply(new InitializeCluster(NewIdentity, ClusterSettings.Default)).IsAccepted.Should().BeTrue();
         return cluster;
     }

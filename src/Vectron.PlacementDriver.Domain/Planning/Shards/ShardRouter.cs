@@ -25,7 +25,7 @@ public static class ShardRouter
     {
         var routes = collection.Routes;
         var shard = snapshot.Shards[vectorId.IsEmpty ? routes.LowestShardId : routes.Find(KeyHash.Of(vectorId))];
-        if (FindLeaderIfBestRanked(snapshot, shard) is { } leader)
+        if (shard.ReportedEpochs is null && FindLeaderIfBestRanked(snapshot, shard) is { } leader)
         {
             return new ShardRoute(shard, leader);
         }
@@ -47,6 +47,11 @@ public static class ShardRouter
     public static ShardStatus GetRoute(PlacementSnapshot snapshot, Shard shard)
     {
         var replicas = FindBestReplicas(snapshot, shard);
+        if (shard.ReportedEpochs is not null && RestoredRoute.Find(snapshot, shard, replicas) is { } restored)
+        {
+            return restored;
+        }
+
         var leader = shard.LeaderId == 0 ? null : ChooseLeader(replicas, shard.LeaderId);
         var routedShard = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
         var targets = snapshot.SearchOnlyWorkerIds.IsEmpty && shard.Move is null ? replicas : FindTargets(snapshot, shard, replicas, leader);
@@ -63,7 +68,7 @@ public static class ShardRouter
             .OrderBy(worker => worker.Id),
     ];
 
-    private static Worker? ChooseLeader(ImmutableArray<Worker> replicas, ulong leaderId)
+    internal static Worker? ChooseLeader(ImmutableArray<Worker> replicas, ulong leaderId)
     {
         foreach (var worker in replicas)
         {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Takeover;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
@@ -39,6 +40,10 @@ public sealed record ClusterFreeze
     /// import. The freeze ends when the last part arrives.
     /// </summary>
     public ImportProgress? Import { get; init; }
+
+    /// <summary>By how much restores have raised the shards' epochs; null for any other kind of freeze.</summary>
+    [SinceLevel(FeatureLevels.RestoredRoutes)]
+    public ulong? EpochsRaisedBy { get; init; }
 
     /// <summary>Rejects a command because the cluster is frozen.</summary>
     /// <param name="action">The rejected action, such as "collection 'docs' cannot be created".</param>

@@ -92,12 +92,13 @@ public sealed record LeaveFreeze(bool Force) : Command
                 shard = MembershipAdoption.Adopt(draft, shard, group);
             }
 
-            // Clear what workers reported during the freeze: the properties Reported, NamedLeaderId and ClaimedById.
+            // Clear what workers reported during the freeze.
             draft.Put(shard with
             {
                 Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + SafetyMargin,
                 Published = null,
                 Reported = null,
+                ReportedEpochs = null,
                 NamedLeaderId = null,
                 ClaimedById = null,
             });

@@ -13,23 +13,9 @@ internal static class MembershipAdoption
     /// <summary>
     /// Whether the reported members match the shard's current replicas, or its replicas before the move in progress.
     /// </summary>
-    public static bool MatchesReplicas(Shard shard, ReportedGroup group)
-    {
-        if (HaveSameIds(group.Members, shard.Replicas))
-        {
-            return true;
-        }
-
-        foreach (var earlier in shard.Move?.Earlier ?? [])
-        {
-            if (HaveSameIds(group.Members, earlier.Replicas))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public static bool MatchesReplicas(Shard shard, ReportedGroup group) =>
+        HaveSameIds(group.Members, shard.Replicas)
+        || (shard.Move?.Earlier ?? []).Any(earlier => HaveSameIds(group.Members, earlier.Replicas));
 
     /// <summary>Explains why the reported members cannot be adopted; null if they can.</summary>
     public static CodedMessage? FindObstacleToAdoption(IPlacementState state, Shard shard, ReportedGroup group)
@@ -99,29 +85,9 @@ internal static class MembershipAdoption
     }
 
     // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
-    private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId)
-    {
-        foreach (var former in shard.FormerHosts)
-        {
-            if (former.WasMember && former.WorkerId == workerId)
-            {
-                return false;
-            }
-        }
+    private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId) =>
+        !shard.WasMember(workerId) && state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
 
-        return state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
-    }
-
-    private static bool HaveSameIds(ImmutableArray<ulong> left, ImmutableArray<ulong> right)
-    {
-        foreach (var id in left)
-        {
-            if (!right.Contains(id))
-            {
-                return false;
-            }
-        }
-
-        return left.Length == right.Length;
-    }
+    private static bool HaveSameIds(ImmutableArray<ulong> left, ImmutableArray<ulong> right) =>
+        left.Length == right.Length && left.All(id => right.Contains(id));
 }

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
-/// <summary>Records the members that leaders report for their shards while the cluster is frozen.</summary>
+/// <summary>Records the members and epochs that workers report for their shards while the cluster is frozen.</summary>
 /// <remarks>
 /// A worker may claim to lead a shard even though the driver knows of no replica on that worker. The driver's state may
 /// come from a backup that was taken before the shard moved there. But the worker may also belong to another cluster
@@ -21,6 +21,11 @@ internal static class ReportedMembers
         if (needsConfirmation)
         {
             RecordLeaders(draft, heartbeat);
+        }
+
+        if (draft.Freeze?.EpochsRaisedBy is not null)
+        {
+            RecordEpochs(draft, heartbeat);
         }
 
         foreach (var report in heartbeat.Memberships)
@@ -59,6 +64,29 @@ internal static class ReportedMembers
             if (!group.Equals(shard.Reported) || report.ConfigChangeId != shard.ConfigChangeId || claimedBy != shard.ClaimedById)
             {
                 draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId, ClaimedById = claimedBy });
+            }
+        }
+    }
+
+    // A worker remembers the epochs of shards that it has stopped, so only those of running shards count.
+    private static void RecordEpochs(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        var running = new SortedSet<ulong>(heartbeat.RunningShards);
+        var epochs = new SortedDictionary<ulong, ulong>();
+        foreach (var report in heartbeat.Progress.Where(report => running.Contains(report.ShardId)))
+        {
+            epochs[report.ShardId] = Math.Max(report.ShardEpoch, epochs.GetValueOrDefault(report.ShardId));
+        }
+
+        foreach (var shardId in draft.FindWorker(heartbeat.WorkerId)?.Shards ?? [])
+        {
+            var epoch = epochs.GetValueOrDefault(shardId);
+            if (draft.FindShard(shardId) is { Retiring: false } shard
+                && shard.Replicas.Contains(heartbeat.WorkerId)
+                && shard.GetReportedEpoch(heartbeat.WorkerId) != epoch)
+            {
+                var all = shard.Replicas.Select(id => id == heartbeat.WorkerId ? epoch : shard.GetReportedEpoch(id));
+                draft.Put(shard with { ReportedEpochs = [.. all] });
             }
         }
     }

@@ -46,8 +46,14 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     [return: NotNullIfNotNull(nameof(message))]
     public static implicit operator string?(CodedMessage? message) => message?.ToString();
 
-    /// <inheritdoc/>
-    public override string ToString() => EnglishMessages.Table.Render(this);
+    /// <summary>
+    /// Converts the message to text for display. Every cluster starts at feature level 1, so empty nodes may store
+    /// that level's reason for a freeze. It is reworded here.
+    /// </summary>
+    public override string ToString() => EnglishMessages.Table.Render(this).Replace(
+        "which this state has not come to yet: it is older than the world",
+        "which is unknown here: the workers belong to a state that these nodes lack",
+        StringComparison.Ordinal);
 
     /// <summary>Converts the message to text that says what would happen. Plain text stays as it is.</summary>
     public string ToForecast() => ForecastMessages.Table.Render(this);

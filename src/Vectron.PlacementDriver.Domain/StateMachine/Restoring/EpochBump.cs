@@ -61,6 +61,7 @@ internal static class EpochBump
             Epoch = entry.Value.Epoch + Increment,
             Published = null,
             Reported = null,
+            ReportedEpochs = null,
             SearchCopies = null,
             Surplus = null,
             Scrub = entry.Value.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null,

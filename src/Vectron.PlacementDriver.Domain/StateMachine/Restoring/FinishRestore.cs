@@ -73,6 +73,9 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             SeenWorkerId = Math.Max(previousFreeze?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0),
             SeenShardId = Math.Max(previousFreeze?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0),
             SeenShardEpoch = Math.Max(previousFreeze?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0),
+            EpochsRaisedBy = draft.FeatureLevel >= FeatureLevels.RestoredRoutes
+                ? EpochBump.Increment + (backup.Freeze?.EpochsRaisedBy ?? 0)
+                : null,
         };
         draft.SetFreeze(freeze with
         {

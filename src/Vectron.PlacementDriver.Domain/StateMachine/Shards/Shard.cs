@@ -200,6 +200,13 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public ulong? ClaimedById { get; init; }
 
+    /// <summary>
+    /// During the freeze after a restore: the epoch at which each of the <see cref="Replicas"/> runs the shard, or 0 if
+    /// it has reported none. Null before the first report.
+    /// </summary>
+    [SinceLevel(FeatureLevels.RestoredRoutes)]
+    public ImmutableArray<ulong>? ReportedEpochs { get; init; }
+
     /// <summary>The epoch that gateways get: the newest one that the leader is believed to know.</summary>
     [JsonIgnore]
     public ulong RouteEpoch => Published?.Epoch ?? Epoch;
@@ -271,6 +278,10 @@ public sealed record Shard
 
         return false;
     }
+
+    /// <summary>A replica's entry in <see cref="ReportedEpochs"/>; 0 for none.</summary>
+    internal ulong GetReportedEpoch(ulong workerId) =>
+        ReportedEpochs?.ElementAtOrDefault(Replicas.IndexOf(workerId)) ?? 0;
 
     /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
     internal bool WasMember(ulong workerId) => FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);

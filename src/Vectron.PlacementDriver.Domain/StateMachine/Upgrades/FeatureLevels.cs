@@ -189,6 +189,9 @@ public static class FeatureLevels
     /// <summary>A confirmation outdates a scrub even if the scrub's result is already on its way to the log.</summary>
     public const int OutdatedScrubs = 6;
 
+    /// <summary>During the freeze after a restore, routes carry the epochs that the workers hold.</summary>
+    public const int RestoredRoutes = 6;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = EmptiedShards;
 }

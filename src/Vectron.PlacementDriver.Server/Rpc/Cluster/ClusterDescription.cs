@@ -35,7 +35,7 @@ internal static class ClusterDescription
             Health = HealthDescription.Of(state.Report),
             FeatureLevel = (uint)snapshot.FeatureLevel,
             NewestFeatureLevel = FeatureLevels.Newest,
-            Frozen = snapshot.Freeze?.Reason ?? "",
+            Frozen = LostState.DescribeFreeze(snapshot),
         };
         response.Nodes.AddRange(DescribeNodes(snapshot, members).OrderBy(node => node.NodeId));
 

@@ -122,7 +122,7 @@ internal static class OperationsResponses
             response.Freeze = new Protocol.Admin.V1.ClusterFreeze
             {
                 SinceUnixMs = freeze.SinceUnixMs,
-                Reason = freeze.Reason,
+                Reason = LostState.DescribeFreeze(snapshot),
 
                 // The highest ids and epoch that appeared in heartbeats but are unknown to this state; 0 for none.
                 SeenWorkerId = freeze.SeenWorkerId,

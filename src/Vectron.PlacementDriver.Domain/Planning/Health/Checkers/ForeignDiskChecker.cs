@@ -17,6 +17,7 @@ internal sealed class ForeignDiskChecker : WorkerChecker
         ? new Violation(
             Severity.Error,
             InvariantText.Of($"{DescribeWorker(worker)} is impaired: it runs shard {worker.StrangeShardId}, which was never assigned to it"),
-            "its data directory belongs to another worker or cluster: mount the right one")
+            (context.Snapshot.Freeze is null ? "" : "if it got the shard after the backup, end the freeze; if not, ")
+            + "its data directory belongs to another worker or cluster: mount the right one")
         : null;
 }

@@ -12,7 +12,11 @@ internal sealed class FreezeChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        if (context.Snapshot.Freeze is { } freeze)
+        if (LostState.IsCauseOfFreeze(context.Snapshot))
+        {
+            yield return new Violation(Severity.Error, $"the cluster is frozen: {LostState.Problem}", LostState.Advice);
+        }
+        else if (context.Snapshot.Freeze is { } freeze)
         {
             var obstacles = FreezeReview.Of(context.Snapshot, freeze).Obstacles;
             yield return new Violation(

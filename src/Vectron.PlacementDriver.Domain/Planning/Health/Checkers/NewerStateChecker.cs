@@ -13,6 +13,9 @@ internal sealed class NewerStateChecker : WorkerChecker
         ? new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it reports a worker id, shard id or epoch that is newer than the driver's state, so it gets empty assignment lists",
-            "if its data directory belongs to another cluster, mount the correct directory; if the driver was restored to an old state, run 'vectron-pd freeze declare'")
+            "if its data directory belongs to another cluster, mount the correct directory; "
+            + (context.Snapshot.Freeze is null
+                ? "if the driver was restored to an old state, run 'vectron-pd freeze declare'"
+                : "otherwise restore a newer backup into empty nodes, or see 'vectron-pd scheduling'"))
         : null;
 }

@@ -12,7 +12,14 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
     {
         var (snapshot, workerCount) = (context.Snapshot, context.HealthyStorageWorkerCount);
         var maxReplicationFactor = snapshot.Collections.Values.Select(collection => collection.ReplicationFactor).Append(snapshot.Settings.ReplicationFactor).Max();
-        if (workerCount < maxReplicationFactor)
+        if (LostState.IsEvident(snapshot))
+        {
+            yield return new Violation(
+                Severity.Error,
+                $"no worker is registered: {LostState.Problem}",
+                $"{LostState.Advice}; if they are meant for another cluster, correct their driver addresses");
+        }
+        else if (workerCount < maxReplicationFactor)
         {
             yield return new Violation(
                 Severity.Error,

@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Shards;
+
+/// <summary>
+/// Builds routes during the freeze after a restore. Workers learn the raised epochs only when it ends, so until then a
+/// route carries the epoch that its workers report.
+/// </summary>
+internal static class RestoredRoute
+{
+    /// <summary>Builds a route among the given replicas; null if their epoch is not known to be safe.</summary>
+    public static ShardStatus? Find(PlacementSnapshot snapshot, Shard shard, ImmutableArray<Worker> replicas)
+    {
+        if (snapshot.Freeze?.EpochsRaisedBy is not { } raisedBy || shard.Sealed || shard.LeaderId == 0)
+        {
+            return null;
+        }
+
+        // If all replicas still have the backup's epoch, none of them has changed the members.
+        var savedEpoch = shard.Epoch - raisedBy;
+        var members = shard.Reported?.Members
+            ?? (shard.Replicas.All(id => shard.GetReportedEpoch(id) == savedEpoch) ? shard.Replicas : []);
+        var running = replicas.RemoveAll(worker => !members.Contains(worker.Id) || GetEpoch(worker) == 0);
+        if (ShardRouter.ChooseLeader(running, shard.LeaderId) is not { } leader
+            || !IsEpochOfMembership(shard, savedEpoch, members, GetEpoch(leader)))
+        {
+            return null;
+        }
+
+        return new ShardStatus(
+            shard with { LeaderId = leader.Id, Published = new Membership(GetEpoch(leader), shard.Replicas) },
+            leader,
+            running.RemoveAll(worker => GetEpoch(worker) != GetEpoch(leader)),
+            snapshot.HasLeader(shard));
+
+        ulong GetEpoch(Worker worker) => shard.GetReportedEpoch(worker.Id);
+    }
+
+    // Each member that came or went raised the epoch by one. Any further step may be the fence of a deletion or a
+    // split. A group can lag behind a move in the backup, so the closest of that move's memberships counts.
+    private static bool IsEpochOfMembership(Shard shard, ulong savedEpoch, ImmutableArray<ulong> members, ulong epoch)
+    {
+        var earlier = shard.Move?.Earlier ?? [];
+        var changeCount = earlier.Select(membership => membership.Replicas).Append(shard.Replicas)
+            .Min(saved => saved.Count(id => !members.Contains(id)) + members.Count(id => !saved.Contains(id)));
+        return epoch < savedEpoch
+            ? earlier.Any(membership => membership.Epoch == epoch)
+            : epoch - savedEpoch <= (ulong)changeCount;
+    }
+}
