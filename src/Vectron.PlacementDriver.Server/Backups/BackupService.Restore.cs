@@ -70,7 +70,7 @@ internal sealed partial class BackupService
     }
 
     // A new cluster stays at the first feature level for a few seconds, until its leader has checked every node. Raise
-    // the level here, so that a restore does not have to wait.
+    // the level here, so that a restore neither has to wait nor runs at the level of an older backup.
     private async Task EnsureFeatureLevelAsync(BeginRestoreRequest request, ServerCallContext context)
     {
         var clusterLevel = (await calls.ReadAsync(context)).FeatureLevel;
@@ -92,8 +92,10 @@ internal sealed partial class BackupService
 
         if (!request.DryRun)
         {
+            var raise = new RaiseFeatureLevel(members.Min(member => member.MaxFeatureLevel));
+
             // Do not pass the call's idempotency key: it belongs to the restore command.
-            await replication.ProposeAsync(new RaiseFeatureLevel((int)request.Version), key: null, context.Deadline, calls.GetDeadlineToken(context));
+            await replication.ProposeAsync(raise, key: null, context.Deadline, calls.GetDeadlineToken(context));
         }
     }
 

@@ -105,11 +105,11 @@ public sealed class RestoredRouteTests
         });
         steps.Should().HaveCount(3);
 
-        foreach (var backup in steps)
+        foreach (var (index, backup) in steps.Index())
         {
-            foreach (var real in steps.Select(step => step.Shards[1]))
+            // The workers are one step behind if the driver was lost before they got its answer.
+            foreach (var real in steps.Skip(index - 1).Select(step => step.Shards[1]))
             {
-                // The workers are at an earlier step if the driver was lost before they got its answer.
                 cluster = Restore(backup);
                 ReportGroup(real.Epoch, real.Replicas);
                 Epoch.Should().Be(real.Epoch);

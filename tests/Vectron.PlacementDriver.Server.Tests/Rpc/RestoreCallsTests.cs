@@ -102,10 +102,12 @@ public sealed class RestoreCallsTests : ServiceFixture
         olderCluster.Current.Should().BeSameAs(before);
     }
 
-    [Fact]
-    public async Task RestoreBackup_OfAHigherFeatureLevelThatEveryNodeSupports_RaisesTheClusterLevelFirst()
+    [Theory]
+    [InlineData(FeatureLevels.Newest)]
+    [InlineData(FeatureLevels.RestoredRoutes - 1)]
+    public async Task RestoreBackup_OfAHigherFeatureLevelThatEveryNodeSupports_RaisesTheClusterLevelFirst(int version)
     {
-        var backupBytes = await TakeBackupOfAnotherClusterAsync();
+        var backupBytes = await TakeBackupOfAnotherClusterAsync(version);
         var newCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.First);
         await using var server = await RunningServer.StartAsync(newCluster, Time);
         await Eventually.TrueAsync(() => newCluster.Current.Peers.Count == 1);
@@ -114,6 +116,7 @@ public sealed class RestoreCallsTests : ServiceFixture
         await client.Admin.RestoreBackupAsync(new MemoryStream(backupBytes));
 
         newCluster.Current.FeatureLevel.Should().Be(FeatureLevels.Newest);
+        newCluster.Current.Freeze!.EpochsRaisedBy.Should().NotBeNull();
         newCluster.Current.Collections.Should().ContainKey("docs");
     }
 
