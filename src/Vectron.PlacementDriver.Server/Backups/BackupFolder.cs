@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
-/// Manages the scheduled backup files of one node. The folder may also hold other nodes' backups and unrelated files,
-/// so only files with this node's name pattern are touched.
+/// Manages the scheduled backups of one node, and its extra backup. The folder may also hold other nodes' backups and
+/// unrelated files, so only files with this node's name pattern are touched.
 /// </summary>
 /// <param name="path">The folder.</param>
 /// <param name="nodeId">This node's id.</param>
@@ -19,6 +19,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const string UnfinishedSuffix = ".unfinished";
+    private const string ExtraSuffix = ".extra.jsonl";
     private const int BufferBytes = 1 << 20;
 
     // The cluster's identity is on the second line of a backup. The first two lines are much shorter than this limit.
@@ -28,25 +29,33 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     private const int MaxFooterBytes = 256;
 
     /// <summary>
-    /// Returns the time of this node's newest backup of a state's history; null if there is none. Backups with a time
-    /// in the future do not count, because their age is unknown.
+    /// Returns the time of this node's newest scheduled backup of a state's history; null if there is none. Backups
+    /// with a time in the future do not count, because their age is unknown.
     /// </summary>
-    public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now) =>
-        ListBackups(state, now).Where(backup => backup.Time <= now).Select(backup => (DateTimeOffset?)backup.Time).FirstOrDefault();
+    public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now) => ListBackups(state, now)
+        .Where(backup => backup.Time <= now && !IsExtra(backup.Path))
+        .Select(backup => (DateTimeOffset?)backup.Time).FirstOrDefault();
+
+    /// <summary>Whether a backup was taken after the state's newest worker and newest shard were added.</summary>
+    public bool HasAllIdsOf(PlacementSnapshot state, DateTimeOffset now) => ListBackups(state, now).Any(backup =>
+        MatchTotals(backup.Path, totals => totals.GetProperty("nextWorkerId").GetUInt64() == state.NextWorkerId
+            && totals.GetProperty("nextShardId").GetUInt64() == state.NextShardId));
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
     /// <exception cref="IOException">
     /// The backup cannot be written, or the file failed verification: its content differs from the state that was written.
     /// </exception>
-    public string Save(PlacementSnapshot state, DateTimeOffset now)
+    public string Save(PlacementSnapshot state, DateTimeOffset now, bool isExtra)
     {
         var cluster = state.Identity!;
         _ = OperatingSystem.IsWindows()
             ? Directory.CreateDirectory(path)
             : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        var file = Path.Combine(
-            path, string.Create(CultureInfo.InvariantCulture, $"{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{GetOwnerName(cluster)}-index-{state.AppliedIndex}.jsonl"));
+        var time = now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+        var index = state.AppliedIndex.ToString(CultureInfo.InvariantCulture);
+        var suffix = isExtra ? ExtraSuffix : ".jsonl";
+        var file = Path.Combine(path, $"{time}-{GetOwnerName(cluster)}-index-{index}{suffix}");
 
         // The temporary file always has the same name, so a leftover from an earlier crash is deleted here.
         var temporaryPath = Path.Combine(path, $".{GetOwnerName(cluster)}{UnfinishedSuffix}");
@@ -70,31 +79,52 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         }
     }
 
-    /// <summary>Deletes this node's oldest backups of a state's history, but not the newest intact one before the new backup.</summary>
+    /// <summary>Deletes the files that a new backup replaces. An extra backup replaces no scheduled one.</summary>
     /// <param name="state">The state that was just saved.</param>
     /// <param name="now">The time at which it was saved.</param>
     /// <param name="savedPath">The backup that was just saved. It is never deleted.</param>
-    /// <param name="retainedCount">How many backups to keep, including the new backup.</param>
-    public void DeleteOldBackups(PlacementSnapshot state, DateTimeOffset now, string savedPath, int retainedCount) =>
-        DeleteSurplus([.. ListDeletableFiles(state, now).Where(file => file != savedPath)], retainedCount);
+    /// <param name="retainedCount">How many scheduled backups to keep, including the new backup.</param>
+    public void DeleteOldBackups(PlacementSnapshot state, DateTimeOffset now, string savedPath, int retainedCount)
+    {
+        var files = ListDeletableFiles(state, now).FindAll(file => file != savedPath);
+        files.FindAll(IsExtra).ForEach(File.Delete);
+        if (!IsExtra(savedPath))
+        {
+            FindSurplus(files, retainedCount).ForEach(File.Delete);
+        }
+    }
 
     /// <summary>
-    /// Makes room for a backup: deletes the files that <see cref="DeleteOldBackups"/> would delete after it. The newest
-    /// intact backup is never deleted.
+    /// Makes room for a scheduled backup by deleting files that it would replace: the oldest backups or, if those are
+    /// gone, the extra one. An intact backup always stays.
     /// </summary>
     /// <returns>The number of deleted files.</returns>
-    public int MakeRoom(PlacementSnapshot state, DateTimeOffset now, int retainedCount) => DeleteSurplus(ListDeletableFiles(state, now), retainedCount);
-
-    private static int DeleteSurplus(List<string> files, int retainedCount)
+    public int MakeRoom(PlacementSnapshot state, DateTimeOffset now, int retainedCount)
     {
-        var surplus = files.Skip(retainedCount - 1).ToList();
-        if (surplus.Count > 0 && files.Find(IsIntact) is { } newestIntact)
+        var files = ListDeletableFiles(state, now);
+        var surplus = FindSurplus(files, retainedCount);
+        if (surplus.Count == 0 && files.Exists(IsExtra) && files.Exists(file => !IsExtra(file) && IsIntact(file)))
         {
-            _ = surplus.Remove(newestIntact);
+            surplus = files.FindAll(IsExtra);
         }
 
         surplus.ForEach(File.Delete);
         return surplus.Count;
+    }
+
+    private static bool IsExtra(string file) => file.EndsWith(ExtraSuffix, StringComparison.Ordinal);
+
+    // Returns the oldest scheduled backups, but never the newest intact one.
+    private static List<string> FindSurplus(List<string> files, int retainedCount)
+    {
+        var scheduled = files.FindAll(file => !IsExtra(file));
+        var surplus = scheduled.Skip(retainedCount - 1).ToList();
+        if (surplus.Count > 0 && scheduled.Find(IsIntact) is { } newestIntact)
+        {
+            _ = surplus.Remove(newestIntact);
+        }
+
+        return surplus;
     }
 
     private List<string> ListDeletableFiles(PlacementSnapshot state, DateTimeOffset now) =>
@@ -132,7 +162,10 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         }
     }
 
-    private static bool BelongsTo(string file, ClusterIdentity cluster)
+    private static bool BelongsTo(string file, ClusterIdentity cluster) =>
+        MatchTotals(file, totals => totals.GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid));
+
+    private static bool MatchTotals(string file, Func<JsonElement, bool> matches)
     {
         try
         {
@@ -140,9 +173,10 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             var buffer = new byte[Math.Min(input.Length, MaxHeaderBytes)];
             input.ReadExactly(buffer);
             var reader = new Utf8JsonReader(buffer.AsSpan(Array.IndexOf(buffer, (byte)'\n') + 1));
-            return JsonElement.ParseValue(ref reader).GetProperty("totals").GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid);
+            return matches(JsonElement.ParseValue(ref reader).GetProperty("totals"));
         }
-        catch (Exception exception) when (exception is JsonException or KeyNotFoundException or InvalidOperationException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is JsonException or KeyNotFoundException or FormatException
+            or InvalidOperationException or IOException or UnauthorizedAccessException)
         {
             return false;
         }
@@ -190,6 +224,6 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         return backups.OrderByDescending(backup => backup.Index).ThenBy(backup => backup.Time > now).ThenByDescending(backup => backup.Time);
     }
 
-    [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)\.jsonl\z")]
+    [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)(\.extra)?\.jsonl\z")]
     private static partial Regex FileNameRegex();
 }

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
 /// Saves a backup every <c>-backup-interval</c>. This runs on every node that has a <c>-backup-dir</c>, not just the
-/// leader, so that backups survive the loss of any host. A failed backup never stops the node.
+/// leader, so that backups survive the loss of any host. A failed backup never stops the node. In between,
+/// it keeps one extra backup, because workers would have to delete the shards that a restored state lacks.
 /// </summary>
 internal sealed partial class BackupSchedule : BackgroundService
 {
@@ -30,8 +31,9 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly OperatorNotices notices;
     private readonly ILogger<BackupSchedule> logger;
     private readonly BackupFolder? folder;
+    private readonly ExtraBackupTrigger extra;
     private DateTimeOffset? newestBackupTime;
-    private long? lastFailureTimestamp;
+    private (long Timestamp, bool WasExtra)? lastFailure;
 
     // The backup age is measured from this time: the time of the newest backup or, if there is no backup, the last time
     // that the cluster was seen empty.
@@ -43,6 +45,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     {
         (this.options, this.replication, this.time, this.notices, this.logger) = (options, replication, time, notices, logger);
         folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId, createFile) : null;
+        extra = new ExtraBackupTrigger(options.BackupInterval, time);
         SetAgeOrigin(time.GetUtcNow());
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
         _ = meter.CreateObservableGauge(
@@ -55,13 +58,13 @@ internal sealed partial class BackupSchedule : BackgroundService
             description: "Time between two scheduled backups; 0 if this node takes no scheduled backups.");
     }
 
-    /// <summary>The age of the newest backup, for the metric.</summary>
+    /// <summary>The age of the newest scheduled backup, for the metric.</summary>
     public TimeSpan NewestBackupAge => TimeSpan.FromMilliseconds(Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageOriginUnixMs)));
 
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        if (folder is null || (lastFailureTimestamp is { } failureTimestamp && time.GetElapsedTime(failureTimestamp) < RetryDelay) || replication.Current.Identity is null)
+        if (folder is null || replication.Current.Identity is null)
         {
             return;
         }
@@ -74,13 +77,19 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
+        // A failed extra backup does not delay a scheduled one.
+        var isExtra = !IsBackupDue();
+        if ((isExtra && !extra.Check(replication.Current))
+            || (lastFailure?.WasExtra == isExtra && time.GetElapsedTime(lastFailure.Value.Timestamp) < RetryDelay))
+        {
+            return;
+        }
+
         try
         {
-            if (IsBackupDue())
-            {
-                var state = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
-                await RunAndReportHangAsync(() => SaveIfDue(folder, state), MinHangTimeout + TimeSpan.FromSeconds(state.Shards.Count / ShardsPerSecond), cancellationToken);
-            }
+            var state = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
+            var timeout = MinHangTimeout + TimeSpan.FromSeconds(state.Shards.Count / ShardsPerSecond);
+            await RunAndReportHangAsync(() => SaveIfDue(folder, state, isExtra), timeout, cancellationToken);
         }
         catch (ReplicationException)
         {
@@ -90,9 +99,12 @@ internal sealed partial class BackupSchedule : BackgroundService
         catch (Exception failure)
             when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            lastFailureTimestamp = time.GetTimestamp();
-            Log.Failed(logger, options.BackupDirectory!, IsVolumeFull(failure) ? $"{failure.Message}. Enlarge the volume, or lower -backup-keep" : failure.Message);
-            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} failed within the last hour; see the node's log for the reason");
+            lastFailure = (time.GetTimestamp(), isExtra);
+            var advice = IsVolumeFull(failure) ? ". Enlarge the volume, or lower -backup-keep" : "";
+            Action<ILogger, string, string> logFailure = isExtra ? Log.ExtraFailed : Log.Failed;
+            logFailure(logger, options.BackupDirectory!, failure.Message + advice);
+            _ = notices.Add($"{(isExtra ? "an extra" : "a scheduled")} backup to {options.BackupDirectory} failed "
+                + "within the last hour; see the node's log for the reason");
         }
     }
 
@@ -131,7 +143,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     private bool IsBackupDue() =>
         newestBackupTime is not { } newest || time.GetUtcNow() - newest is var age && (age >= options.BackupInterval || age < TimeSpan.Zero);
 
-    private void SaveIfDue(BackupFolder backups, PlacementSnapshot state)
+    private void SaveIfDue(BackupFolder backups, PlacementSnapshot state, bool isExtra)
     {
         // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
         // would either prevent backups, or create so many that all the older backups would be deleted.
@@ -140,34 +152,55 @@ internal sealed partial class BackupSchedule : BackgroundService
         {
             newestBackupTime = found;
             SetAgeOrigin(found);
+
+            // A start is no reason for an extra backup, but it must not cancel the one for a new collection or worker.
+            extra.Reset(state, isSaved: backups.HasAllIdsOf(state, now));
         }
 
-        if (IsBackupDue())
+        if (isExtra ? !extra.Check(state) : !IsBackupDue())
         {
-            var file = Save(backups, state, now);
+            return;
+        }
+
+        var file = Save(backups, state, now, isExtra);
+        extra.Reset(state, isSaved: true);
+        if (isExtra)
+        {
+            Log.SavedExtra(logger, file, state.Revision);
+        }
+        else
+        {
             newestBackupTime = now;
             SetAgeOrigin(now);
             Log.Saved(logger, file, state.Revision);
-            backups.DeleteOldBackups(state, now, file, options.BackupKeep);
         }
+
+        backups.DeleteOldBackups(state, now, file, options.BackupKeep);
     }
 
-    private string Save(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now)
+    private string Save(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, bool isExtra)
     {
-        try
+        while (true)
         {
-            return backups.Save(state, now);
-        }
-        catch (IOException failure) when (IsVolumeFull(failure))
-        {
-            var deletedCount = backups.MakeRoom(state, now, options.BackupKeep);
-            if (deletedCount == 0)
+            var startTimestamp = time.GetTimestamp();
+            try
             {
-                throw;
+                return backups.Save(state, now, isExtra);
             }
+            catch (IOException failure) when (!isExtra && IsVolumeFull(failure))
+            {
+                var deletedCount = backups.MakeRoom(state, now, options.BackupKeep);
+                if (deletedCount == 0)
+                {
+                    throw;
+                }
 
-            Log.MadeRoom(logger, options.BackupDirectory!, deletedCount);
-            return backups.Save(state, now);
+                Log.MadeRoom(logger, options.BackupDirectory!, deletedCount);
+            }
+            finally
+            {
+                extra.PauseAfter(time.GetElapsedTime(startTimestamp));
+            }
         }
     }
 
@@ -186,5 +219,11 @@ internal sealed partial class BackupSchedule : BackgroundService
 
         [LoggerMessage(3505, LogLevel.Warning, "{Directory} is full. Old backups were deleted before the new one was written: {Count}")]
         public static partial void MadeRoom(ILogger logger, string directory, int count);
+
+        [LoggerMessage(3510, LogLevel.Information, "Saved the extra backup {File}, revision {Revision}")]
+        public static partial void SavedExtra(ILogger logger, string file, long revision);
+
+        [LoggerMessage(3511, LogLevel.Warning, "An extra backup to {Directory} failed: {Reason}")]
+        public static partial void ExtraFailed(ILogger logger, string directory, string reason);
     }
 }

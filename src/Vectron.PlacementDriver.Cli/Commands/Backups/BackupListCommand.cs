@@ -45,7 +45,10 @@ internal static class BackupListCommand
 
         List<BackupSummary> backups = [];
         List<BackupListReport.UnusableFile> unusableFiles = [];
-        foreach (var file in Directory.GetFiles(directory).Where(file => !file.EndsWith(".unfinished", StringComparison.Ordinal)).Order(StringComparer.Ordinal))
+
+        // Open the newest files first, because a running node may soon replace its extra backup.
+        var files = Directory.GetFiles(directory).OrderDescending(StringComparer.Ordinal);
+        foreach (var file in files.Where(file => !file.EndsWith(".unfinished", StringComparison.Ordinal)))
         {
             cancellationToken.ThrowIfCancellationRequested();
             try
@@ -62,6 +65,8 @@ internal static class BackupListCommand
             }
         }
 
+        backups.Reverse();
+        unusableFiles.Reverse();
         return BackupListReport.Of(
             backups.Where(backup => backup.ClusterUid.StartsWith(uidPrefix, StringComparison.OrdinalIgnoreCase)), unusableFiles, TimeProvider.System);
     }

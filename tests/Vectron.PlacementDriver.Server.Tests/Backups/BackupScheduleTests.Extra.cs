@@ -1,0 +1,192 @@
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Server.Backups;
+
+namespace Vectron.PlacementDriver.Server.Tests.Backups;
+
+/// <summary>The extra backup between two scheduled ones.</summary>
+public sealed partial class BackupScheduleTests
+{
+    private string[] ExtraFiles =>
+        Array.FindAll(BackupFiles, file => file.EndsWith(".extra.jsonl", StringComparison.Ordinal));
+
+    [Fact]
+    public async Task Extra_FollowsEachChangeUntilAScheduledBackupRemovesIt()
+    {
+        using var schedule = await StartScheduleAsync();
+        Action[] changes =
+        [
+            CreateDocs,
+            () => AddWorker(replication),
+            () => replication.Restore(replication.Current with { Workers = replication.Current.Workers.Remove(2) }),
+            () => ChangeShard(shard => shard with { Epoch = shard.Epoch + 1 }),
+            () => replication.Apply(new DeleteCollection("docs")).IsAccepted.Should().BeTrue(),
+        ];
+        foreach (var change in changes)
+        {
+            change();
+            await RunForAsync(schedule, seconds: 30);
+
+            using var expected = new MemoryStream();
+            SnapshotCodec.Write(replication.Current, expected);
+            BackupFiles.Should().HaveCount(2).And.EndWith(ExtraFiles.Single());
+            (await File.ReadAllBytesAsync(ExtraFiles[0])).Should().Equal(expected.ToArray());
+        }
+
+        schedule.NewestBackupAge.Should().Be(TimeSpan.FromSeconds(150));
+        time.Advance(Hour - schedule.NewestBackupAge);
+        await schedule.RunOnceAsync(CancellationToken.None);
+        BackupFiles.Should().HaveCount(2);
+        ExtraFiles.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Extra_IsNotTakenForANewShardLeader()
+    {
+        CreateDocs();
+        using var schedule = await StartScheduleAsync();
+
+        ChangeShard(shard => shard with { LeaderId = 1 });
+        await RunForAsync(schedule, seconds: 60);
+
+        ExtraFiles.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData("30s", 0)]
+    [InlineData("31s", 1)]
+    public async Task Extra_NeedsAnIntervalAbove30Seconds(string interval, int count)
+    {
+        using var schedule = await StartScheduleAsync($"-backup-interval {interval}");
+
+        await AddWorkerAndRunAsync(schedule, seconds: 29);
+
+        ExtraFiles.Should().HaveCount(count);
+    }
+
+    [Fact]
+    public async Task Extra_WaitsForTheEndOfAFreeze()
+    {
+        using var schedule = await StartScheduleAsync();
+        AddWorker(replication);
+
+        replication.Apply(new DeclareRestore(""));
+        await RunForAsync(schedule, seconds: 60);
+        ExtraFiles.Should().BeEmpty();
+
+        replication.Apply(new LeaveFreeze(Force: true));
+        await RunForAsync(schedule, seconds: 30);
+        ExtraFiles.Should().ContainSingle();
+    }
+
+    [Fact]
+    public async Task Extra_IsNeitherCancelledNorCausedByARestart()
+    {
+        await TakeBackupsAsync(replication, count: 1);
+        CreateDocs();
+
+        using var second = await StartScheduleAsync();
+        ExtraFiles.Should().BeEmpty();
+        await RunForAsync(second, seconds: 30);
+        var file = ExtraFiles.Should().ContainSingle().Subject;
+
+        using var third = await StartScheduleAsync();
+        await RunForAsync(third, seconds: 60);
+        ExtraFiles.Should().Equal(file);
+        third.NewestBackupAge.Should().Be(TimeSpan.FromSeconds(90));
+    }
+
+    [Fact]
+    public async Task Extra_OfALargeState_TakesATwentiethOfTheTime()
+    {
+        var (start, startSeconds) = (time.GetUtcNow(), new List<double>());
+        createFile = path =>
+        {
+            startSeconds.Add((time.GetUtcNow() - start).TotalSeconds);
+            time.Advance(TimeSpan.FromSeconds(5));
+            return File.Create(path);
+        };
+        using var schedule = await StartScheduleAsync();
+
+        for (var change = 0; change < 25; change++)
+        {
+            await AddWorkerAndRunAsync(schedule, seconds: 10);
+        }
+
+        startSeconds.Should().Equal(0, 100, 200);
+    }
+
+    [Fact]
+    public async Task Extra_OnAFullVolume_NeitherDeletesNorDelaysAScheduledBackup()
+    {
+        await TakeBackupsAsync(replication, count: 3);
+        var files = BackupFiles;
+        LimitVolumeTo(3);
+        using var schedule = await StartScheduleAsync();
+        time.Advance(Hour - TimeSpan.FromSeconds(31));
+
+        await AddWorkerAndRunAsync(schedule, seconds: 30);
+
+        BackupFiles.Should().Equal(files);
+        log.Lines.Should().ContainSingle(line => line.Level >= LogLevel.Warning);
+        notices.GetRecent().Should().ContainSingle().Which.Should().Contain("an extra backup");
+        await RunForAsync(schedule, seconds: 1);
+        schedule.NewestBackupAge.Should().Be(TimeSpan.Zero);
+    }
+
+    [Fact]
+    public async Task Extra_OnAFullVolume_StaysUntilAScheduledBackupNeedsItsRoom()
+    {
+        LimitVolumeTo(2);
+        using var schedule = await StartScheduleAsync();
+        await AddWorkerAndRunAsync(schedule, seconds: 30);
+        await AddWorkerAndRunAsync(schedule, seconds: 30);
+        ReadBackup(ExtraFiles.Single()).Workers.Count.Should().Be(2);
+
+        time.Advance(Hour);
+        await schedule.RunOnceAsync(CancellationToken.None);
+
+        BackupFiles.Select(file => ReadBackup(file).Workers.Count).Should().Equal(1, 3);
+        ExtraFiles.Should().BeEmpty();
+    }
+
+    private void CreateDocs()
+    {
+        var state = replication.Current;
+        var worker = state.Workers[1] with { State = WorkerState.Ready, Healthy = true };
+        replication.Restore(state with { Workers = state.Workers.SetItem(1, worker) });
+        replication.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
+    }
+
+    private void ChangeShard(Func<Shard, Shard> change)
+    {
+        var state = replication.Current;
+        replication.Restore(state with { Shards = state.Shards.SetItem(1, change(state.Shards[1])) });
+    }
+
+    private async Task<BackupSchedule> StartScheduleAsync(string flags = "")
+    {
+        var schedule = CreateSchedule(replication, flags);
+        await schedule.RunOnceAsync(CancellationToken.None);
+        return schedule;
+    }
+
+    private Task AddWorkerAndRunAsync(BackupSchedule schedule, int seconds)
+    {
+        AddWorker(replication);
+        return RunForAsync(schedule, seconds);
+    }
+
+    private async Task RunForAsync(BackupSchedule schedule, int seconds)
+    {
+        for (var second = 0; second < seconds; second++)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            await schedule.RunOnceAsync(CancellationToken.None);
+        }
+    }
+}
