@@ -72,7 +72,8 @@ internal sealed class ReadingGateway : IAsyncDisposable
         {
             try
             {
-                var (name, id) = (collection.Name, collection.Write(1)[0]);
+                var (name, id) = (collection.Name, collection.VectorIds[0]);
+                collection.Update(id);
                 var lookup = await driver.GetWorkerAsync(new GetWorkerRequest { Collection = name, VectorId = id });
                 await GetAsync(lookup.Value.GrpcAddress, lookup.Value.ShardEpoch, id);
                 var status = await driver.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name });

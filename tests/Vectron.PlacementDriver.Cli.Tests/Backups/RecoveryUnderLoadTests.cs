@@ -21,7 +21,7 @@ public sealed class RecoveryUnderLoadTests : IAsyncLifetime
     private IEnumerable<string> Addresses => cluster.Nodes.Select(node => node.Addresses.Grpc);
 
     public async Task InitializeAsync() => cluster = await ProcessCluster.StartAsync(
-        3, "-backup-dir", backups, "-shards-per-collection", "4", "-unhealthy-after", "10m");
+        3, "-backup-dir", backups, "-shards-per-collection", "2", "-unhealthy-after", "10m");
 
     public async Task DisposeAsync()
     {
@@ -42,13 +42,11 @@ public sealed class RecoveryUnderLoadTests : IAsyncLifetime
 
         // Workers ignore an empty list, so they could delete nothing without this collection.
         var older = await workers.CreateCollectionAsync("older");
-        older.Write(100);
+        Fill(older);
         await Eventually.TrueAsync(() => cluster.Nodes.All(HasBackup));
         var newer = await workers.CreateCollectionAsync("newer");
         var age = Stopwatch.StartNew();
-
-        // This compacts the logs, so a replica that was deleted could not get its vectors back.
-        newer.Write(1_000);
+        Fill(newer);
         await using (var gateway = new ReadingGateway(driver, workers, newer))
         {
             await gateway.WaitForServedRoundsAsync(1);
@@ -85,6 +83,10 @@ public sealed class RecoveryUnderLoadTests : IAsyncLifetime
             await gateway.GetAsync(routes.Table.Collections[newer.Name]);
         }
     }
+
+    // The updates compact the logs, so a deleted replica could not get its vectors back.
+    private static void Fill(LiveCollection collection) =>
+        collection.Update(collection.Write(12).SelectMany(id => Enumerable.Repeat(id, 110)));
 
     private bool HasBackup(DriverProcess node) =>
         Directory.GetFiles(backups, $"*-node-{node.NodeId}-*.jsonl").Length > 0;
