@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Processes;
@@ -21,6 +23,9 @@ public sealed class LostMajorityTests
     {
         var directory = Directory.CreateTempSubdirectory("vectron-pd-salvage-");
         await using var oldCluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h", "-shards-per-collection", "2");
+        await Eventually.ResultAsync(
+            () => oldCluster.Nodes[2].ClusterClient.GetClusterStatusAsync(new()).ResponseAsync,
+            status => status.FeatureLevel == FeatureLevels.Newest);
         await oldCluster.EnrollWorkerAsync();
         await oldCluster.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         (await oldCluster.GetStateHashesAsync()).Distinct().Should().ContainSingle();
@@ -35,6 +40,8 @@ public sealed class LostMajorityTests
         var salvage = await DriverProgram.RunAsync("salvage", oldCluster.GetDataDirectory(oldCluster.Nodes[2]), backupPath, "--accept-loss");
         salvage.Code.Should().Be(0, salvage.Error);
         salvage.Error.Should().Contain("workers: 1, collections: 1, shards: 2").And.Contain($"vectron-pd restore {backupPath}");
+        using var salvaged = new MemoryStream(await File.ReadAllBytesAsync(backupPath));
+        SnapshotCodec.Read(salvaged).FeatureLevel.Should().Be(FeatureLevels.Newest);
 
         await using var newCluster = await ProcessCluster.StartAsync(1, NewClusterFlags);
         var addresses = newCluster.Nodes[0].Addresses.Grpc;

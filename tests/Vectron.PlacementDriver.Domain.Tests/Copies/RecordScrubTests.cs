@@ -5,8 +5,10 @@ using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Restoring;
 using Vectron.PlacementDriver.Domain.Tests.Serialization;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
@@ -86,10 +88,27 @@ public sealed class RecordScrubTests
         fixture.Cluster.Apply(new SetDeleteProtection("docs", IsProtected: true));
         Record(fixture.Cluster, checkedIds: [2], poorIds: [2]);
 
+        const string Indexes = "the record of poor indexes in 1 shard";
+        const string Kinds = "the kinds of marks and doubts in 1 shard";
         BackupOmissions.Describe(fixture.State, formatLevel: 2).Should().Equal(
-            "the marks on incomplete copies in 1 shard", "the delete protection of 1 collection", "the record of poor indexes in 1 shard");
-        BackupOmissions.Describe(fixture.State, formatLevel: 3).Should().Equal("the record of poor indexes in 1 shard");
-        BackupOmissions.Describe(fixture.State, formatLevel: 4).Should().BeEmpty();
+            "the marks on incomplete copies in 1 shard", "the delete protection of 1 collection", Indexes, Kinds);
+        BackupOmissions.Describe(fixture.State, formatLevel: 3).Should().Equal(Indexes, Kinds);
+        BackupOmissions.Describe(fixture.State, formatLevel: 4).Should().Equal(Kinds);
+        BackupOmissions.Describe(fixture.State, formatLevel: 5).Should().BeEmpty();
+    }
+
+    [Fact]
+    public void BackupOmissions_NameEveryChangedSettingOfALaterLevel()
+    {
+        foreach (var setting in SettingCatalog.All.Where(setting => setting.SinceFeatureLevel > FeatureLevels.First))
+        {
+            var settings = setting.WithValue(ClusterSettings.Default, setting.Highest);
+            var state = PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest, Settings = settings };
+            var level = setting.SinceFeatureLevel;
+
+            BackupOmissions.Describe(state, level - 1).Should().Equal($"the setting {setting.Name}");
+            BackupOmissions.Describe(state, level).Should().BeEmpty();
+        }
     }
 
     private static void Record(TestCluster cluster, ImmutableArray<ulong> checkedIds, ImmutableArray<ulong> poorIds) =>

@@ -58,6 +58,8 @@ public sealed partial class BackupScheduleTests : IDisposable
 
         BackupFiles.Select(file => Path.GetFileName(file)[..16]).Should().Equal("20260301T140000Z", "20260301T150000Z", "20260301T160000Z");
         BackupFiles.Select(file => ReadBackup(file).Workers.Count).Should().Equal(6, 8, 10);
+        SnapshotCodec.ComputeHash(ReadBackup(BackupFiles[^1]))
+            .Should().Be(SnapshotCodec.ComputeHash(replication.Current));
         schedule.NewestBackupAge.Should().Be(Hour / 2);
         if (!OperatingSystem.IsWindows())
         {

@@ -37,9 +37,11 @@ internal static class BackupWarnings
 
     private static string? DescribeFormatLimits(int version) => version switch
     {
-        1 => "marks on incomplete or unverified copies, delete protection and records of poor indexes",
-        2 => "marks on incomplete copies, delete protection and records of poor indexes",
-        3 => "records of poor indexes, of proven copies and of what search-only workers have missed",
+        1 => $"records of unverified copies, {DescribeFormatLimits(2)}",
+        2 => $"marks on incomplete copies, delete protection, {DescribeFormatLimits(3)}",
+        3 => "records of poor indexes, of proven copies and of what search-only workers have missed, "
+            + DescribeFormatLimits(4),
+        4 => "scrub records, the kinds of marks and newer settings such as route_grace_ms",
         _ => null,
     };
 
