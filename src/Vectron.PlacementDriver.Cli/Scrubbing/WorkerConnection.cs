@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -43,7 +44,12 @@ internal sealed class WorkerConnection : IDisposable
 
         channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
         {
-            HttpHandler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = options.Timeout },
+            HttpHandler = new SocketsHttpHandler
+            {
+                ConnectCallback = Dialer.DialAsync,
+                ConnectTimeout = options.Timeout,
+                UseProxy = false,
+            },
             DisposeHttpClient = true,
 
             // Responses can contain vector metadata of any size.

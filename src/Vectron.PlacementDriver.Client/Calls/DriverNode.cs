@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -87,7 +86,7 @@ internal sealed class DriverNode : IDisposable
     {
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = ConnectAsync,
+            ConnectCallback = Dialer.DialAsync,
             ConnectTimeout = options.ConnectTimeout,
             EnableMultipleHttp2Connections = true,
             KeepAlivePingDelay = options.KeepAlivePingDelay,
@@ -100,23 +99,5 @@ internal sealed class DriverNode : IDisposable
         };
         security?.ConfigureTls(handler);
         return handler;
-    }
-
-    // Setting a connect callback turns off the gRPC channel's own connection management. Otherwise, the channel would
-    // back off for up to two minutes after failures, even if the node is available again.
-    private static async ValueTask<Stream> ConnectAsync(
-        SocketsHttpConnectionContext context, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
     }
 }

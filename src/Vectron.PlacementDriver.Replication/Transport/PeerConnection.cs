@@ -48,7 +48,8 @@ internal static class PeerConnection
     {
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = (context, cancellationToken) => ConnectAsync(dial ?? DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
+            ConnectCallback = (context, cancellationToken) =>
+                ConnectAsync(dial ?? Dialer.DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
 
             // The timeout is doubled because it also covers the TLS handshake, which needs extra round trips and CPU
             // time.
@@ -64,10 +65,6 @@ internal static class PeerConnection
         return handler;
     }
 
-    // When a connect callback is set, the gRPC library lets HttpClient manage the connections. This avoids the
-    // library's own connection handling, which can hang permanently: every call waits for a connection that is never
-    // opened. The hang occurs if a connection is accepted and immediately closed while another call needs a connection.
-    // For example, a proxy closes connections in this way when its target is down.
     private static async ValueTask<Stream> ConnectAsync(
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan connectTimeout, CancellationToken cancellationToken)
     {
@@ -82,21 +79,6 @@ internal static class PeerConnection
             // Report a socket timeout. HttpClient's own timeout would report a cancelled call, and the caller could not
             // tell that the call never reached the peer.
             throw new SocketException((int)SocketError.TimedOut);
-        }
-    }
-
-    private static async ValueTask<Stream> DialAsync(DnsEndPoint peer, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(peer, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
         }
     }
 }

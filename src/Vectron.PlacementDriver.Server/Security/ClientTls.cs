@@ -20,7 +20,7 @@ internal static class ClientTls
     /// <exception cref="CredentialException">The authorities file is unreadable or invalid.</exception>
     public static SocketsHttpHandler CreateHandler(string? authoritiesFile, ulong clusterId, SslStreamCertificateContext? certificate)
     {
-        var handler = new SocketsHttpHandler { UseProxy = false };
+        var handler = new SocketsHttpHandler { ConnectCallback = Dialer.DialAsync, UseProxy = false };
         if (authoritiesFile is not null)
         {
             var trustedAuthorities = TrustedAuthorities.Load(authoritiesFile);

@@ -1,7 +1,7 @@
-using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Replay;
 
 namespace Vectron.PlacementDriver.Simulator.Probing;
@@ -18,7 +18,12 @@ internal sealed class NodeConnection(string address, Action onConnected) : IDisp
             DisposeHttpClient = true,
             HttpHandler = new SocketsHttpHandler
             {
-                ConnectCallback = (context, cancellationToken) => DialAsync(context, onConnected, cancellationToken),
+                ConnectCallback = async (context, cancellationToken) =>
+                {
+                    var stream = await Dialer.DialAsync(context, cancellationToken);
+                    onConnected();
+                    return stream;
+                },
                 KeepAlivePingDelay = TimeSpan.FromSeconds(20),
                 KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
                 KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
@@ -62,20 +67,4 @@ internal sealed class NodeConnection(string address, Action onConnected) : IDisp
 
     /// <inheritdoc/>
     public void Dispose() => channel.Dispose();
-
-    private static async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, Action onConnected, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
-            onConnected();
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 }

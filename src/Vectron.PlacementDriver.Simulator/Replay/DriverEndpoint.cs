@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
@@ -22,12 +23,13 @@ internal sealed class DriverEndpoint : IDisposable
             address.Contains("://", StringComparison.Ordinal) ? address : $"http://{address}",
             new GrpcChannelOptions
             {
-                // Keep the backoff short, so that a restarted node is reached again quickly.
-                InitialReconnectBackoff = TimeSpan.FromMilliseconds(100),
-                MaxReconnectBackoff = TimeSpan.FromMilliseconds(500),
-
                 // Ignore HTTP_PROXY, which is meant for external traffic.
-                HttpHandler = new SocketsHttpHandler { UseProxy = false, EnableMultipleHttp2Connections = true },
+                HttpHandler = new SocketsHttpHandler
+                {
+                    ConnectCallback = Dialer.DialAsync,
+                    EnableMultipleHttp2Connections = true,
+                    UseProxy = false,
+                },
                 DisposeHttpClient = true,
             });
         invoker = channel.CreateCallInvoker();
