@@ -15,6 +15,9 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
     // Stays safely below 49 days, which is the longest that a timer can wait.
     private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromDays(30);
 
+    /// <summary>Whether a certificate expires so soon that its client may have been asked to reconnect.</summary>
+    public bool IsExpiring(DateTimeOffset notAfter) => notAfter - time.GetUtcNow() <= Margin;
+
     /// <summary>Monitors a connection until it closes.</summary>
     /// <param name="connection">The connection, after its handshake.</param>
     /// <param name="notAfter">When the client's certificate expires.</param>

@@ -18,6 +18,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     /// <summary>Enables TLS on a listener.</summary>
     public void Configure(ListenOptions listener)
@@ -28,16 +29,26 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             HandshakeTimeout = HandshakeTimeout,
             OnConnection = context => ValueTask.FromResult(CreateAuthenticationOptions(context.Connection)),
         });
-        listener.Use(next => connection =>
-        {
-            _ = AbortWhenSupersededAsync(connection);
-            if (kind != ListenerKind.Peers && connection.Features.Get<CallerFeature>() is { AuthenticationResult.Identity: not null } caller)
-            {
-                _ = new ConnectionExpiryMonitor(time).MonitorAsync(connection, caller.NotAfter);
-            }
+        listener.Use(next => connection => ServeAsync(connection, next));
+    }
 
-            return next(connection);
-        });
+    private async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        var caller = connection.Features.Get<CallerFeature>();
+        var canExpire = kind != ListenerKind.Peers && caller?.AuthenticationResult.Identity is not null;
+        var expiry = canExpire ? new ConnectionExpiryMonitor(time) : null;
+        _ = expiry?.MonitorAsync(connection, caller!.NotAfter);
+        _ = AbortWhenSupersededAsync(connection);
+        await next(connection);
+
+        // Kestrel would close the socket right after its GOAWAY. A call that the client is just starting would then
+        // fail, instead of moving to a new connection. So at a renewal, let the client close first.
+        if (kind != ListenerKind.Http
+            && (caller is { Credentials.Superseded.IsCompleted: true } || expiry?.IsExpiring(caller!.NotAfter) == true))
+        {
+            await Task.Delay(LingerTime, time, connection.ConnectionClosed)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     // After the credentials change, a connection closes gracefully at its next call (see CallerAuthenticator). An

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Health.V1;
@@ -88,10 +90,7 @@ public sealed class RotationTests : IAsyncLifetime
         handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => Volatile.Read(ref currentCertificate);
         using var channel = GrpcChannel.ForAddress(serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
         var client = new PlacementService.PlacementServiceClient(channel);
-
-        // This stream keeps the old connection open after its GOAWAY. HttpClient does not retry a call that it assigned to a closing connection.
-        using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
-        (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
+        await client.ListCollectionsAsync(new ListCollectionsRequest());
         Volatile.Write(ref currentCertificate, renewedCertificate);
 
         time.Advance(TimeSpan.FromMinutes(9));
@@ -104,6 +103,38 @@ public sealed class RotationTests : IAsyncLifetime
         time.Advance(TimeSpan.FromMinutes(2));
 
         await client.ListCollectionsAsync(new ListCollectionsRequest());
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Connection_AskedToReconnect_StaysOpenBriefly()
+    {
+        const byte Settings = 4, GoAway = 7;
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var node = await SecureServer.StartAsync(
+            authority, new InMemoryReplicationHost(time), options => options, time);
+        using var certificate = authority.IssueCertificate("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
+        using var handler = authority.CreateHttpHandler(certificate);
+        handler.SslOptions.ApplicationProtocols = [SslApplicationProtocol.Http2];
+        using var socket = new TcpClient(node.Grpc.Host, node.Grpc.Port);
+        await using var stream = new SslStream(socket.GetStream());
+        await stream.AuthenticateAsClientAsync(handler.SslOptions);
+        byte[] preface = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, Settings, 0, 0, 0, 0, 0];
+        await stream.WriteAsync(preface);
+        await ReadUntilFrameAsync(stream, Settings);
+
+        time.Advance(TimeSpan.FromMinutes(9));
+        await ReadUntilFrameAsync(stream, GoAway);
+        var closed = stream.CopyToAsync(Stream.Null);
+        using var channel = GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = handler });
+        await new PlacementService.PlacementServiceClient(channel).ListCollectionsAsync(new ListCollectionsRequest());
+
+        closed.IsCompleted.Should().BeFalse();
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return closed.IsCompleted;
+        });
     }
 
     [Fact]
@@ -128,6 +159,16 @@ public sealed class RotationTests : IAsyncLifetime
         });
 
         await FluentActions.Awaiting(() => streamEnded).Should().ThrowAsync<RpcException>();
+    }
+
+    private static async Task ReadUntilFrameAsync(Stream stream, byte type)
+    {
+        var header = new byte[9];
+        while (header[3] != type)
+        {
+            await stream.ReadExactlyAsync(header);
+            await stream.ReadExactlyAsync(new byte[(header[1] << 8) | header[2]]);
+        }
     }
 
     private static async Task ReadToEndAsync(IAsyncStreamReader<HealthCheckResponse> stream)
