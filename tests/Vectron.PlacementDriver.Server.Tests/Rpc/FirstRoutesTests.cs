@@ -4,10 +4,13 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Server.Tests.Diagnostics;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.VirtualTime;
+using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -16,6 +19,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class FirstRoutesTests : IAsyncLifetime
 {
     private static readonly GetCollectionStatusRequest Status = new() { Name = "docs" };
+    private static readonly CreateCollectionRequest Creation = new() { Name = "docs", Dimension = 4 };
 
     private readonly FakeTimeProvider time = new(DateTimeOffset.UtcNow);
     private RunningServer server = null!;
@@ -138,6 +142,61 @@ public sealed class FirstRoutesTests : IAsyncLifetime
         (await FluentActions.Awaiting(() => call).Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("stopping");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Creation_OfAReusedName_PausesAfterItsCommit(bool isCustom)
+    {
+        await Client.DeleteCollectionAsync(new() { Name = "docs" });
+        Task creation = isCustom
+            ? new Admin.CollectionService.CollectionServiceClient(server.Channel)
+                .CreateCustomCollectionAsync(new() { Name = "docs", Dimension = 4, Force = true }).ResponseAsync
+            : Client.CreateCollectionAsync(Creation).ResponseAsync;
+        await Eventually.TrueAsync(() => WaitingCount == 1);
+
+        time.Advance(TimeSpan.FromMilliseconds(2_990));
+        (await Client.ListCollectionsAsync(new())).Collections.Should().Equal("docs");
+        WaitingCount.Should().Be(1);
+
+        await AdvanceUntilAsync(creation);
+    }
+
+    [Fact]
+    public async Task Creation_NewNamesDryRunsAndKeyedRepeats_DoNotPause_AndAStopAnswersOk()
+    {
+        var key = new Metadata { { "idempotency-key", "once" } };
+        await Client.DeleteCollectionAsync(new() { Name = "docs" });
+        await new Admin.DryRunService.DryRunServiceClient(server.Channel)
+            .DryRunAsync(new() { CreateCollection = Creation }).ResponseAsync.WaitAsync(Eventually.Limit);
+        var first = Client.CreateCollectionAsync(Creation, key).ResponseAsync;
+        await Eventually.TrueAsync(() => WaitingCount == 1);
+
+        var repeat = Client.CreateCollectionAsync(Creation, key).ResponseAsync;
+        var other = Client.CreateCollectionAsync(new() { Name = "new", Dimension = 4 }).ResponseAsync;
+        await Task.WhenAll(repeat, other).WaitAsync(Eventually.Limit);
+        WaitingCount.Should().Be(1);
+        await server.StopAsync();
+
+        (await first).Success.Should().BeTrue();
+    }
+
+    [Theory]
+    [InlineData(10, 3_000)]
+    [InlineData(3, 2_675)] // An attempt of the client library, less 300 ms and a poll.
+    public async Task Pause_EndsAfterThreeSeconds_OrBeforeTheDeadline(int timeout, int endMs)
+    {
+        await Client.DeleteCollectionAsync(new() { Name = "docs" });
+        var call = new InProcessCallContext("CreateCollection", time.GetUtcNow().UtcDateTime.AddSeconds(timeout));
+        var replication = (InMemoryReplicationHost)server.Services.GetRequiredService<IReplicationHost>();
+        replication.Apply(CollectionRequests.ToCommand(Creation));
+
+        var pause = server.Services.GetRequiredService<FirstRoutes>().PauseCreationAsync("docs", call);
+        pause.IsCompleted.Should().BeFalse();
+        time.Advance(TimeSpan.FromMilliseconds(endMs));
+
+        await pause.WaitAsync(Eventually.Limit);
+    }
+
     private static async Task AssertRefusedAsync(PlacementService.PlacementServiceClient client) =>
         (await FluentActions.Awaiting(() => client.GetCollectionStatusAsync(Status).ResponseAsync).Should().ThrowAsync<RpcException>())
             .Which.StatusCode.Should().Be(StatusCode.Unavailable);
@@ -149,8 +208,9 @@ public sealed class FirstRoutesTests : IAsyncLifetime
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
         await Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "docs" });
         var name = reusesName ? "docs" : "new";
-        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = name, Dimension = 4 });
-        return Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, deadline: time.GetUtcNow().UtcDateTime.AddSeconds(-30));
+        var near = time.GetUtcNow().UtcDateTime.AddSeconds(-30);
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = name, Dimension = 4 }, deadline: near);
+        return Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, deadline: near);
     }
 
     private async Task AdvanceUntilAsync(Task task)

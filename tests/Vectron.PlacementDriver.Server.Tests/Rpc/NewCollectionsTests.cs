@@ -13,7 +13,7 @@ public sealed class NewCollectionsTests : IDisposable
 {
     private static readonly GetCollectionStatusRequest Status = new() { Name = "docs" };
 
-    private readonly FakeTimeProvider time = new();
+    private readonly CorrectableClock time = new();
     private readonly Dictionary<int, ShardProgressInfo[]> runningByWorker = [];
     private VirtualDriver driver = null!;
 
@@ -122,6 +122,25 @@ public sealed class NewCollectionsTests : IDisposable
         ((GetCollectionStatusResponse)driver.Call(Status).Response!).Shards.Should().OnlyContain(shard => shard.Ready);
     }
 
+    [Theory]
+    [InlineData(-10)]
+    [InlineData(-3_600)]
+    [InlineData(10)]
+    public void Routes_AfterACorrectionOfTheClock_StillWait(int seconds)
+    {
+        Start();
+        time.Correction = TimeSpan.FromSeconds(seconds);
+        Advance(120_000);
+        Beat(1, 2, 3);
+
+        driver.Call(new CreateCollectionRequest { Name = "later", Dimension = 4 });
+
+        Advance(6_900);
+        driver.WouldWait(new GetCollectionStatusRequest { Name = "later" }).Should().BeTrue();
+        Advance(100);
+        driver.WouldWait(new GetCollectionStatusRequest { Name = "later" }).Should().BeFalse();
+    }
+
     private void Start(int featureLevel = FeatureLevels.Newest, TimeSpan? limit = null, int cpuCores = 2)
     {
         driver = new VirtualDriver(time, ClusterSettings.Default, onApplied: null, featureLevel, limit);
@@ -179,5 +198,15 @@ public sealed class NewCollectionsTests : IDisposable
             .. list.RootElement.EnumerateArray().Select(item => item.GetProperty("shard_info"))
                 .Select(shard => new ShardProgressInfo { ShardId = shard.GetProperty("shard_id").GetUInt64(), ShardEpoch = shard.GetProperty("epoch").GetUInt64() }),
         ];
+    }
+
+    // A correction moves the wall clock, but not the monotonic one.
+    private sealed class CorrectableClock : FakeTimeProvider
+    {
+        public TimeSpan Correction { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Correction;
+
+        public override long GetTimestamp() => base.GetUtcNow().Ticks;
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Vectron.PlacementDriver.Testing.VirtualTime;
 
 /// <summary>The server-side context for a direct, in-process call.</summary>
-internal sealed class InProcessCallContext(string method) : ServerCallContext
+internal sealed class InProcessCallContext(string method, DateTime? deadline = null) : ServerCallContext
 {
     private readonly Metadata trailers = [];
 
@@ -14,8 +14,8 @@ internal sealed class InProcessCallContext(string method) : ServerCallContext
 
     protected override string PeerCore => "in-process";
 
-    // A dummy deadline, which is never enforced. If the call had no deadline, the service would start its own timer.
-    protected override DateTime DeadlineCore => DateTime.UnixEpoch;
+    // Never enforced. By default it has passed, so no call waits. Without one, the service would start its own timer.
+    protected override DateTime DeadlineCore => deadline ?? DateTime.UnixEpoch;
 
     // Grpc.AspNetCore's GetHttpContext extension method reads this key.
     protected override IDictionary<object, object> UserStateCore { get; } =

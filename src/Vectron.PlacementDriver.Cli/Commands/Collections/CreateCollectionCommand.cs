@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Grpc.Core;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
@@ -17,6 +19,9 @@ internal static class CreateCollectionCommand
     private static readonly Option<bool> Force = new("--force") { Description = "Create the collection even if the replication factor is an even number or exceeds the number of eligible workers" };
 
     private static readonly Option[] CustomOptions = [Shards, PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.AllowedZones, PlacementRuleOptions.ForbiddenZones, Protect];
+
+    // Longer than a node can hold routes back. Near its timeout, a lookup would get them early.
+    private static readonly PlacementCallOptions PatientLookup = new() { Timeout = TimeSpan.FromMinutes(2) };
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
@@ -67,6 +72,23 @@ internal static class CreateCollectionCommand
             $"{collectionName} is created; to see its shards, run 'vectron-pd shards {collectionName}'",
             $"shards of {collectionName} without a leader",
             picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && !shard.Retiring && shard.LeaderId == 0),
-            $"{collectionName} is created, and all its shards have a leader");
+            $"{collectionName} is created, and all its shards have a leader")
+        {
+            HasMoreWork = async token => !await TryWaitForRoutesAsync(session, collectionName, token),
+        };
+    }
+
+    private static async Task<bool> TryWaitForRoutesAsync(Session session, string name, CancellationToken token)
+    {
+        try
+        {
+            await session.Client.GetCollectionStatusAsync(new() { Name = name }, PatientLookup, token);
+            return true;
+        }
+        catch (PlacementDriverException failure)
+        {
+            // A collection that was deleted meanwhile leaves nothing to wait for.
+            return failure.StatusCode == StatusCode.NotFound;
+        }
     }
 }

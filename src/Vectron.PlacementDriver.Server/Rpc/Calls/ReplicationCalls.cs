@@ -110,6 +110,18 @@ internal sealed class ReplicationCalls(
         return committed;
     }
 
+    /// <summary>Creates a collection, and may then <see cref="FirstRoutes.PauseCreationAsync">pause</see>.</summary>
+    public async Task CreateCollectionAsync(CreateCollection command, IMessage request, ServerCallContext call)
+    {
+        var mayPause = DryRunContext.Of(call) is null
+            && !replication.Current.Idempotency.ByKey.ContainsKey(RpcMetadata.GetIdempotencyKey(call) ?? "");
+        await ExecuteCommandAsync(command, request, call);
+        if (mayPause)
+        {
+            await firstRoutes.PauseCreationAsync(command.Name, call);
+        }
+    }
+
     /// <summary>Computes an answer that plans moves, or shares an earlier one. See <see cref="ForecastRunner"/>.</summary>
     public Task<T> ForecastAsync<T>(PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
         where T : notnull => forecasts.ShareAsync(state, question, compute, call.CancellationToken);

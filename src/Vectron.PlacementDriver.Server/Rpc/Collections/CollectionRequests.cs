@@ -39,7 +39,7 @@ internal static class CollectionRequests
             throw RpcStatus.InvalidArgument($"collection name {VisibleText.Of(QuotedText.Of(command.Name))} contains a line separator or a text direction mark");
         }
 
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.CreateCollectionAsync(command, request, context);
     }
 
     /// <summary>Creates the error for a collection that does not exist.</summary>

@@ -17,14 +17,17 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 /// </summary>
 internal sealed class FirstRoutes
 {
-    /// <summary>The most calls that wait on one node. Further calls get UNAVAILABLE, because a gateway would cache early routes.</summary>
+    /// <summary>The most calls that wait on one node. Further lookups get UNAVAILABLE, because a gateway would cache early routes.</summary>
     public const int MaxWaitingCalls = 1_000;
 
     /// <summary>How often a waiting call looks at the state.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>How long before its deadline a call stops waiting, so that the answer still arrives.</summary>
-    public static readonly TimeSpan DeadlineMargin = TimeSpan.FromMilliseconds(300);
+    // The answer must leave 300 ms before the deadline. The rest covers the last poll and a late timer.
+    private static readonly TimeSpan DeadlineMargin = TimeSpan.FromMilliseconds(400);
+
+    // Routes of a reused name wait for up to 12 s, but Vectron's clients allow one call only 10 s.
+    private static readonly TimeSpan CreationPause = TimeSpan.FromSeconds(3);
 
     private readonly NewCollections newCollections;
     private readonly IReplicationHost replication;
@@ -59,39 +62,31 @@ internal sealed class FirstRoutes
     /// <param name="call">The call.</param>
     /// <exception cref="RpcException">UNAVAILABLE: the routes would still lead to deleted vectors, too many calls wait, or the node is stopping.</exception>
     public ValueTask<PlacementSnapshot> WaitAsync(PlacementSnapshot snapshot, string name, ServerCallContext call) =>
-        newCollections.FindHold(snapshot, name) is var hold and not RouteHold.None ? WaitAsync(snapshot, name, hold, call) : new(snapshot);
+        newCollections.FindHold(snapshot, name) == RouteHold.None
+            ? new(snapshot)
+            : WaitForRoutesAsync(snapshot, name, call);
 
-    private async ValueTask<PlacementSnapshot> WaitAsync(PlacementSnapshot snapshot, string name, RouteHold hold, ServerCallContext call)
+    /// <summary>Lets a committed creation take part of the wait for a deleted namesake. Never fails the call.</summary>
+    public async Task PauseCreationAsync(string name, ServerCallContext call)
     {
-        var startTimestamp = time.GetTimestamp();
-        var limiter = limiters.FindRule(call.Method)?.Limiter;
-        limiter?.Suspend();
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, gate.ClosingToken);
-        var connectionId = call.GetHttpContext().Connection.Id ?? "";
-        var mayWait = CountWaiting(connectionId, +1);
-        try
+        if (IsHeld())
         {
-            if (!mayWait)
-            {
-                throw RpcStatus.Unavailable($"collection {QuotedText.Of(name)} is not ready, and too many calls are waiting for routes; try again in a few seconds");
-            }
+            await TryWaitWhileAsync(IsHeld, CreationPause, call);
+        }
 
-            while (hold != RouteHold.None && call.Deadline - time.GetUtcNow().UtcDateTime > DeadlineMargin)
-            {
-                await Task.Delay(PollInterval, time, cancellation.Token);
-                snapshot = replication.Current;
-                hold = newCollections.FindHold(snapshot, name);
-            }
-        }
-        catch (OperationCanceledException) when (gate.IsClosed)
+        bool IsHeld() => newCollections.FindHold(replication.Current, name) == RouteHold.DeletedShards;
+    }
+
+    private async ValueTask<PlacementSnapshot> WaitForRoutesAsync(
+        PlacementSnapshot snapshot, string name, ServerCallContext call)
+    {
+        var hold = RouteHold.None;
+        if (!await TryWaitWhileAsync(IsHeld, TimeSpan.MaxValue, call))
         {
-            throw CallGate.CreateStoppingException();
-        }
-        finally
-        {
-            CountWaiting(connectionId, -1);
-            limiter?.Enter();
-            call.GetHttpContext().Features.Set(new WaitedFeature(time.GetElapsedTime(startTimestamp)));
+            call.CancellationToken.ThrowIfCancellationRequested();
+            throw gate.IsClosed
+                ? CallGate.CreateStoppingException()
+                : NotReady(", and too many calls are waiting for routes");
         }
 
         if (hold == RouteHold.Starting)
@@ -100,9 +95,50 @@ internal sealed class FirstRoutes
         }
 
         return hold == RouteHold.DeletedShards
-            ? throw RpcStatus.Unavailable(
-                $"collection {QuotedText.Of(name)} is not ready: workers still run a deleted collection of that name; try again in a few seconds")
+            ? throw NotReady(": workers still run a deleted collection of that name")
             : snapshot;
+
+        bool IsHeld()
+        {
+            snapshot = replication.Current;
+            hold = newCollections.FindHold(snapshot, name);
+            return hold != RouteHold.None;
+        }
+
+        RpcException NotReady(string reason) =>
+            RpcStatus.Unavailable($"collection {QuotedText.Of(name)} is not ready{reason}; try again in a few seconds");
+    }
+
+    // Waits outside the admission limits. Returns false if too many calls wait, the caller leaves, or the node stops.
+    private async Task<bool> TryWaitWhileAsync(Func<bool> isHeld, TimeSpan limit, ServerCallContext call)
+    {
+        var startTimestamp = time.GetTimestamp();
+        var timeLeft = call.Deadline - time.GetUtcNow().UtcDateTime - DeadlineMargin;
+        limit = timeLeft < limit ? timeLeft : limit;
+        var limiter = limiters.FindRule(call.Method)?.Limiter;
+        limiter?.Suspend();
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, gate.ClosingToken);
+        var connectionId = call.GetHttpContext().Connection.Id ?? "";
+        var mayWait = CountWaiting(connectionId, +1);
+        try
+        {
+            while (mayWait && isHeld() && time.GetElapsedTime(startTimestamp) < limit)
+            {
+                await Task.Delay(PollInterval, time, cancellation.Token);
+            }
+
+            return mayWait;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+        finally
+        {
+            CountWaiting(connectionId, -1);
+            limiter?.Enter();
+            call.GetHttpContext().Features.Set(new WaitedFeature(time.GetElapsedTime(startTimestamp)));
+        }
     }
 
     // Returns whether the node and the connection are within their limits.

@@ -83,7 +83,8 @@ internal sealed class NewCollections
 
     private void Record(PlacementSnapshot state, StateChanges? changes)
     {
-        Volatile.Write(ref clockOffsetMs, Math.Max(clockOffsetMs, state.ClockUnixMs - ElapsedMs));
+        // The offset must be able to shrink: the cluster clock runs slower after a wall clock was set back.
+        Volatile.Write(ref clockOffsetMs, state.ClockUnixMs - ElapsedMs);
         if (changes is not { Collections.IsEmpty: true })
         {
             Volatile.Write(ref quietFromUnixMs, state.ClockUnixMs + deletionLimitMs);
