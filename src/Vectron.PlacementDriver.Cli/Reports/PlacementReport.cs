@@ -34,7 +34,10 @@ internal sealed record PlacementReport(
 
     /// <inheritdoc/>
     [JsonIgnore]
-    public override ExitCode ExitCode => StopReason is null ? ExitCode.Done : ExitCode.No;
+    public override ExitCode ExitCode => ResultCode;
+
+    /// <summary>How the scrub and the wait for removals ended.</summary>
+    internal ExitCode ResultCode { get; init; }
 
     /// <summary>Creates the report from a collection's rules.</summary>
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(

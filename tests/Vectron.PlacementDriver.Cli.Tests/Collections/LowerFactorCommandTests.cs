@@ -84,8 +84,8 @@ public sealed class LowerFactorCommandTests
         await fixture.RunAsync("scheduling", "resume", "all");
         await fixture.Client.Admin.SetPlacementAsync(
             new SetPlacementRequest { Collection = "docs", Rules = new() { ReplicationFactor = 1 } });
-        var lowering = new RemovalScrub(fixture.Client, "docs", new HurriedClock())
-            .RunAsync(1, LiveWorkersFixture.QuickScrub, CancellationToken.None);
+        var scrub = new RemovalScrub(fixture.Client, "docs", LiveWorkersFixture.QuickScrub, new HurriedClock());
+        await scrub.RunAsync(wait: null, CancellationToken.None);
         await Eventually.ResultAsync(fixture.GetShardsAsync, shards => shards.All(shard => shard.SurplusCheck == SurplusCheck.Done));
 
         // Removals wait until the workers have run for five minutes. By then the first scrub has long expired.
@@ -94,9 +94,14 @@ public sealed class LowerFactorCommandTests
             await PassHeartbeatAsync(writes: 5);
         }
 
-        await Eventually.ResultAsync(() => PassHeartbeatAsync(writes: 0), shards => shards.All(shard => shard.Copies.Count == 1));
+        // The hurried wait gives up if a slow machine delays the heartbeats, so it is repeated.
+        var following = Eventually.ResultAsync(
+            () => scrub.FollowAsync(_ => { }, CancellationToken.None), result => result.Code == ExitCode.Done);
+        await Eventually.ResultAsync(() => PassHeartbeatAsync(writes: 0), _ => following.IsCompleted);
 
-        (await lowering).Warnings.Should().NotContainMatch("*the removal waits*").And.NotContainMatch("*failed, so*");
+        await following;
+        (await fixture.GetCopiesAsync()).Should().HaveCount(2);
+        (await LowerAsync(fixture, "--wait")).Output.Should().Contain("No surplus replica is left");
         fixture.Workers.All.SelectMany(worker => worker.GetVectorIds("docs")).Distinct().Should().HaveCount(330);
 
         async Task<ShardCopies[]> PassHeartbeatAsync(int writes)
@@ -106,6 +111,57 @@ public sealed class LowerFactorCommandTests
             await fixture.Workers.SendHeartbeatsAsync();
             return await fixture.GetShardsAsync();
         }
+    }
+
+    [Fact]
+    public async Task BusyCollection_WithoutWait_ReturnsAndSaysWhatItNeeds()
+    {
+        await using var fixture = await StartAsync();
+        await fixture.RunAsync("scheduling", "resume", "all");
+
+        var lowering = LowerAsync(fixture);
+        await Eventually.ResultAsync(
+            async () =>
+            {
+                fixture.Docs.Write(1);
+                await fixture.ReportWritesAsync();
+                return lowering.IsCompleted;
+            },
+            isDone => isDone);
+
+        var run = await lowering;
+        run.ExitCode.Should().Be(0, run.ToString());
+        run.Output.Should().ContainAll("surplus replicas remain in 2 shards", "--wait", "a running scrubber");
+        (await fixture.GetCopiesAsync()).Should().HaveCount(6);
+    }
+
+    [Theory]
+    [InlineData("pause", "1h", 7, "the removals cannot go on")]
+    [InlineData("resume", "100ms", 8, "the change continues")]
+    public async Task Wait_WhileSurplusReplicasRemain_Fails(string scheduling, string timeout, int code, string text)
+    {
+        await using var fixture = await StartAsync();
+        await fixture.RunAsync("scheduling", scheduling, "all");
+
+        var run = await LowerAsync(fixture, "--wait", "--wait-timeout", timeout);
+
+        run.ExitCode.Should().Be(code, run.ToString());
+        run.Output.Should().ContainAll(text, "surplus replicas remain in 2 shards");
+    }
+
+    [Fact]
+    public async Task Wait_WhenAnObstacleLasts_GivesUpAndNamesIt()
+    {
+        await using var fixture = await StartAsync();
+        fixture.Docs.Delete(fixture.Docs.VectorIds);
+        await fixture.RunAsync("scheduling", "resume", "all");
+        await LowerAsync(fixture);
+        var scrub = new RemovalScrub(fixture.Client, "docs", LiveWorkersFixture.QuickScrub, new HurriedClock());
+
+        var code = await scrub.RunAsync(() => scrub.FollowAsync(_ => { }, default), CancellationToken.None);
+
+        code.Should().Be(ExitCode.No);
+        scrub.Warnings.Should().ContainMatch("the removal waits in 2 shards*");
     }
 
     private static async Task<LiveWorkersFixture> StartAsync(WorkerKind kind = WorkerKind.Today, TimeProvider? time = null)

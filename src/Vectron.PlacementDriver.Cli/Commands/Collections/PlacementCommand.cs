@@ -17,6 +17,11 @@ internal static class PlacementCommand
     private const string UseZoneRule = "use-zone";
     private const string AvoidZoneRule = "avoid-zone";
 
+    private static readonly Option<bool> Wait = new("--wait")
+    {
+        Description = "Wait until surplus replicas are removed, and scrub busy shards again for each removal",
+    };
+
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
@@ -44,11 +49,13 @@ internal static class PlacementCommand
         return new Command("set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
         {
             collection, factor, required, allowedZones, forbiddenZones, clear, force, acceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun, Confirmation.Yes,
+            Wait, ChangeWaiter.TimeoutOption,
         }.WithReport(async (session, cancellationToken) =>
         {
             var (name, scrubOptions) = (session.GetRequired(collection), ScrubOptions.Of(session));
             var oldRules = await GetRulesAsync(session, name, cancellationToken);
-            if (!session.Get(acceptLoss) && new Option[] { factor, required, allowedZones, forbiddenZones, clear }.All(option => session.ParseResult.GetResult(option) is null))
+            if (!session.Get(acceptLoss) && !session.Get(Wait)
+                && new Option[] { factor, required, allowedZones, forbiddenZones, clear }.All(option => session.ParseResult.GetResult(option) is null))
             {
                 return PlacementReport.Of(name, "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'", oldRules);
             }
@@ -66,15 +73,12 @@ internal static class PlacementCommand
                 RequireEnoughWorkers = !session.Get(force),
                 AcceptLoss = session.Get(acceptLoss),
             };
-
-            // Naming the present factor again repeats a scrub that has failed.
-            var shouldScrub = session.Get(factor) <= oldRules.ReplicationFactor && !request.AcceptLoss;
-            return await SetAsync(session, request, oldRules, shouldScrub ? scrubOptions : null, cancellationToken);
+            return await SetAsync(session, request, oldRules, scrubOptions, cancellationToken);
         });
     }
 
     private static async Task<Report> SetAsync(
-        Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions? scrubOptions, CancellationToken cancellationToken)
+        Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions scrubOptions, CancellationToken cancellationToken)
     {
         var (name, rules) = (request.Collection, request.Rules);
         if ((rules.ReplicationFactor < oldRules.ReplicationFactor || request.AcceptLoss)
@@ -89,20 +93,33 @@ internal static class PlacementCommand
             return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
         }
 
-        var removalScrub = new RemovalScrub(session.Client, name, TimeProvider.System);
+        var removalScrub = new RemovalScrub(session.Client, name, scrubOptions, TimeProvider.System);
         var withdrawsLoss = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-        var (scrub, scrubWarnings) = scrubOptions is null ? (null, []) : await removalScrub.RunAsync(rules.ReplicationFactor, scrubOptions, cancellationToken);
+        var removals = new ChangeCommand.Result("the rules are set", "shards with surplus replicas")
+        {
+            Poll = removalScrub.FollowAsync,
+        };
+        Task<(ExitCode, string)> WaitAsync() =>
+            ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken);
+
+        // Naming the present factor again repeats a scrub that has failed.
+        var mayShrink = session.Get(PlacementRuleOptions.ReplicationFactor) <= oldRules.ReplicationFactor;
+        var code = mayShrink || session.Get(Wait)
+            ? await removalScrub.RunAsync(session.Get(Wait) ? WaitAsync : null, cancellationToken)
+            : ExitCode.Done;
         var summary = !oldRules.Equals(rules) ? "changed; to see the moves, run 'vectron-pd moves'"
             : request.AcceptLoss ? "it already has these rules; surplus replicas no longer wait for a scrub"
             : withdrawsLoss ? "it already has these rules"
             : "nothing was changed: it already has these rules";
         summary += withdrawsLoss ? ". The earlier --accept-loss is withdrawn" : "";
+        summary += session.Get(Wait) && code == ExitCode.Done ? ". No surplus replica is left" : "";
         return PlacementReport.Of(name, summary, rules) with
         {
-            Scrub = scrub,
+            ResultCode = code,
+            Scrub = removalScrub.Summary,
             StopReason = removalScrub.StopReason,
-            Warnings = [.. response.Warnings, .. scrubWarnings],
+            Warnings = [.. response.Warnings, .. removalScrub.Warnings],
         };
     }
 

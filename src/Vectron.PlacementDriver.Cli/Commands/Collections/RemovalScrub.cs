@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -10,152 +9,156 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
 /// <summary>
 /// Runs the scrubs that the driver needs before it removes replicas for a lower replication factor. One is enough for a quiet
-/// shard. Writes make a scrub expire, so a busy shard is scrubbed again until its surplus replicas are gone.
+/// shard. Writes make a scrub expire, so a busy shard needs a new one for each removal.
 /// </summary>
-internal sealed class RemovalScrub(PlacementDriverClient client, string collection, TimeProvider time)
+internal sealed class RemovalScrub(
+    PlacementDriverClient client, string collection, ScrubOptions options, TimeProvider time)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    // A change of members makes copies unreadable for a moment. An obstacle that lasts this long needs an operator.
+    private const int MaxBlockedRounds = 10;
 
     // Within this time, heartbeats show a write, and bring workers a new epoch.
     private static readonly TimeSpan HeartbeatTime = TimeSpan.FromSeconds(6);
 
-    // By default, removals wait for five minutes after a worker has started.
-    private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(6);
-
-    // The shards whose replicas could all be read, with their applied index before their last scrub.
-    private readonly Dictionary<ulong, ulong> scrubbedIndexes = [];
+    private readonly Scrubber scrubber = new(client, options, time);
+    private readonly List<string> warnings = [];
     private readonly List<CopyResult> problems = [];
+
+    /// <summary>A sentence about the first scrub; null if none was needed.</summary>
+    public string? Summary { get; private set; }
+
+    /// <summary>What the scrubs found, and what still waits.</summary>
+    public IEnumerable<string> Warnings =>
+        problems.DistinctBy(copy => copy.WorkerId).Select(copy => copy.Describe()).Concat(warnings);
 
     /// <summary>Why the scrubs stopped early; null if they did not.</summary>
     public string? StopReason { get; private set; }
 
     /// <summary>Whether an earlier <c>--accept-loss</c> is still in force.</summary>
-    public async Task<bool> IsWaivedAsync(CancellationToken cancellationToken) =>
-        (await ListAsync(cancellationToken)).Any(shard => shard.SurplusCheck == SurplusCheck.Waived);
-
-    /// <summary>Scrubs the shards that have surplus replicas, unless their copies are known to be complete.</summary>
-    /// <returns>A sentence about the first scrub, or null if none was needed; and warnings about what still waits.</returns>
-    public async Task<(string? Summary, ImmutableArray<string> Warnings)> RunAsync(int replicationFactor, ScrubOptions options, CancellationToken cancellationToken)
+    public async Task<bool> IsWaivedAsync(CancellationToken cancellationToken)
     {
-        var warnings = new List<string>();
         try
         {
-            var waiting = (await ListAsync(cancellationToken)).RemoveAll(shard => shard.ScrubStart is null
-                || shard.Copies.Count(copy => !copy.SearchOnly) <= replicationFactor
-                || shard is { KnownComplete: true, RemovalObstacle: "" });
-            if (waiting.IsEmpty)
+            return (await ListSurplusAsync(cancellationToken)).Any(shard => shard.SurplusCheck == SurplusCheck.Waived);
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Scrubs the shards that have surplus replicas once, and notes what still waits.</summary>
+    /// <param name="wait">Waits for the removals after the scrub; null to return at once.</param>
+    /// <param name="cancellationToken">Stops the scrub.</param>
+    public async Task<ExitCode> RunAsync(Func<Task<(ExitCode, string)>>? wait, CancellationToken cancellationToken)
+    {
+        var code = wait is null ? ExitCode.Done : ExitCode.No;
+        try
+        {
+            await ScrubOnceAsync(cancellationToken);
+            if (wait is not null && StopReason is null)
             {
-                return (null, []);
+                (code, var message) = await wait();
+                warnings.AddRange(code == ExitCode.Done ? [] : [message]);
             }
 
-            var scrubber = new Scrubber(client, options, time);
-            var report = await scrubber.RunWithProgressAsync(waiting, cancellationToken);
-            var unreadIds = report.Copies.Where(copy => copy is { SearchOnly: false, Failure: not null }).Select(copy => copy.ShardId).ToHashSet();
-            unreadIds.UnionWith(report.EmptyShardIds);
-            StopReason = report.StopReason;
-            problems.AddRange(report.GetProblems());
-            Follow(waiting.Where(shard => report.RecordFailure is null && !unreadIds.Contains(shard.ShardId)));
-            warnings.AddRange(report.EmptyShardIds.IsEmpty ? [] : [$"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector"]);
-            warnings.AddRange(report.RecordFailure is null ? [] : [$"the driver could not record the scrub: {report.RecordFailure}"]);
-            warnings.AddRange(await FollowRemovalsAsync(scrubber, cancellationToken) ? [] : [$"no replica was removed for {StallLimit.Minutes} minutes; see 'vectron-pd doctor'"]);
-            var stillWaiting = (await ListAsync(cancellationToken)).RemoveAll(shard => shard.RemovalObstacle == "");
-            if (StopReason is not null)
-            {
-                warnings.Add("removals wait for a scrub, but another scrub may crash another worker");
-            }
-            else if (stillWaiting is [var first, ..])
-            {
-                warnings.Add($"the removal waits in {Plural.Of(stillWaiting.Length, "shard")}: {first.RemovalObstacle}");
-            }
-
-            return ($"A scrub compared {report.DescribeSample()}. A sample can miss a small loss.", [.. DescribeProblems(), .. warnings]);
+            await NoteWhatWaitsAsync(cancellationToken);
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented && wait is null)
+        {
+            // A driver that cannot list copies waits for no scrub.
         }
         catch (PlacementDriverException failure)
         {
-            return (null, [.. DescribeProblems(), $"the change is accepted, but its scrub failed, so removals may wait; see 'vectron-pd doctor': {failure.Message}"]);
+            warnings.Add($"the change is accepted, but removals may wait; see 'vectron-pd doctor': {failure.Message}");
         }
+
+        return StopReason is null ? code : ExitCode.No;
     }
 
-    private IEnumerable<string> DescribeProblems() => problems.DistinctBy(copy => copy.WorkerId).Select(copy => copy.Describe());
-
-    // Returns false if the removals have stalled.
-    private async Task<bool> FollowRemovalsAsync(Scrubber scrubber, CancellationToken cancellationToken)
+    /// <summary>Waits until the surplus replicas are gone, and repeats the scrubs that expire meanwhile.</summary>
+    public async Task<(ExitCode Code, string Message)> FollowAsync(
+        Action<int> reportRemaining, CancellationToken cancellationToken)
     {
-        var reportRemaining = ProgressDisplay.CreateLines("busy shards, which need a new scrub for each removal", CommandOutput.WriteNote, time);
-        var (lastScrub, lastRemoval, copyCount) = (time.GetTimestamp(), time.GetTimestamp(), int.MaxValue);
-        while (StopReason is null
-            && await ListShrinkingAsync(cancellationToken) is [_, ..] shards
-            && !await AreRemovalsPausedAsync(cancellationToken))
+        var blockedRounds = 0;
+        while (await ListSurplusAsync(cancellationToken) is [_, ..] shards)
         {
-            if (shards.Sum(shard => shard.Copies.Count) is var count && count < copyCount)
+            reportRemaining(shards.Length);
+            blockedRounds = shards.Any(shard => shard.RemovalObstacle == "") ? 0 : blockedRounds + 1;
+            if (StopReason is not null
+                || blockedRounds > MaxBlockedRounds
+                || await AreRemovalsPausedAsync(cancellationToken))
             {
-                (lastRemoval, copyCount) = (time.GetTimestamp(), count);
-            }
-            else if (time.GetElapsedTime(lastRemoval) >= StallLimit)
-            {
-                return false;
-            }
-
-            var busy = shards.RemoveAll(shard => shard.SurplusCheck != SurplusCheck.Due && shard.ScrubStart.AppliedIndex == scrubbedIndexes[shard.ShardId]);
-            if (time.GetElapsedTime(lastScrub) >= HeartbeatTime)
-            {
-                if (busy.IsEmpty)
-                {
-                    break;
-                }
-
-                reportRemaining(busy.Length);
-                if (busy.RemoveAll(shard => shard.SurplusCheck != SurplusCheck.Due) is [_, ..] due)
-                {
-                    await ScrubAgainAsync(scrubber, due, cancellationToken);
-                    lastScrub = time.GetTimestamp();
-                }
+                return (ExitCode.No, "the rules are set, but the removals cannot go on now");
             }
 
-            await Task.Delay(PollInterval, time, cancellationToken);
+            if (shards.RemoveAll(shard => shard.SurplusCheck != SurplusCheck.Due) is [_, ..] due)
+            {
+                var report = await scrubber.RunAsync(due, reportRemaining: _ => { }, cancellationToken);
+                problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
+                StopReason = report.StopReason;
+            }
+
+            await Task.Delay(HeartbeatTime, time, cancellationToken);
         }
 
-        return true;
+        return (ExitCode.Done, "");
     }
 
-    // A change of members makes copies unreadable for a moment. That is no finding: the shard stays due, and is tried again.
-    private async Task ScrubAgainAsync(Scrubber scrubber, ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    private async Task ScrubOnceAsync(CancellationToken cancellationToken)
     {
-        var report = await scrubber.RunAsync(shards, reportRemaining: _ => { }, cancellationToken);
-        problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
-        StopReason = report.StopReason;
-        Follow(shards);
-    }
-
-    private void Follow(IEnumerable<ShardCopies> shards)
-    {
-        foreach (var shard in shards)
+        var shards = (await ListSurplusAsync(cancellationToken)).RemoveAll(shard => shard is { ScrubStart: null }
+            or { SurplusCheck: SurplusCheck.Waived } or { KnownComplete: true, RemovalObstacle: "" });
+        if (!shards.IsEmpty)
         {
-            scrubbedIndexes[shard.ShardId] = shard.ScrubStart.AppliedIndex;
+            var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
+            Summary = $"A scrub compared {report.DescribeSample()}. A sample can miss a small loss.";
+            StopReason = report.StopReason;
+            problems.AddRange(report.GetProblems());
+            warnings.AddRange(report.EmptyShardIds.IsEmpty ? [] : [$"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector"]);
+            warnings.AddRange(report.RecordFailure is null ? [] : [$"the driver could not record the scrub: {report.RecordFailure}"]);
         }
     }
 
-    // The shards that have a removal ahead of them, and wait for nothing but scrubs.
-    private async Task<ImmutableArray<ShardCopies>> ListShrinkingAsync(CancellationToken cancellationToken) =>
-    [
-        .. (await ListAsync(cancellationToken)).Where(shard => scrubbedIndexes.ContainsKey(shard.ShardId)
-            && shard is { SurplusCheck: SurplusCheck.Due } or { SurplusCheck: SurplusCheck.Done, RemovalObstacle: "" }),
-    ];
+    private async Task NoteWhatWaitsAsync(CancellationToken cancellationToken)
+    {
+        if (StopReason is not null)
+        {
+            warnings.Add("removals wait for a scrub, but another scrub may crash another worker");
+            return;
+        }
+
+        var shards = await ListSurplusAsync(cancellationToken);
+        if (shards.RemoveAll(shard => shard.RemovalObstacle == "") is [var first, ..] blocked)
+        {
+            warnings.Add($"the removal waits in {Plural.Of(blocked.Length, "shard")}: {first.RemovalObstacle}");
+        }
+
+        if (shards.RemoveAll(shard => shard.RemovalObstacle != "") is [{ ShardId: var id }, ..] pending)
+        {
+            // An explanation ends with what the shard waits for.
+            var explanation = await client.Admin.ExplainShardAsync(new() { ShardId = id }, null, cancellationToken);
+            warnings.Add($"surplus replicas remain in {Plural.Of(pending.Length, "shard")}, such as shard {id}. "
+                + explanation.Value.Sentences[^1]);
+        }
+
+        if (shards.Any(shard => shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done))
+        {
+            warnings.Add("writes make a scrub expire, so busy shards need this command with --wait, "
+                + "or a running scrubber ('vectron-pd scrub --all --follow')");
+        }
+    }
 
     private async Task<bool> AreRemovalsPausedAsync(CancellationToken cancellationToken) =>
         (await client.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value is var scheduling
         && (scheduling.Freeze is not null || scheduling.Pauses.Any(pause => pause.Kind == "repair"));
 
-    private async Task<ImmutableArray<ShardCopies>> ListAsync(CancellationToken cancellationToken)
+    // Reads the factor each time, because another operator may change it.
+    private async Task<ImmutableArray<ShardCopies>> ListSurplusAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            return (await CopyListing.ReadAsync(client.Admin, new DescribeCopiesRequest { Collection = collection }, cancellationToken)).Shards;
-        }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            // A driver that cannot list copies waits for no scrub.
-            return [];
-        }
+        var rules = await client.Admin.GetPlacementAsync(new() { Collection = collection }, null, cancellationToken);
+        var listing = await CopyListing.ReadAsync(client.Admin, new() { Collection = collection }, cancellationToken);
+        return listing.Shards
+            .RemoveAll(shard => shard.Copies.Count(copy => !copy.SearchOnly) <= rules.Value.ReplicationFactor);
     }
 }
