@@ -31,7 +31,11 @@ public sealed class MaintenanceCommandTests
         (await fixture.RunAsync("worker", "maintenance", "1", "35s", "--wait")).Errors.Should().Contain("leaves no time for a restart");
 
         await fixture.RunAsync("worker", "maintenance", "1", "10m");
-        await ShouldFailAsync(2, "2 shards would have no majority, because another worker is in maintenance too. To end its maintenance, run");
+        await ShouldFailAsync(2, "2 shards would have no majority, because worker 1 is in maintenance. Nothing was");
+        fixture.Replication.Current.Workers[2].IsInMaintenance.Should().BeFalse();
+        var asked = await fixture.RunAsync("can-stop", "2");
+        asked.ExitCode.Should().Be(0);
+        asked.Output.Should().ContainAll("worker 1, now in maintenance", "may stop once that maintenance has ended");
 
         await fixture.RunAsync("worker", "maintenance", "1", "0", "--wait");
         var vectorIds = fixture.Docs.Write(40);
@@ -53,6 +57,21 @@ public sealed class MaintenanceCommandTests
             run.ExitCode.Should().Be(7, run.ToString());
             run.Output.Should().StartWith($"do not stop worker {workerId}: {reason}");
         }
+    }
+
+    [Fact]
+    public async Task Wait_AfterAnotherMaintenanceWasEnded_LeavesTheAnswerToTheFinalCheck()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await fixture.RunAsync("worker", "maintenance", "1", "10m");
+        (await fixture.RunAsync("worker", "maintenance", "2", "10m")).ExitCode.Should().Be(0);
+        await fixture.Workers[0].StopAsync();
+        await fixture.RunAsync("worker", "maintenance", "1", "0");
+
+        var run = await StartMaintenanceAsync(fixture, 2);
+
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().Contain("another worker is in maintenance too. To end its maintenance, run");
     }
 
     [Fact]

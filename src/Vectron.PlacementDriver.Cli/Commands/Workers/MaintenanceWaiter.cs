@@ -19,8 +19,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     /// <summary>Asks the driver whether the worker must not stop, before its maintenance begins.</summary>
     /// <returns>The refusal; null if the maintenance may begin.</returns>
     public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken) =>
-        await ForecastStopAsync(cancellationToken) is { CanStop: false } stopImpact
-            ? $"do not stop worker {workerId}: {DescribeLoss(stopImpact)}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' for details, or omit --wait to start the maintenance anyway"
+        FindLoss(await ForecastStopAsync(cancellationToken)) is { } loss
+            ? $"do not stop worker {workerId}: {loss}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' for details, or omit --wait to start the maintenance anyway"
             : null;
 
     /// <summary>
@@ -88,15 +88,21 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     private static string? FindObstacle(CanStopResponse stopImpact) =>
-        !stopImpact.CanStop ? DescribeLoss(stopImpact)
+        FindLoss(stopImpact) is { } loss ? loss
         : stopImpact.ShardsLosingQuorumWithMaintenance > 0
             ? $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, because another worker is in maintenance too"
         : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} with no other complete, serving replica"
         : null;
 
-    private static string DescribeLoss(CanStopResponse stopImpact) => stopImpact.ShardsLosingQuorum > 0
-        ? $"{Plural.Of(stopImpact.ShardsLosingQuorum, "shard")} would have no majority, such as shard {stopImpact.LosingQuorum[0]}"
-        : $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}";
+    private static string? FindLoss(CanStopResponse stopImpact) => stopImpact switch
+    {
+        { ShardsLosingQuorum: > 0 and var count } =>
+            $"{Plural.Of(count, "shard")} would have no majority, such as shard {stopImpact.LosingQuorum[0]}",
+        { CanStop: false } => $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}",
+        { ConflictingWorkerIds: [var otherId, ..], ShardsLosingQuorumWithMaintenance: var count } =>
+            $"{Plural.Of(count, "shard")} would have no majority, because worker {otherId} is in maintenance",
+        _ => null,
+    };
 
     private async Task<CanStopResponse> ForecastStopAsync(CancellationToken cancellationToken) =>
         (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;

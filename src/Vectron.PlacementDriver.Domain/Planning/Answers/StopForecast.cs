@@ -46,6 +46,9 @@ public sealed record StopForecast
     /// </summary>
     public required int LosingQuorumWithMaintenanceCount { get; init; }
 
+    /// <summary>The other workers still in maintenance, together with which a shard would lose its quorum.</summary>
+    public required ImmutableArray<ulong> ConflictingWorkerIds { get; init; }
+
     /// <summary>Sentences that explain the forecast to an operator.</summary>
     public required ImmutableArray<string> Sentences { get; init; }
 

@@ -29,6 +29,12 @@ internal static class StopForecastDescriber
             sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingLastCopy)} would have no complete copy left on a live worker"));
         }
 
+        if (forecast.ConflictingWorkerIds is [_, ..] ids)
+        {
+            sentences.Add($"Shards would have no majority while {Wording.FormatWorkers(ids)}, "
+                + $"now in maintenance, {(ids.Length == 1 ? "is" : "are")} stopped too.");
+        }
+
         if (!forecast.ShardsKeepingOneCopy.IsEmpty)
         {
             sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingOneCopy)} would keep only one complete copy on a live worker"));
@@ -116,7 +122,8 @@ internal static class StopForecastDescriber
         var removalAdvice = forecast.ShardCount == 0 ? ""
             : forecast.CanDrain ? " To remove them for good, drain them first."
             : " Keep their disks: they cannot be drained, because new replicas might be empty.";
-        return $"The selected workers may stop.{restartAdvice}{removalAdvice}";
+        var condition = forecast.ConflictingWorkerIds.IsEmpty ? "" : " once that maintenance has ended";
+        return $"The selected workers may stop{condition}.{restartAdvice}{removalAdvice}";
     }
 
     private static bool HasKnownDiskUsage(Worker worker) => worker.Resources.DiskBytes > 0 && worker.Load.DiskMilliPercent > 0;

@@ -27,7 +27,8 @@ public static class StopForecaster
         var stopping = new IdDictionary<Worker>().SetItems(workerIds.Select(id => KeyValuePair.Create(id, snapshot.Workers[id])));
         var (losingQuorum, losingLastCopy, losingRedundancy, withoutQuorum) = (NewIdList(), NewIdList(), NewIdList(), NewIdList());
         var (unrepairable, keepingReplicas, keepingOneCopy) = (NewIdList(), NewIdList(), NewIdList());
-        var (shardCount, routedCount, losingQuorumWithMaintenanceCount, canDrain) = (0, 0, 0, true);
+        var losingWithMaintenance = NewIdList();
+        var (shardCount, routedCount, canDrain) = (0, 0, true);
         var canReplaceReplicas = CreateReplacementCheck(context);
         var isStopping = stopping.ContainsKey;
         Func<Worker, bool> isStoppingWorker = worker => isStopping(worker.Id);
@@ -56,7 +57,8 @@ public static class StopForecaster
                 : null)?.Add(shard.Id);
             (CountCompleteCopiesLeft(snapshot, shard, stopping) switch { 0 => losingLastCopy, 1 => keepingOneCopy, _ => null })?.Add(shard.Id);
             (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)) ? keepingReplicas : canReplaceReplicas(shard, sourceIds) ? null : unrepairable)?.Add(shard.Id);
-            losingQuorumWithMaintenanceCount += hasMajority && HasMajority(snapshot, shard, remainsWithoutMaintenance) != (true, true) ? 1 : 0;
+            var isAtRisk = hasMajority && HasMajority(snapshot, shard, remainsWithoutMaintenance) != (true, true);
+            (isAtRisk ? losingWithMaintenance : null)?.Add(shard.Id);
             canDrain = canDrain && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
         }
 
@@ -73,10 +75,22 @@ public static class StopForecaster
             UnrepairableShards = unrepairable.ToImmutable(),
             ShardsKeepingReplicas = keepingReplicas.ToImmutable(),
             RoutedShardCount = routedCount,
-            LosingQuorumWithMaintenanceCount = losingQuorumWithMaintenanceCount,
+            LosingQuorumWithMaintenanceCount = losingWithMaintenance.Count,
+            ConflictingWorkerIds = FindConflictingWorkers(snapshot, losingWithMaintenance, isStopping),
             Sentences = [],
         };
         return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, context.Eligible) };
+    }
+
+    // A worker whose maintenance was ended is no conflict: its next heartbeat may be seconds away.
+    private static ImmutableArray<ulong> FindConflictingWorkers(
+        PlacementSnapshot snapshot, IEnumerable<ulong> shardIds, Func<ulong, bool> isStopping)
+    {
+        Func<ulong, bool> mayStopToo = id => !isStopping(id) && snapshot.FindWorker(id) is { IsInMaintenance: true };
+        Func<Replica, bool> stays = each => each.TakesPart && !isStopping(each.WorkerId) && !mayStopToo(each.WorkerId);
+        var shards = shardIds.Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Hosts.Any(mayStopToo) && HasMajority(snapshot, shard, stays) != (true, true));
+        return [.. shards.SelectMany(shard => shard.Hosts).Where(mayStopToo).Distinct().Order()];
     }
 
     // Null if the shard loses no complete copy.

@@ -74,6 +74,7 @@ internal static class OperationsResponses
 
             // Shards that would lose their quorum if all other workers in maintenance stopped too.
             ShardsLosingQuorumWithMaintenance = forecast.LosingQuorumWithMaintenanceCount,
+            ConflictingWorkerIds = { forecast.ConflictingWorkerIds },
             Revision = revision,
         };
         response.Sentences.AddRange(forecast.Sentences);
