@@ -81,7 +81,7 @@ public sealed class LowerFactorCommandTests
     {
         var time = new SkippingClock();
         await using var fixture = await StartAsync(time: time);
-        await fixture.RunAsync("scheduling", "resume", "all");
+        await fixture.RunAsync("scheduling", "resume", "repair");
         await fixture.Client.Admin.SetPlacementAsync(
             new SetPlacementRequest { Collection = "docs", Rules = new() { ReplicationFactor = 1 } });
         var scrub = new RemovalScrub(fixture.Client, "docs", LiveWorkersFixture.QuickScrub, new HurriedClock());
@@ -117,7 +117,7 @@ public sealed class LowerFactorCommandTests
     public async Task BusyCollection_WithoutWait_ReturnsAndSaysWhatItNeeds()
     {
         await using var fixture = await StartAsync();
-        await fixture.RunAsync("scheduling", "resume", "all");
+        await fixture.RunAsync("scheduling", "resume", "repair");
 
         var lowering = LowerAsync(fixture);
         await Eventually.ResultAsync(
@@ -141,7 +141,7 @@ public sealed class LowerFactorCommandTests
     public async Task Wait_WhileSurplusReplicasRemain_Fails(string scheduling, string timeout, int code, string text)
     {
         await using var fixture = await StartAsync();
-        await fixture.RunAsync("scheduling", scheduling, "all");
+        await fixture.RunAsync("scheduling", scheduling, "repair");
 
         var run = await LowerAsync(fixture, "--wait", "--wait-timeout", timeout);
 
@@ -154,7 +154,7 @@ public sealed class LowerFactorCommandTests
     {
         await using var fixture = await StartAsync();
         fixture.Docs.Delete(fixture.Docs.VectorIds);
-        await fixture.RunAsync("scheduling", "resume", "all");
+        await fixture.RunAsync("scheduling", "resume", "repair");
         await LowerAsync(fixture);
         var scrub = new RemovalScrub(fixture.Client, "docs", LiveWorkersFixture.QuickScrub, new HurriedClock());
 
@@ -167,7 +167,7 @@ public sealed class LowerFactorCommandTests
     private static async Task<LiveWorkersFixture> StartAsync(WorkerKind kind = WorkerKind.Today, TimeProvider? time = null)
     {
         var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kind, time: time);
-        await fixture.RunAsync("scheduling", "pause", "all");
+        await fixture.RunAsync("scheduling", "pause", "repair");
         fixture.Docs.Write(20);
         await fixture.ReportWritesAsync();
         return fixture;

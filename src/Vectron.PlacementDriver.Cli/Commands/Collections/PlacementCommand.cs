@@ -54,8 +54,9 @@ internal static class PlacementCommand
         {
             var (name, scrubOptions) = (session.GetRequired(collection), ScrubOptions.Of(session));
             var oldRules = await GetRulesAsync(session, name, cancellationToken);
+            Option[] ruleOptions = [factor, required, allowedZones, forbiddenZones, clear];
             if (!session.Get(acceptLoss) && !session.Get(Wait)
-                && new Option[] { factor, required, allowedZones, forbiddenZones, clear }.All(option => session.ParseResult.GetResult(option) is null))
+                && ruleOptions.All(option => session.ParseResult.GetResult(option) is null))
             {
                 return PlacementReport.Of(name, "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'", oldRules);
             }
@@ -78,7 +79,8 @@ internal static class PlacementCommand
     }
 
     private static async Task<Report> SetAsync(
-        Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions scrubOptions, CancellationToken cancellationToken)
+        Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions scrubOptions,
+        CancellationToken cancellationToken)
     {
         var (name, rules) = (request.Collection, request.Rules);
         if ((rules.ReplicationFactor < oldRules.ReplicationFactor || request.AcceptLoss)

@@ -20,7 +20,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     /// <returns>The refusal; null if the maintenance may begin.</returns>
     public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken) =>
         FindLoss(await ForecastStopAsync(cancellationToken)) is { } loss
-            ? $"do not stop worker {workerId}: {loss}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' for details, or omit --wait to start the maintenance anyway"
+            ? $"do not stop worker {workerId}: {loss}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' "
+                + "for details, or omit --wait to start the maintenance anyway"
             : null;
 
     /// <summary>

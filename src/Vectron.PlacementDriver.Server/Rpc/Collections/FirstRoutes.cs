@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 /// </summary>
 internal sealed class FirstRoutes
 {
-    /// <summary>The most calls that wait on one node. Further lookups get UNAVAILABLE, because a gateway would cache early routes.</summary>
+    /// <summary>The most calls that wait on one node. Further calls get UNAVAILABLE, because a gateway would cache early routes.</summary>
     public const int MaxWaitingCalls = 1_000;
 
     /// <summary>How often a waiting call looks at the state.</summary>
