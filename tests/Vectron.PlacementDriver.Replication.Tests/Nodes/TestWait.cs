@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
@@ -7,22 +8,7 @@ internal static class TestWait
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
-
-    public static async Task UntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string conditionText = "")
-    {
-        using var timeoutSource = new CancellationTokenSource(Timeout);
-        using var timer = new PeriodicTimer(PollInterval);
-        while (!condition())
-        {
-            try
-            {
-                _ = await timer.WaitForNextTickAsync(timeoutSource.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                throw new TimeoutException($"condition not met within {Timeout}: {conditionText}");
-            }
-        }
-    }
+    public static Task UntilAsync(
+        Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string conditionText = "") =>
+        Eventually.TrueAsync(condition, conditionText);
 }
