@@ -150,8 +150,13 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             node.Files.RunAsync(() => statusReporter.BlockedReason.Length == 0, addOperatorNotice, stoppingToken));
     }
 
-    /// <summary>Prepares a stop: after the delay, reads and writes that still wait for a leader fail.</summary>
-    public void StopWaitingForLeaderAfter(TimeSpan delay) => leaderMonitor.StopAfter(delay);
+    /// <summary>Prepares a stop. From now on, a data directory that is deleted stays deleted.</summary>
+    /// <param name="leaderWait">After this time, reads and writes that still wait for a leader fail.</param>
+    public void BeginStop(TimeSpan leaderWait)
+    {
+        node.Directory.BeginStop();
+        leaderMonitor.StopAfter(leaderWait);
+    }
 
     /// <summary>Finishes the waiting writes, transfers leadership if possible, and stops taking part in the cluster.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => ShutdownSteps.RunAsync(

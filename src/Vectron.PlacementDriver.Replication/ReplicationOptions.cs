@@ -29,6 +29,9 @@ public sealed record ReplicationOptions
     /// <summary>The host:port at which clients reach this node, sent to its peers; may be empty.</summary>
     public string GrpcAddress { get; init; } = string.Empty;
 
+    /// <summary>Why other machines cannot reach the listener for peers, beginning with its flag; or null.</summary>
+    public string? ListenerProblem { get; init; }
+
     /// <summary>The version of the program, sent to this node's peers.</summary>
     public string Version { get; init; } = string.Empty;
 

@@ -21,6 +21,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
         : node.Disk.StallMessage is { Length: > 0 } stall ? stall
         : node.Leader is null
             ? $"no leader is known: an election is in progress, or a majority of the nodes cannot be reached{AddressMismatchHint}"
+                + node.Local.ListenerHint
         : unreachableLeader.Problem is { Length: > 0 } leaderProblem ? leaderProblem
         : node.StateMachine.SnapshotProblem;
 
@@ -28,6 +29,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
     public string BlockedReason =>
         node.History.ConflictReason is { Length: > 0 } conflict ? conflict
         : quarantine.Reason is { Length: > 0 } quarantineReason ? quarantineReason
+        : node.Local.CopyReason is { } copyReason ? copyReason
         : node.Engine.WasRemoved ? "this node was removed from the cluster: stop it"
         : node is { Local: { IsAdmitted: false, Members.Version: not MemberListStore.NoVersion } }
             ? "this node is not a member of the cluster: add it with 'vectron-pd members add', or stop it"

@@ -56,7 +56,7 @@ internal sealed class FirstStart(
                 return;
             }
 
-            problem = string.Join("; ", notReady.Select(response => response.Problem));
+            problem = string.Join("; ", notReady.Select(response => response.Problem)) + local.ListenerHint;
             if (lastLogTimestamp == long.MinValue || time.GetElapsedTime(lastLogTimestamp) >= options.Timings.WaitingLogInterval)
             {
                 lastLogTimestamp = time.GetTimestamp();

@@ -1,5 +1,4 @@
 using DotNext.Net.Cluster.Consensus.Raft;
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Storage;
@@ -122,27 +121,14 @@ internal sealed class MembershipChanges(
     // must not be sent to the other nodes.
     private async Task<bool> IsReachableAtFormerAddressAsync(CancellationToken cancellationToken)
     {
-        if (local.FormerAddress is not { } formerAddress)
+        if (local.FormerAddress is not { } formerAddress
+            || await hello.FindMemberAsync(local.Identity, formerAddress, cancellationToken) is null)
         {
             return false;
         }
 
-        try
-        {
-            var self = local.Identity;
-            var response = await hello.SendHelloAsync(self.NodeId, formerAddress, isEmpty: false, cancellationToken);
-            var isThisNode = response.Receiver?.Incarnation == self.Incarnation.ToString("N");
-            if (isThisNode)
-            {
-                ConsensusLog.NotMoved(logger, self.NodeId, formerAddress, self.Address);
-            }
-
-            return isThisNode;
-        }
-        catch (RpcException)
-        {
-            return false;
-        }
+        ConsensusLog.NotMoved(logger, local.Identity.NodeId, formerAddress, local.Identity.Address);
+        return true;
     }
 
     private Task CommitEmptyEntryAsync(CancellationToken cancellationToken) =>

@@ -1,6 +1,4 @@
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Transport;
 
@@ -8,20 +6,55 @@ namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
 /// Looks for members at the addresses in <c>-initial-members</c> if they have left those in the member list. Only a
-/// leader can change that list, so nodes that all got new addresses could otherwise never elect one.
+/// leader can change that list, so nodes that all got new addresses could otherwise never elect one. Also looks
+/// for this node at its own former address, because a copy of a running node looks like a node that has moved.
 /// </summary>
 /// <remarks>
 /// Raft is not affected: a member is its node id and incarnation, and every call checks both. Only the route to it changes.
 /// </remarks>
 internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions options, TimeProvider time, ILogger logger)
 {
-    /// <summary>Checks periodically until the node stops.</summary>
+    // A former address that leads to this very process, and so need not be asked again.
+    private PeerAddress? ownAlias;
+
+    /// <summary>Whether another process answers as this node at its former address. If so, reports that.</summary>
+    public async Task<bool> IsCopyAsync(CancellationToken cancellationToken)
+    {
+        var local = node.Local;
+        if (local.FormerAddress is not { } former || former == ownAlias
+            || await node.HelloClient.FindMemberAsync(local.Identity, former, cancellationToken) is not { } other)
+        {
+            return false;
+        }
+
+        if (other.RunId == local.RunId)
+        {
+            ownAlias = former;
+            return false;
+        }
+
+        local.CopyReason = $"another process answers as node {options.NodeId} at its former address {former}, so the "
+            + $"node at {options.Address} is a copy, and stays out of the cluster until it is restarted. "
+            + "To move a node, stop it before you copy its data directory. "
+            + "To rehearse, use a network that cannot reach the cluster, because a stopped original goes unnoticed";
+        TransportLog.OriginalAnswers(logger, local.CopyReason);
+        return true;
+    }
+
+    /// <summary>Checks periodically until the node stops or turns out to be a copy.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(options.Timings.ElectionTimeoutMin, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
+            var isCopy = IsCopyAsync(cancellationToken);
             var changes = await Task.WhenAll(node.Local.Members.SortedMembers.Select(member => CheckAsync(member, cancellationToken)));
+            if (await isCopy)
+            {
+                await node.Engine.StopAsync(CancellationToken.None);
+                return;
+            }
+
             if (changes.Contains(true))
             {
                 await node.Engine.SyncMembersAsync();
@@ -39,7 +72,9 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return false;
         }
 
-        var answers = await Task.WhenAll(AskAsync(member, member.Address, cancellationToken), AskAsync(member, address, cancellationToken));
+        var answers = await Task.WhenAll(
+            node.HelloClient.FindMemberAsync(member, member.Address, cancellationToken),
+            node.HelloClient.FindMemberAsync(member, address, cancellationToken));
         var current = answers[0] is not null ? member
             : answers[1]?.RaftAddress == address.ToString() ? member with { Address = address }
             : null;
@@ -57,18 +92,4 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
     private bool IsMissed(PeerIdentity member) =>
         node.Engine.Members.FirstOrDefault(peer => peer.Identity.MemberId == member.MemberId) is { IsRemote: true } peer
         && (node.Leader is null || (node.IsLeader && !peer.IsResponding));
-
-    // Returns null unless this very member answers.
-    private async Task<NodeIdentity?> AskAsync(PeerIdentity member, PeerAddress address, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var other = (await node.HelloClient.SendHelloAsync(member.NodeId, address, isEmpty: false, cancellationToken)).Receiver;
-            return other?.Incarnation == member.Incarnation.ToString("N") ? other : null;
-        }
-        catch (RpcException)
-        {
-            return null;
-        }
-    }
 }

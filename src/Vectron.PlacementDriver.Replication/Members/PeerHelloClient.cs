@@ -41,6 +41,22 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
         }
     }
 
+    /// <summary>Looks for a member at an address. Returns null unless a process answers there as that member.</summary>
+    public async Task<NodeIdentity?> FindMemberAsync(
+        PeerIdentity member, PeerAddress address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var other = (await SendHelloAsync(member.NodeId, address, isEmpty: false, cancellationToken)).Receiver;
+            var expected = (local.ClusterNumber, member.NodeId, member.Incarnation.ToString("N"));
+            return (other?.ClusterNumber, other?.NodeId, other?.Incarnation) == expected ? other : null;
+        }
+        catch (RpcException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Requests the identity of a node that may still be starting. Retries for a limited time.</summary>
     /// <inheritdoc cref="SendHelloAsync"/>
     public async Task<HelloResponse> SendHelloWithRetriesAsync(ulong nodeId, PeerAddress address, CancellationToken cancellationToken)

@@ -168,6 +168,11 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (await movedMembers.IsCopyAsync(cancellationToken))
+        {
+            return;
+        }
+
         FirstStart.WarnIfInitialMembersIgnored();
         if (options.InitialMembers.Length == 1 && members.Current.Version == MemberListStore.NoVersion)
         {
@@ -251,6 +256,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Stops Raft. Calls from peers are refused from now on.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
+        Directory.BeginStop();
         Engine.LeadershipChanged -= PublishMembersIfNeeded;
         await ShutdownSteps.RunAsync(lifetime.CancelAsync, () => Engine.StopAsync(cancellationToken), Loops.JoinAsync);
     }

@@ -3,6 +3,28 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <summary>Writes the directory's own files again if they are deleted while the node runs.</summary>
 internal sealed partial class DataDirectory
 {
+    private volatile bool isStopping;
+
+    /// <summary>Whether the node is stopping and its identity file is gone, as when an operator starts over.</summary>
+    public bool IsDiscarded => isStopping && !File.Exists(IdentityPath);
+
+    /// <summary>Notes that the node was told to stop, so that its directory may be deleted at any moment.</summary>
+    public void BeginStop() => isStopping = true;
+
+    /// <summary>Creates a folder and its parents if they are missing.</summary>
+    /// <exception cref="IOException">The folder is missing, and the node is stopping.</exception>
+    public void EnsureFolder(string path)
+    {
+        if (!isStopping)
+        {
+            _ = Directory.CreateDirectory(path);
+        }
+        else if (!Directory.Exists(path))
+        {
+            throw new IOException($"this node is stopping, so it does not create {path}");
+        }
+    }
+
     /// <summary>Returns the path of a missing file; null if there is none.</summary>
     public string? FindLostFile() =>
         IsLost(IdentityPath) ? IdentityPath
@@ -20,7 +42,7 @@ internal sealed partial class DataDirectory
             throw new DataDirectoryException($"data directory {Path} now holds the data of another node");
         }
 
-        _ = Directory.CreateDirectory(SnapshotPath);
+        EnsureFolder(SnapshotPath);
         DurableFile.SynchronizeDirectory(System.IO.Path.GetDirectoryName(Path)!);
         if (!File.Exists(directoryLock.FilePath))
         {

@@ -26,7 +26,8 @@ internal static class DataDirectoryBackups
     /// <returns>The backup's folder, which is named after the commit index.</returns>
     public static string Create(DataDirectory directory, SnapshotStore snapshots, long commitIndex)
     {
-        var backupsFolder = Directory.CreateDirectory(Path.Combine(directory.Path, FolderName)).FullName;
+        var backupsFolder = Path.Combine(directory.Path, FolderName);
+        directory.EnsureFolder(backupsFolder);
         var backupPath = Path.Combine(backupsFolder, commitIndex.ToString("D20", CultureInfo.InvariantCulture));
         var unfinishedPath = Path.Combine(backupsFolder, "copy" + DurableFile.TempSuffix);
         DurableFile.DeleteDirectory(unfinishedPath);
@@ -90,7 +91,7 @@ internal static class DataDirectoryBackups
         string PrepareDestination(string file)
         {
             var destination = Path.Combine(target, Path.GetRelativePath(directory.Path, file));
-            _ = Directory.CreateDirectory(Path.GetDirectoryName(destination)!);
+            directory.EnsureFolder(Path.GetDirectoryName(destination)!);
             return destination;
         }
     }

@@ -18,6 +18,9 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
     // An attempt writes a whole snapshot, and no entry is applied meanwhile.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(15);
 
+    // Lets a deletion finish. It may not have reached the identity file yet, and new files would make it fail.
+    private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Checks periodically, and once more when the node stops.</summary>
     /// <param name="isTrusted">Whether this node still takes part in the cluster. If not, its files are not written again.</param>
     /// <param name="addNotice">Shows a problem in <c>doctor</c>; may be null.</param>
@@ -27,7 +30,12 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         for (var delay = CheckInterval; !stoppingToken.IsCancellationRequested;)
         {
             await Task.Delay(delay, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            delay = await CheckAsync(isTrusted(), addNotice) ? CheckInterval : RetryInterval;
+            delay = CheckInterval;
+            if (FindLostFile() is not null)
+            {
+                await Task.Delay(SettleTime, time, CancellationToken.None);
+                delay = await CheckAsync(isTrusted(), addNotice) ? CheckInterval : RetryInterval;
+            }
         }
     }
 
@@ -37,6 +45,12 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         if (FindLostFile() is not { } path)
         {
             return true;
+        }
+
+        if (directory.IsDiscarded)
+        {
+            StorageLog.DirectoryDiscarded(logger, directory.Path);
+            return false;
         }
 
         var loss = $"a file in data directory {directory.Path} was deleted or emptied while node {directory.Identity.NodeId} was running";

@@ -66,4 +66,8 @@ internal static partial class StorageLog
         "{Path} was deleted or emptied while this node was running, and cannot be written again: {Reason}. This node cannot start again. " +
         "Run 'vectron-pd backup FILE' now, before any node stops")]
     public static partial void FilesNotRestored(ILogger logger, string path, string reason);
+
+    [LoggerMessage(2116, LogLevel.Warning,
+        "Data directory {Path} or its identity file was deleted. This node is stopping, so it does not restore it")]
+    public static partial void DirectoryDiscarded(ILogger logger, string path);
 }

@@ -18,6 +18,12 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>This node's id, incarnation and address.</summary>
     public PeerIdentity Identity { get; } = new(options.NodeId, directory.Identity.Incarnation, options.Address);
 
+    /// <summary>Tells this process from one that runs on a copy of its data directory.</summary>
+    public string RunId { get; } = Guid.NewGuid().ToString("N");
+
+    /// <summary>Why this node stays out of Raft as a copy of a running node; null if it does not.</summary>
+    public string? CopyReason { get; set; }
+
     /// <summary>The cluster's number.</summary>
     public ulong ClusterNumber => directory.Identity.ClusterNumber;
 
@@ -44,6 +50,9 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         IsAdmitted && members.Current.Find(Identity.NodeId) is { } member && !member.Address.Equals(Identity.Address)
             ? member.Address
             : null;
+
+    /// <summary>Why peers cannot reach this node, to append to a message about them; usually empty.</summary>
+    public string ListenerHint => options.ListenerProblem is { } problem ? $". This node's {problem}" : "";
 
     /// <summary>The initial members in a canonical form, for comparison.</summary>
     public string InitialMembers { get; } = string.Join(',', options.InitialMembers.OrderBy(member => member.NodeId));
@@ -93,5 +102,6 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         GrpcAddress = options.GrpcAddress,
         InitialMembers = InitialMembers,
         MaxFeatureLevel = (uint)options.MaxFeatureLevel,
+        RunId = RunId,
     };
 }

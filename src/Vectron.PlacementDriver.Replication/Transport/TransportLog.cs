@@ -56,6 +56,9 @@ internal static partial class TransportLog
     [LoggerMessage(2020, LogLevel.Information, "Node {NodeId} has moved: it now answers at {Address}")]
     public static partial void MemberFound(ILogger logger, ulong nodeId, PeerAddress address);
 
+    [LoggerMessage(2021, LogLevel.Error, "This node takes no part in Raft: {Reason}")]
+    public static partial void OriginalAnswers(ILogger logger, string reason);
+
     // This node refused the leader's snapshot, for example because its disk is full.
     [LoggerMessage(2013, LogLevel.Error, "The leader's snapshot of index {Index} cannot be received: {Reason}")]
     public static partial void SnapshotNotTaken(ILogger logger, long index, string reason);

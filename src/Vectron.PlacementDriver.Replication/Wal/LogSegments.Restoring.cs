@@ -5,6 +5,9 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// <summary>Finds and replaces segments that were deleted, moved or emptied while the log was open.</summary>
 internal sealed partial class LogSegments
 {
+    /// <summary>Called with the log's folder before a segment is created in it.</summary>
+    public Action<string>? EnsureFolder { get; set; }
+
     /// <summary>Returns the path of a lost segment; null if there is none. Only reliable while nothing is written.</summary>
     public string? FindLostFile()
     {
@@ -39,7 +42,7 @@ internal sealed partial class LogSegments
         }
 
         var path = GetSegmentPath(position);
-        _ = Directory.CreateDirectory(folder);
+        EnsureFolder?.Invoke(folder);
         DurableFile.SynchronizeDirectory(Path.GetDirectoryName(folder)!);
         DurableFile.Write(path, bytes);
         Interlocked.Exchange(ref file, OpenForAppending(path, FileMode.Open))?.Dispose();

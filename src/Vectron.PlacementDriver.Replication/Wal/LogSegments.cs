@@ -102,7 +102,7 @@ internal sealed partial class LogSegments : IDisposable
         var frame = LogFrame.Create();
         LogRecords.Write(frame, start);
         file?.Dispose();
-        _ = Directory.CreateDirectory(folder); // If the folder was just deleted, the node must survive until it has noticed.
+        EnsureFolder?.Invoke(folder); // If the folder was just deleted, the node must survive until it has noticed.
         file = OpenForAppending(path, FileMode.Create);
         lock (sync)
         {

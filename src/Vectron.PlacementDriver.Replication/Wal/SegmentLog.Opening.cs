@@ -25,6 +25,7 @@ internal sealed partial class SegmentLog
         {
             var isEndMarkerLost = endMarker.IsUnknown && (directory.HasMarker || stateMachine.Snapshot is not null);
             segments = LogSegments.Open(folder, isEndMarkerLost ? null : endMarker.Position, content, logger);
+            segments.EnsureFolder = directory.EnsureFolder;
             var snapshotIndex = stateMachine.Snapshot?.Index ?? 0;
             if (snapshotIndex < content.BaseIndex)
             {

@@ -23,7 +23,7 @@ internal sealed partial class ReplicationHostedService(
 
         // A node that was removed or cut off never hears from a leader again. Its calls must fail before CallDrain
         // gives up on them.
-        _ = lifetime.ApplicationStopping.Register(() => replication.StopWaitingForLeaderAfter(options.ShutdownTimeout / 4));
+        _ = lifetime.ApplicationStopping.Register(() => replication.BeginStop(options.ShutdownTimeout / 4));
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.Net;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Scheduling;
@@ -19,7 +20,13 @@ internal static class ReplicationWiring
             .AddReplication(ToReplicationOptions(options), (services, replicationOptions) =>
             {
                 var notices = services.GetRequiredService<OperatorNotices>();
-                replicationOptions = replicationOptions with { GetOperatorNotices = notices.GetRecent, AddOperatorNotice = text => notices.Add(text) };
+                var logger = services.GetRequiredService<ILogger<LoopbackNameCheck>>();
+                replicationOptions = replicationOptions with
+                {
+                    GetOperatorNotices = notices.GetRecent,
+                    AddOperatorNotice = text => notices.Add(text),
+                    ListenerProblem = new LoopbackNameCheck(options, Dns.GetHostAddresses, logger).Run(),
+                };
                 return services.GetService<PeerTls>() is { } tls
                     ? replicationOptions with { ConfigureTls = tls.ConfigureHandler, GetCertificateExpiry = () => tls.CertificateExpiry }
                     : replicationOptions;

@@ -1,0 +1,60 @@
+using System.Net;
+using System.Net.Sockets;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>
+/// Finds listeners whose host name resolves to loopback, as a machine's own name does on Debian and Ubuntu. The node
+/// starts anyway, because a local proxy may forward calls to it.
+/// </summary>
+internal sealed partial class LoopbackNameCheck(
+    PlacementDriverOptions options, Func<string, IPAddress[]> resolve, ILogger logger)
+{
+    private bool? isLocalCluster;
+
+    // Nodes that share one machine use loopback on purpose.
+    private bool IsLocalCluster => isLocalCluster ??= options.InitialMembers.Length > 1
+        && options.InitialMembers.All(member => FindLoopback(member.RaftAddress) is not null);
+
+    /// <summary>Warns about each such listener. Returns the problem of the listener for peers, or null.</summary>
+    public string? Run()
+    {
+        _ = Check(NodeSettings.GrpcAddr, options.GrpcListen);
+        _ = Check(NodeSettings.HttpAddr, options.HttpListen);
+        return Check(NodeSettings.RaftAddr, options.RaftListen);
+    }
+
+    private string? Check(Setting setting, HostPort? address)
+    {
+        if (address is not { IsWildcard: false, IsLoopback: false }
+            || FindLoopback(address) is not { } loopback || IsLocalCluster)
+        {
+            return null;
+        }
+
+        var problem = $"-{setting.Flag} {address} resolves to the loopback address {loopback}, which other machines "
+            + $"cannot reach: set -{setting.Flag} 0.0.0.0:{address.Port}, or give {address.Host} its network address "
+            + "in /etc/hosts, and restart the node";
+        Log.ListensOnLoopback(logger, problem);
+        return problem;
+    }
+
+    private IPAddress? FindLoopback(HostPort address)
+    {
+        try
+        {
+            return resolve(address.Host) is [var first, ..] all && all.All(IPAddress.IsLoopback) ? first : null;
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return null; // Listening and dialing report a name that cannot be resolved.
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(3007, LogLevel.Warning, "This node's {Problem}")]
+        public static partial void ListensOnLoopback(ILogger logger, string problem);
+    }
+}
