@@ -34,6 +34,12 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
             if (FindLostFile() is not null)
             {
                 await Task.Delay(SettleTime, time, CancellationToken.None);
+                if (directory.IsDiscarded)
+                {
+                    StorageLog.DirectoryDiscarded(logger, directory.Path);
+                    return;
+                }
+
                 delay = await CheckAsync(isTrusted(), addNotice) ? CheckInterval : RetryInterval;
             }
         }
@@ -45,12 +51,6 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         if (FindLostFile() is not { } path)
         {
             return true;
-        }
-
-        if (directory.IsDiscarded)
-        {
-            StorageLog.DirectoryDiscarded(logger, directory.Path);
-            return false;
         }
 
         var loss = $"a file in data directory {directory.Path} was deleted or emptied while node {directory.Identity.NodeId} was running";

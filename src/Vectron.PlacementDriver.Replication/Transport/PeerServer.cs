@@ -216,6 +216,6 @@ internal sealed class PeerServer(
         gate.RequireNoConflict();
     }
 
-    private RpcException CreateNotServingError() => new(
-        new Status(StatusCode.Unavailable, local.CopyReason ?? $"node {local.Identity.NodeId} is starting or stopping"));
+    private RpcException CreateNotServingError() => new(new Status(
+        StatusCode.Unavailable, local.CopyReason ?? $"node {local.Identity.NodeId} is starting or stopping"));
 }

@@ -21,7 +21,7 @@ public sealed class DeletedDirectoryTests
         await node.DisposeAsync();
 
         Directory.Exists(data).Should().BeFalse();
-        node.Log.HasLineContaining("Warning 2116").Should().BeTrue();
+        node.Log.Lines.Should().ContainSingle(line => line.StartsWith("Warning 2116", StringComparison.Ordinal));
         node.Host.Failure.IsCompleted.Should().BeFalse();
     }
 
